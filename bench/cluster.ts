@@ -224,13 +224,15 @@ async function reportSeconds(
   }
   for (const job of results.get(pair[0])![0]!.keys()) {
     const msOf = (each: Contestant) => 1000 * median(results.get(each)!.map((seconds) => seconds.get(job)!));
-    const [a, b] = [msOf(pair[0]), msOf(pair[1])];
+    const a = msOf(pair[0]);
+    const b = msOf(pair[1]);
     printPair(job, `${a.toFixed(0)} ms`, `${b.toFixed(0)} ms`, b / a, goal);
   }
 }
 
 async function reportResume(pair: Pair): Promise<void> {
-  const [a, b] = [await measureResume(pair[0]), await measureResume(pair[1])];
+  const a = await measureResume(pair[0]);
+  const b = await measureResume(pair[1]);
   printPair(
     `${WATCH_COUNT} watches resume`,
     `${a.ms.toFixed(0)} ms`,
@@ -238,7 +240,8 @@ async function reportResume(pair: Pair): Promise<void> {
     b.ms / a.ms,
     "≤ 1",
   );
-  const [first, second] = [a.serverSeconds, b.serverSeconds];
+  const first = a.serverSeconds;
+  const second = b.serverSeconds;
   printPair("their CPU time", `${first.toFixed(2)} s`, `${second.toFixed(2)} s`, second / first, "");
   if (Math.min(a.servedCount, b.servedCount) < WATCH_COUNT)
     console.log(`${"".padStart(WIDTHS[0]!)} served in time: ${a.servedCount} and ${b.servedCount}`);
@@ -249,7 +252,8 @@ async function reportFailover(pair: Pair, { failovers }: Extent): Promise<void> 
   for (let trial = 0; trial < failovers; trial++) {
     for (const [at, contestant] of pair.entries()) times[at]!.push(await measureFailover(contestant));
   }
-  const [a, b] = [median(times[0]), median(times[1])];
+  const a = median(times[0]);
+  const b = median(times[1]);
   const all = times.map((each) =>
     each
       .toSorted((x, y) => x - y)
@@ -261,7 +265,8 @@ async function reportFailover(pair: Pair, { failovers }: Extent): Promise<void> 
 }
 
 async function reportFootprint(pair: Pair, { puts }: Extent): Promise<void> {
-  const [a, b] = [await measureFootprint(pair[0], puts), await measureFootprint(pair[1], puts)];
+  const a = await measureFootprint(pair[0], puts);
+  const b = await measureFootprint(pair[1], puts);
   const print = (what: string, figure: (footprint: Footprint) => number, unit: string): void => {
     const text = (value: number): string => `${value.toFixed(0)} ${unit}`;
     printPair(what, text(figure(a)), text(figure(b)), figure(b) / figure(a), "≤ 1");

@@ -43,7 +43,8 @@ export async function benchTables(args: readonly string[]): Promise<void> {
     const names = values.only?.split(",") ?? Object.keys(JOBS).filter((name) => name !== "others");
     const unknown = names.find((name) => !Object.hasOwn(JOBS, name));
     if (unknown !== undefined) throw new Error(`no job named "${unknown}"; see pnpm bench --help`);
-    const [scale, roundCount] = [Number(values.scale), Number(values.rounds)];
+    const scale = Number(values.scale);
+    const roundCount = Number(values.rounds);
     if (!Number.isFinite(scale) || scale <= 0)
       throw new Error("--scale needs a positive number, such as 0.1");
     if (!Number.isInteger(roundCount) || roundCount < 1) throw new Error("--rounds needs a count, such as 5");

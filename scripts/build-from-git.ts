@@ -6,7 +6,8 @@ import { thirdPartyNotices } from "./package/notices.ts";
 import { removeMapReferences } from "./package/source-maps.ts";
 import { root } from "./run.ts";
 
-const [web, cli] = [join(root, "apps/web"), join(root, "apps/cli")];
+const web = join(root, "apps/web");
+const cli = join(root, "apps/cli");
 execFileSync(process.execPath, ["node_modules/vite/bin/vite.js", "build"], { cwd: web, stdio: "inherit" });
 execFileSync(process.execPath, ["build.ts"], { cwd: cli, stdio: "inherit" });
 removeMapReferences(join(cli, "dist"));

@@ -66,7 +66,8 @@ async function soak({ work, minutes, seed }: Options): Promise<boolean> {
   const described = await run(["git", "describe", "--always", "--dirty"]);
   const commit = described.ok ? described.output.trim() : "unknown";
   const journal = new Journal(join(root, "soak.jsonl"));
-  const [startMs, totalMs] = [performance.now(), minutes * 60_000];
+  const startMs = performance.now();
+  const totalMs = minutes * 60_000;
   const signal = stopSignal(totalMs + GRACE_MS);
   const progress = (): number => (signal.aborted ? 1 : (performance.now() - startMs) / totalMs);
   let searchedCount = 0;

@@ -23,7 +23,8 @@ const BUNDLE_APP = join(import.meta.dirname, "../../scripts/package/bundle-app.t
 const NODE = /page-worker/;
 
 export async function openSite(name: string, folder: string): Promise<Site> {
-  const [outDir, library] = [join(folder, "site"), join(folder, "library")];
+  const outDir = join(folder, "site");
+  const library = join(folder, "library");
   if (name.startsWith("lattice")) execFileSync(process.execPath, [BUNDLE_APP, library]);
   await build({
     configFile: false,

@@ -82,7 +82,8 @@ async function startMs(
     await sleep(REST_MS);
     return await processorMs(context.browser()!, work);
   };
-  const [empty, full]: [number[], number[]] = [[], []];
+  const empty: number[] = [];
+  const full: number[] = [];
   for (let round = 0; round < rounds; round++) {
     empty.push(await timed(() => page.goto(`${site.emptyUrl}?again`).then(() => page.evaluate("0"))));
     full.push(await timed(() => load(page, rows)));

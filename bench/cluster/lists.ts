@@ -72,7 +72,8 @@ export function reportLists(name: string, rounds: readonly ListFigures[]): void 
     rounds.flatMap(pick).toSorted((a, b) => a - b);
   const at = (values: readonly number[], share: number) =>
     `${(values[Math.min(values.length - 1, Math.floor(values.length * share))] ?? NaN).toFixed(1)} ms`;
-  const [same, other] = [all(({ smallMs }) => smallMs), all(({ otherMs }) => otherMs)];
+  const same = all(({ smallMs }) => smallMs);
+  const other = all(({ otherMs }) => otherMs);
   const mebibytes = (pick: (figures: ListFigures) => number) =>
     `${(Math.max(...rounds.map(pick)) / 2 ** 20).toFixed(0)} MiB`;
   console.log(

@@ -53,7 +53,8 @@ export async function measureResume({ cluster }: Contestant): Promise<ResumeFigu
 async function putAll(address: string, count: number, keyOf: (at: number) => Uint8Array): Promise<bigint> {
   using client = new EtcdClient(address);
   await client.call(calls.status, {});
-  let [next, revision] = [0, 0n];
+  let next = 0;
+  let revision = 0n;
   const work = async (): Promise<void> => {
     while (next < count) {
       const { header } = await client.call(calls.put, { key: keyOf(next++), value: Buffer.alloc(100) });

@@ -32,7 +32,8 @@ export async function measureSnapshots(contestant: Contestant): Promise<SecondsB
   const { entry, directory, cluster } = contestant;
   const { address, pid } = await cluster.leader();
   const own = entry === undefined ? ETCD : toolsOf(entry);
-  const [file, restored] = [join(directory, "snapshot"), join(directory, "restored")];
+  const file = join(directory, "snapshot");
+  const restored = join(directory, "restored");
   const figures = new Map<string, number>();
   for (const [format, save] of [
     ["etcd's format", ETCD.save],

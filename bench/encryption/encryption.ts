@@ -109,7 +109,8 @@ async function passFile(
   const { token } = await sender.node.invite(root, { role: Role.WRITER, expiresInMs: 0 });
   let file: FileRef;
   const sendMs = await timed(async () => {
-    const [files, chunk] = [await sender.node.filesToWrite(root), randomBytes(CHUNK_BYTES)];
+    const files = await sender.node.filesToWrite(root);
+    const chunk = randomBytes(CHUNK_BYTES);
     const hashes: Uint8Array[] = [];
     for (let at = 0; at < MEBIBYTES; at++) hashes.push(await files.addChunk(chunk.fill(`${at} `, 0, 16)));
     file = await files.addFile(BigInt(MEBIBYTES * CHUNK_BYTES), hashes);

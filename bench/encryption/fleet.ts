@@ -53,7 +53,8 @@ async function open(
   // Without relays, only the keeper can confirm a write.
   const fleet = resources.use(await Fleet.open({ ...options, flags: ["--no-relay"] }));
   await fleet.start();
-  const [token, teams] = [await fleet.token(), [] as Setup["teams"]];
+  const token = await fleet.token();
+  const teams = [] as Setup["teams"];
   while (teams.length < teamCount) {
     const device = resources.use(nodeDevice(fleet.entrance));
     teams.push({ id: await device.call("create", token), devices: [device] });
@@ -106,7 +107,8 @@ async function inTurns(
   count: number,
   measure: (setup: Setup) => Promise<number>,
 ): Promise<[number, number]> {
-  const [first, second]: [number[], number[]] = [[], []];
+  const first: number[] = [];
+  const second: number[] = [];
   for (let turn = 0; turn < 2 * count; turn++) {
     first.push(await measure(setups[0]));
     second.push(await measure(setups[1]));

@@ -27,7 +27,8 @@ export function benchGroup(): Promise<void> {
       const times: number[] = [];
       for (let at = 0; at < PERSON_COUNT; at++)
         times.push(await measureJoin(join(directory, `person-${at}`), token));
-      const [first, last] = [median(times.slice(0, SAMPLE_COUNT)), median(times.slice(-SAMPLE_COUNT))];
+      const first = median(times.slice(0, SAMPLE_COUNT));
+      const last = median(times.slice(-SAMPLE_COUNT));
       const result = `${first.toFixed(0)}, ${last.toFixed(0)} ms: ${(last / first).toFixed(1)} ×`;
       report(`${PERSON_COUNT} people with one invite: the first, the last`, result, "≤ 1.5 ×");
       report(

@@ -59,7 +59,8 @@ async function measure(directory: string, page: Page): Promise<void> {
 
 /** Each of the page's teams has been closed since the keeper's start. */
 async function reportPage(page: Page): Promise<void> {
-  const [opens, reaches]: [number[], number[]] = [[], []];
+  const opens: number[] = [];
+  const reaches: number[] = [];
   for (let at = 0; at < PAGE_TEAM_COUNT; at++) {
     await page.reload();
     opens.push(await timedIn(page, `team = await lattice.open("team", { database: "${at}" })`));
@@ -83,10 +84,8 @@ async function reportActive(keeper: Running, members: readonly Runtime[]): Promi
         }),
       );
     }
-  const [teamCount, sessionCount] = [
-    await metricOf(keeper, "lattice_keeper_teams"),
-    await metricOf(keeper, "lattice_keeper_sessions"),
-  ];
+  const teamCount = await metricOf(keeper, "lattice_keeper_teams");
+  const sessionCount = await metricOf(keeper, "lattice_keeper_sessions");
   if (teamCount !== TEAM_COUNT || sessionCount < 2 * ACTIVE_COUNT) throw new Error("some teams are missing");
   report(`memory with ${ACTIVE_COUNT} of them active`, memoryOf(keeper), "≤ 500 MB");
   report("  open files", String(readdirSync(`/proc/${keeper.process.pid}/fd`).length), "-");

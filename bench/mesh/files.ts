@@ -65,7 +65,8 @@ async function lattice(
   words: string[],
 ): Promise<Cost & { kibibytes: number }> {
   const nodesMs = (): number => nodes.reduce((sum, { cpuMs }) => sum + cpuMs.all, 0);
-  const [startMs, beforeMs] = [performance.now(), nodesMs()];
+  const startMs = performance.now();
+  const beforeMs = nodesMs();
   const usage = `--import=data:text/javascript,${encodeURIComponent(PRINT_USAGE)}`;
   const { stderr } = await run(process.execPath, [usage, LATTICE, "--data", ...words]);
   const { maxRSS, userCPUTime, systemCPUTime } = JSON.parse(stderr) as NodeJS.ResourceUsage;

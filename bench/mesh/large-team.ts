@@ -52,7 +52,9 @@ export class LargeTeam {
   }
 
   #addMember(name: string): void {
-    const [signer, secretHash, role] = [newSigner(), sha256(random.bytes(32)), Role.WRITER];
+    const signer = newSigner();
+    const secretHash = sha256(random.bytes(32));
+    const role = Role.WRITER;
     this.#write(this.#admin, [
       systemStep({ oneofKind: "invite", invite: { secretHash, role, expiresMs: 0n } }),
       systemStep({ oneofKind: "admit", admit: { member: signer.publicKey, role, secretHash, name } }),
@@ -71,7 +73,8 @@ export class LargeTeam {
         role: Role.WRITER,
       };
       this.#write(inviter, [admission(invite, seat, { kind: KeyKind.INVITE, expiresMs: 0n, uses: 1 })]);
-      const [signer, genesisId] = [newSigner(), this.#root.history.genesis.intention.id];
+      const signer = newSigner();
+      const genesisId = this.#root.history.genesis.intention.id;
       const offer = { ...seat, genesisId, end: this.#endOf(invite), sealed: NOTHING, after: NOTHING };
       const chain = enrolByTicket(invite, offer, {
         signer,
@@ -101,7 +104,8 @@ export class LargeTeam {
 
   #endOf({ publicKey }: Signer): sync.ChainEnd {
     const prev = this.#tips.get(bytesKey(publicKey)) ?? this.#root.history.genesis.intention;
-    const [now, next] = [hlcFromMs(Date.now()), this.#last.timestamp + 1n];
+    const now = hlcFromMs(Date.now());
+    const next = this.#last.timestamp + 1n;
     return { prev: prev.id, prevSeq: prev.seq, grants: [this.#last.id], timestamp: now > next ? now : next };
   }
 

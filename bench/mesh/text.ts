@@ -35,8 +35,10 @@ async function measure(directory: string, { what, target, afterEdit }: Pace): Pr
   await using guest = await open(join(directory, "guest"));
   await host.client.store.create({ name: NAME, type: documents.type });
   for await (const _step of guest.node.join((await host.client.store.invite({ store: NAME })).token));
-  const [writer, reader] = [await editorOn(host), await editorOn(guest)];
-  const [written, read] = [writer.doc.getText("text"), reader.doc.getText("text")];
+  const writer = await editorOn(host);
+  const reader = await editorOn(guest);
+  const written = writer.doc.getText("text");
+  const read = reader.doc.getText("text");
   const arrived = new Promise<void>((resolve) => read.observe(() => read.length === EDIT_COUNT && resolve()));
   const { log } = storeOf(host);
   const before = {
@@ -52,7 +54,8 @@ async function measure(directory: string, { what, target, afterEdit }: Pace): Pr
     if (waiting !== undefined) await waiting;
   }
   await Promise.all([writer.flush(), arrived]);
-  const [ms, wire] = [performance.now() - before.ms, readNetworkBytes() - before.wire];
+  const ms = performance.now() - before.ms;
+  const wire = readNetworkBytes() - before.wire;
   const { user, system } = process.cpuUsage(before.cpu);
   if (read.toJSON() !== written.toJSON()) throw new Error("the texts differ");
   const writes = Array.from(log.records({ from: before.wseq + 1 }));

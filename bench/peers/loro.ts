@@ -30,7 +30,8 @@ export const loro: Contestant = {
 
   async openHost(directory) {
     await mkdir(directory, { recursive: true });
-    const [doc, file] = [newDoc(), createWriteStream(join(directory, NAME))];
+    const doc = newDoc();
+    const file = createWriteStream(join(directory, NAME));
     const map = doc.getMap(NAME);
     let saved: Promise<unknown> = Promise.resolve();
     const subscription = doc.subscribeLocalUpdates((update) => {

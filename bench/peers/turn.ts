@@ -25,7 +25,8 @@ export function runTurn(name: string, workload: Workload): Promise<Figures> {
         env: {},
         timeout: workload.limitMs * PATIENCE,
       });
-    const [host, guest] = [start("host"), start("guest")];
+    const host = start("host");
+    const guest = start("guest");
     try {
       await ask(guest, "openGuest");
       const { offer, writeMs } = await ask(host, "writeAndServe", workload);

@@ -57,7 +57,8 @@ async function join({ folder, count, invite }: Copy & { invite: string }): Promi
     strictEqual(await team.tables.tickets.count(), count);
     ids = idsOf(await team.tables.tickets.list(LIST));
   });
-  const [memoryBytes, downloadBytes] = [peakMemoryBytes(), readNetworkBytes() - before];
+  const memoryBytes = peakMemoryBytes();
+  const downloadBytes = readNetworkBytes() - before;
   await team.close();
   assertList(ids, count);
   return { ...cost, memoryBytes, downloadBytes, diskBytes: diskBytesOf(folder) };

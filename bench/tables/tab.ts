@@ -21,7 +21,8 @@ export async function openTab(site: Site, folder: string): Promise<Tab> {
   const options = { executablePath: CHROMIUM, args: ["--no-sandbox", "--disable-gpu"], handleSIGTERM: false };
   const context = await chromium.launchPersistentContext(folder, options);
   context.on("weberror", (event) => console.error(event.error().message));
-  const [browser, page] = [context.browser()!, context.pages()[0]!];
+  const browser = context.browser()!;
+  const page = context.pages()[0]!;
   const meter: Meter = (work) => processorMs(browser, async () => await work());
   let rowCount = 0;
   let ids: string[] = [];

@@ -55,7 +55,8 @@ export async function benchFirstVisit(): Promise<void> {
 }
 
 async function visit(built: string, setting: (typeof SETTINGS)[number], folder: string): Promise<Visit> {
-  const [dataDirectory, port] = [join(folder, "keeper"), await freePort()];
+  const dataDirectory = join(folder, "keeper");
+  const port = await freePort();
   const line = new Line(port, setting.keeperTripMs / 2);
   const address = await line.listen();
   try {

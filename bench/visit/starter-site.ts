@@ -32,7 +32,8 @@ export interface StarterSite extends Disposable {
 
 /** Returns the folder of the site. The checkout must be built. */
 export async function buildStarter(checkout: string, folder: string): Promise<string> {
-  const [outDir, library] = [join(folder, "site"), join(folder, "library")];
+  const outDir = join(folder, "site");
+  const library = join(folder, "library");
   const program = join(import.meta.dirname, "build-starter.program.ts");
   await promisify(execFile)(process.execPath, [program, checkout, library, outDir]);
   return outDir;
@@ -55,7 +56,10 @@ export async function serveStarter(
   const server = createServer(({ url = "", headers }, response) => {
     if (url === "/service-worker.js" && !hasServiceWorker) return void response.writeHead(404).end();
     const body = headers["if-none-match"] ? undefined : (files.get(url) ?? files.get("/index.html"));
-    if (url === "/") [load, answeredRound] = [{ roundCount: 0, paths: [], bytes: 0 }, 0];
+    if (url === "/") {
+      load = { roundCount: 0, paths: [], bytes: 0 };
+      answeredRound = 0;
+    }
     // The browser fetches these when it is idle, and the page does not wait for them.
     const round = /^\/(icon|manifest)\./.test(url) ? 0 : answeredRound + 1;
     load = {

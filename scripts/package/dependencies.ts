@@ -43,7 +43,8 @@ export function peersOf({ version, peerDependencies }: Dependencies, more: reado
  * depend on it, and a package that contains rows needs what `@lattice/yjs` needs.
  */
 export function sharedOf({ dependencies, peerDependencies = {} }: Dependencies, staged: string): Ranges {
-  const [store, yjs] = [manifestOf("store"), manifestOf("yjs")];
+  const store = manifestOf("store");
+  const yjs = manifestOf("yjs");
   const files = globSync("{dist/**/*.js,types/**/*.ts}", { cwd: staged });
   const code = files.map((file) => readFileSync(join(staged, file), "utf8")).join("\n");
   const imported = Object.entries({ ...yjs.dependencies, ...yjs.peerDependencies }).filter(([name]) =>

@@ -10,7 +10,8 @@ const create = join(root, "apps/create");
 
 export async function stageStarter(folder: string): Promise<object> {
   const { scripts: _scripts, devDependencies: _dev, ...own } = readManifest(create);
-  const [entries, outdir] = [{ main: join(create, "src/main.ts") }, join(folder, "dist")];
+  const entries = { main: join(create, "src/main.ts") };
+  const outdir = join(folder, "dist");
   await bundle({ name: own.name, entries, outdir, overrides: { platform: "node", target: "node20" } });
   publishSourceMaps(outdir);
   for (const part of ["template", "README.md"])

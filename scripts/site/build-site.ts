@@ -17,7 +17,8 @@ export function buildSite(folder: string, root = repository): number {
   const index = pages.flatMap((page) => {
     const hrefOf = (path: string) => toSlashes(relative(dirname(join(folder, pathOf(page.file))), path));
     for (const { token, file } of page.links) {
-      const [source, inSite] = [join(root, file), join(folder, pathOf(file))];
+      const source = join(root, file);
+      const inSite = join(folder, pathOf(file));
       if (token.type === "image") cpSync(source, inSite);
       // Source code stays in the repository.
       const target = token.type === "image" || pages.some((each) => each.file === file) ? inSite : source;

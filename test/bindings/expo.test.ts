@@ -126,7 +126,8 @@ it("keeps the database out of backups in the projects for both systems", async (
 
 it("joins, writes in the background, is killed, agrees with a node, and starts again without its key", async () => {
   cpSync(join(import.meta.dirname, "expo"), cwd, { recursive: true });
-  const [script, secrets] = [String(await exported("--no-bytecode")), new Map<string, object>()];
+  const script = String(await exported("--no-bytecode"));
+  const secrets = new Map<string, object>();
   const device = folderDevice(join(cwd, "node"), { listen: [] });
   const team = await todos.create({
     name: "home",

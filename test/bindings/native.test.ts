@@ -58,7 +58,8 @@ describe("one team of Swift, Kotlin and a page", () => {
   };
   const site = new Site(() => bundled({ entryPoints }));
   const browser = new Profile({ canGoOffline: true });
-  const [swift, kotlin] = [member("Swift"), member("Kotlin")];
+  const swift = member("Swift");
+  const kotlin = member("Kotlin");
   const TITLES = `await team.synced(); return (await team.tables.todos.list({ orderBy: "title" })).map(({ title }) => title).join()`;
   let page: Page;
   afterAll(killAll);
@@ -168,7 +169,8 @@ describe.each(LANGUAGES)("%s", (language) => {
   afterEach(killAll);
 
   it("links a device to its account, and returns with the phrase after a sign-out or a lost key", async () => {
-    const [phone, tablet] = [member(language), member(other)];
+    const phone = member(language);
+    const tablet = member(other);
     const secrets = (): string[] =>
       readdirSync(phone.folder).filter((name) => /^lattice\.[\da-f]{64}$/.test(name));
     await phone.run("create", "home", keeper.token());
@@ -204,7 +206,8 @@ describe.each(LANGUAGES)("%s", (language) => {
   });
 
   it("copies a team, moves to another account, and does without a lost phrase", async () => {
-    const [phone, tablet] = [member(language), member(language)];
+    const phone = member(language);
+    const tablet = member(language);
     await phone.run("create", "home", keeper.token());
     await phone.run("add", "milk");
     await tablet.run("join", await phone.run("invite"), "tablet");

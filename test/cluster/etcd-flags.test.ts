@@ -200,7 +200,8 @@ print("bound", flush=True); print(s.recv(99).decode(), flush=True)`;
 
   test("runs kubeadm's command line", async () => {
     const host = new Host();
-    const [[a, b, peerA, peerB], metrics] = [await urls("https", 4), await urls("http", 2)];
+    const [a, b, peerA, peerB] = await urls("https", 4);
+    const metrics = await urls("http", 2);
     const kubeadm = (name: string, [client, peer, health]: (string | undefined)[]) =>
       `--advertise-client-urls=${client} --cert-file=${PKI}/member.crt --client-cert-auth=true --data-dir=${name}
       --experimental-initial-corrupt-check=true --feature-gates=InitialCorruptCheck=true
@@ -293,7 +294,8 @@ print("bound", flush=True); print(s.recv(99).decode(), flush=True)`;
     "joins with the output of etcdctl member add, and restarts with it",
     async () => {
       const host = new Host();
-      const [[a, b], [peerA, peerB]] = [await urls("http", 2), await urls("https", 2)];
+      const [a, b] = await urls("http", 2);
+      const [peerA, peerB] = await urls("https", 2);
       const flags = (client = "", peer = "") => [
         "--listen-client-urls",
         client,

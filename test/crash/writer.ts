@@ -88,7 +88,8 @@ export class Writer {
   #differences(found: ReadonlyMap<string, string>): string[] {
     const keys = new Set([...found.keys(), ...this.#state.keys()]);
     const lines = [...keys].flatMap((key) => {
-      const [is, was] = [found.get(key), this.#state.get(key)];
+      const is = found.get(key);
+      const was = this.#state.get(key);
       return is === was ? [] : [`${key}: acknowledged ${shortened(was)}, found ${shortened(is)}`];
     });
     const last = this.acknowledged.at(-1);

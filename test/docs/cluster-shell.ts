@@ -30,7 +30,8 @@ export async function expectClusterSession(blocks: readonly ConsoleBlock[]): Pro
   const shown: string[] = [];
   for (const step of shell.block.steps)
     shown.push(`${step.prompt}${step.command}`, ...(await shell.run(step)));
-  const [actual, expected] = [shown.join("\n"), screenOf(shell.block)];
+  const actual = shown.join("\n");
+  const expected = screenOf(shell.block);
   expect(patternOf(expected).test(actual) ? expected : actual).toBe(expected);
 }
 

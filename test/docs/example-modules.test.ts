@@ -30,7 +30,8 @@ it("a context that no example needs is an error", () => {
 });
 
 it("a fragment gets the names above it, but a whole file and a comment do not", () => {
-  const [declaring, using] = [example(1, "const { a: [size] } = b;\n"), example(5, "use(size);\n")];
+  const declaring = example(1, "const { a: [size] } = b;\n");
+  const using = example(5, "use(size);\n");
   const secondOf = (...examples: Example[]): string => exampleModules(examples, [])[1]!.text;
   expect(secondOf(declaring, using)).toContain('size } from "./line-1.ts"');
   expect(secondOf(declaring, { ...using, fileName: "main.ts" })).not.toContain("import");

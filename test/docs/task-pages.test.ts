@@ -102,7 +102,8 @@ page("repair-a-checkpoint", async (story) => {
 
 function page(name: string, follow: (story: Story) => Promise<void>): void {
   it(`docs/use/${name}.md shows what its steps print`, async () => {
-    const [dataDirectory, papers] = [temporaryDirectory(), temporaryDirectory()];
+    const dataDirectory = temporaryDirectory();
+    const papers = temporaryDirectory();
     const listen = [{ host: "127.0.0.1", port: 0 }];
     const keeper = await openKeeper({ dataDirectory, listen, browsers: false });
     onTestFinished(() => keeper.close());

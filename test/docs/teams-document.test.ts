@@ -30,7 +30,8 @@ async function startNamed<Name extends string>(
 }
 
 it("two people with two devices each need seven commands, and one of them recovers with the phrase", async () => {
-  const [dataDirectory, papers] = [temporaryDirectory(), temporaryDirectory()];
+  const dataDirectory = temporaryDirectory();
+  const papers = temporaryDirectory();
   await using keeper = await openKeeper({
     dataDirectory,
     listen: [{ host: "127.0.0.1", port: 0 }],

@@ -130,13 +130,12 @@ describe("the past", () => {
   });
 
   it("is read and restored over HTTP", async () => {
-    const [node, port] = [newNode(IN_PROCESS), await freePort()];
+    const node = newNode(IN_PROCESS);
+    const port = await freePort();
     await node.start("--web", String(port));
     const then = await withMistakes(node);
-    const [url, token] = [
-      `http://localhost:${port}`,
-      readFileSync(join(node.dataDirectory, "lattice.token"), "utf8").trim(),
-    ];
+    const url = `http://localhost:${port}`;
+    const token = readFileSync(join(node.dataDirectory, "lattice.token"), "utf8").trim();
     const ask = (path: string, init: RequestInit = {}): Promise<Response> =>
       fetch(url + path, {
         ...init,

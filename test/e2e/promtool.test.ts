@@ -25,7 +25,8 @@ async function scrape(url: string | URL, headers: Record<string, string> = {}): 
 
 describe.skipIf(versionOf("promtool", "--version") === undefined)("promtool accepts the metrics", () => {
   it("of a node and its keeper", async () => {
-    const [keeper, ann] = [newKeeper(), newNode({ ...IN_PROCESS, env: { LATTICE_WEB: "0" } })];
+    const keeper = newKeeper();
+    const ann = newNode({ ...IN_PROCESS, env: { LATTICE_WEB: "0" } });
     const [ofKeeper, ofAnn, ben] = await Promise.all([
       keeper.start("--metrics", "0", "--json"),
       ann.start("--json"),

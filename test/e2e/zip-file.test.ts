@@ -22,7 +22,8 @@ it.each([
   ["unzip", "all.zip"],
   ["python3", "-m zipfile -e all.zip ."],
 ])("is unpacked by %s, with names that every system can hold", async (program, words) => {
-  const [zip, cwd] = [new ZipFile(), temporaryDirectory()];
+  const zip = new ZipFile();
+  const cwd = temporaryDirectory();
   const paths = Object.keys(PATHS).map((name) => zip.reserve(name));
   expect(paths).toEqual(Object.values(PATHS));
   for (const path of paths) zip.add(path, { compress: false }).push(Buffer.from(path), true);

@@ -35,7 +35,8 @@ describe.skipIf(!HAS_PROGRAMS)("a keeper whose machines and database fail", () =
       const lasting = await Team.create(scene, 0);
       await lasting.admit("Ben");
 
-      const [faults, teams] = [new Faults(scene), [lasting]];
+      const faults = new Faults(scene);
+      const teams = [lasting];
       let isOver = false;
       const goesOn = (): boolean => !isOver;
       await Promise.all([
@@ -63,7 +64,8 @@ describe.skipIf(!HAS_PROGRAMS)("a keeper whose machines and database fail", () =
 
 /** A device would send again what the keeper has lost, and so hide the loss. These are destroyed at their last receipt. */
 async function liveAndVanish(team: Team, faults: Faults): Promise<Team> {
-  const [ben, eve] = [await team.admit("Ben"), await team.admit("Eve")];
+  const ben = await team.admit("Ben");
+  const eve = await team.admit("Eve");
   await team.work((round) => round < 10);
   await faults.aimAfter(team.id, () => team.write(eve));
   const expectNoLeak = await team.remove(eve);

@@ -58,7 +58,8 @@ describe.skipIf(!HAS_ENGINES || versionOf("docker-compose", "version") === undef
   }
 
   it("makes one keeper of the services in the Compose file", async () => {
-    const [settings, volume] = [await filledSettings(), temporaryDirectory()];
+    const settings = await filledSettings();
+    const volume = temporaryDirectory();
     const config = execFileSync("docker-compose", ["config", "--format=json"], {
       cwd: FOLDER,
       env: { ...process.env, ...settings },
@@ -84,7 +85,8 @@ describe.skipIf(!HAS_ENGINES || versionOf("docker-compose", "version") === undef
     const { spec } = parseAllDocuments(read("kubernetes.yaml")).at(-1)!.toJS() as {
       spec: { template: { spec: PodSpec } };
     };
-    const [keys, keeper] = [spec.template.spec.initContainers[0], spec.template.spec.containers[0]];
+    const keys = spec.template.spec.initContainers[0];
+    const keeper = spec.template.spec.containers[0];
     const containers = [1, 2, 3].map(ipOf).map(async (ip) => {
       const env: Settings = { ...settings, POD_IP: ip };
       const container = new Container({ ip, volume: temporaryDirectory(), env });

@@ -33,7 +33,8 @@ export class Faults {
   /** Each round has all faults in a random order. On a slow machine, it takes longer rather than leave something out. */
   async run(durationMs: number, standby: Postgres): Promise<void> {
     const { fleet, pause, random, tally } = this.#scene;
-    const [startMs, left] = [performance.now(), [] as Fault[]];
+    const startMs = performance.now();
+    const left = [] as Fault[];
     const hasRun = (share: number): boolean => performance.now() - startMs > share * durationMs;
     for (
       let count = 0;

@@ -75,16 +75,15 @@ describe.runIf(HAS_ENGINES)("a keeper with a database", () => {
   });
 
   async function newEngines() {
-    const [database, bucket] = [await servers[0].createDatabase(), await servers[1].createBucket()];
+    const database = await servers[0].createDatabase();
+    const bucket = await servers[1].createBucket();
     return { database, bucket, flags: `--database ${database} --bucket ${bucket}` };
   }
 
   it("names each mistake in one line, and starts once it is corrected", async () => {
-    const [{ database, bucket, flags }, at, closed] = [
-      await newEngines(),
-      temporaryDirectory(),
-      await freePort(),
-    ];
+    const { database, bucket, flags } = await newEngines();
+    const at = temporaryDirectory();
+    const closed = await freePort();
     const right = `--data ${at}/a ${flags}`;
     for (const [from, to, text] of [
       ["password-for", "wrong-for", "check the user and the password"],
@@ -112,7 +111,9 @@ describe.runIf(HAS_ENGINES)("a keeper with a database", () => {
   });
 
   it("runs only with keys, a database and a bucket that belong together", async () => {
-    const [own, other, at] = [await newEngines(), await newEngines(), temporaryDirectory()];
+    const own = await newEngines();
+    const other = await newEngines();
+    const at = temporaryDirectory();
     const stop = await started(`--data ${at}/a ${own.flags}`);
     expect(await refusal(`--data ${at}/b ${own.flags}`)).toContain("copy keeper.key and token.key");
     cpSync(`${at}/a/keeper.key`, `${at}/b/keeper.key`);
@@ -134,7 +135,9 @@ describe.runIf(HAS_ENGINES)("a keeper with a database", () => {
   });
 
   it("moves in from a backup and then from the directory, and out again", async () => {
-    const [{ flags }, at, port] = [await newEngines(), temporaryDirectory(), await freePort()];
+    const { flags } = await newEngines();
+    const at = temporaryDirectory();
+    const port = await freePort();
     const fleet = `--data ${at}/fleet ${flags}`;
     let stop = await started(`--data ${at}/old --backup ${at}/backup`, port);
     let ann = await device();
@@ -178,7 +181,8 @@ describe.runIf(HAS_ENGINES)("a keeper with a database", () => {
   });
 
   it.each([1, 2])("imports a directory in format %i whole", async (format) => {
-    const [{ flags }, at] = [await newEngines(), temporaryDirectory()];
+    const { flags } = await newEngines();
+    const at = temporaryDirectory();
     execFileSync("tar", [
       "-xzf",
       join(import.meta.dirname, `../../packages/keeper/test/keeper-directory-${format}.tar.gz`),
@@ -195,11 +199,9 @@ describe.runIf(HAS_ENGINES)("a keeper with a database", () => {
 
   // The archive has a dump, the objects, the keys and a phrase. It must never change.
   it("serves the snapshots, frames and files of schema version 1", async () => {
-    const [{ database, bucket, flags }, at, port] = [
-      await newEngines(),
-      temporaryDirectory(),
-      await freePort(),
-    ];
+    const { database, bucket, flags } = await newEngines();
+    const at = temporaryDirectory();
+    const port = await freePort();
     execFileSync("tar", ["-xzf", join(import.meta.dirname, "keeper-engines-1.tar.gz"), "-C", at]);
     execFileSync("psql", ["--no-psqlrc", "--set=ON_ERROR_STOP=1", `--file=${at}/database.sql`, database]);
     for (const name of readdirSync(`${at}/bucket`))

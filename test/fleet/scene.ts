@@ -37,7 +37,9 @@ export async function openScene(
   devices: Devices,
   options: Partial<Pick<FleetOptions, "count" | "flags" | "hasCables" | "release">> = {},
 ): Promise<Scene> {
-  const [directory, resources, tally] = [temporaryDirectory(), new AsyncDisposableStack(), new Tally()];
+  const directory = temporaryDirectory();
+  const resources = new AsyncDisposableStack();
+  const tally = new Tally();
   onTestFinished(() => resources.disposeAsync());
   const seaweed = resources.adopt(await Seaweed.start(), (server) => server.close());
   const postgres = resources.adopt(await Postgres.start(), (server) => server.close());

@@ -45,7 +45,8 @@ export class Team {
   }
 
   async admit(name: string): Promise<Person> {
-    const [host, device] = [this.owner.device, await this.#newDevice()];
+    const host = this.owner.device;
+    const device = await this.#newDevice();
     const invite = await this.#repeat("invites", host, () => host.call("invite"));
     await this.#repeat("joins", device, () => device.call("join", invite));
     return await this.#signUp(name, device);
@@ -85,10 +86,8 @@ export class Team {
     this.#removed.push(...this.members.splice(this.members.indexOf(person), 1));
     const later = await Promise.all(this.members.map((member) => this.write(member)));
     return async () => {
-      const [titles, what] = [
-        await person.device.call("titles"),
-        `what ${person.name} has of team ${this.id}`,
-      ];
+      const titles = await person.device.call("titles");
+      const what = `what ${person.name} has of team ${this.id}`;
       expect(titles, what).not.toEqual([]);
       expect(
         titles.filter((title) => later.includes(title)),

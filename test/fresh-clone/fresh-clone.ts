@@ -18,7 +18,9 @@ export function shell(line: string, place: Place, input?: string): Promise<strin
 
 export async function freshClone({ node, npm }: { node: number; npm: number }): Promise<Place> {
   const home = temporaryDirectory();
-  const [tools, prefix, cwd] = [join(home, "tools"), join(home, "global"), join(home, "my lattice")];
+  const tools = join(home, "tools");
+  const prefix = join(home, "global");
+  const cwd = join(home, "my lattice");
   const packages = [`node-linux-${process.arch}@${node}`, `npm@${npm}`];
   await outputOf(["npm", "install", `--prefix=${tools}`, ...packages], { cwd: home });
   await outputOf(["git", "clone", root, cwd], { cwd: home });

@@ -15,7 +15,8 @@ const isText = (value: unknown): boolean => typeof value === "string" || value i
 
 /** Counts the elements of a decoded message, and the numbers in its lists. */
 function countMessage(type: Type, message: Message): { elements: number; numbers: number } {
-  let [elements, numbers] = [(message[UNKNOWN_FIELDS] as unknown[] | undefined)?.length ?? 0, 0];
+  let elements = (message[UNKNOWN_FIELDS] as unknown[] | undefined)?.length ?? 0;
+  let numbers = 0;
   for (const field of type.fields) {
     const value = (field.oneof === undefined ? message : (message[field.oneof] as Message))[field.localName];
     if (field.kind === "map") elements += Object.keys(value as object).length;

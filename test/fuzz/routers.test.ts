@@ -50,7 +50,8 @@ it.each([
   expect(await map()).toMatchObject({ outsideHost: OUTSIDE.join("."), outsidePort: 4001, seconds: 60 });
   await fc.assert(
     fc.asyncProperty(mutateBytes(samples, { bytesMax: 1100 }), fc.nat(1), async (bytes, at) => {
-      [damaged, skippedCount] = [bytes, at];
+      damaged = bytes;
+      skippedCount = at;
       await map().then(
         ({ outsideHost }) => expect(outsideHost).toMatch(/^\d+\.\d+\.\d+\.\d+$/),
         (error: unknown) => expect(error).toBeInstanceOf(MappingError),

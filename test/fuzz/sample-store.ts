@@ -79,7 +79,8 @@ export async function sampleOf(type: StoreType): Promise<Sample> {
     world.genesis,
     ...[invite, admit, child, named, raised, unsigned(one), next, two, three, forked, merge, poison, floats],
   ];
-  const [log, state] = [memoryLog(world), memoryState(type)];
+  const log = memoryLog(world);
+  const state = memoryState(type);
   await world.storeBeforeCatchUp({ log, state, clock }).ingest(offered.slice(1));
   const rows = [...rowsOf("log", log, LOG_TABLES), ...rowsOf("state", state, stateTables(type))];
   return { type, world, rows, offered };

@@ -71,7 +71,8 @@ export class SystemScript {
   /** With `root`, it is a child store, whose steps follow those of the root. `kind` is that of Ann's key. */
   constructor({ root, kind }: { root?: SystemScript; kind?: keyof typeof KINDS } = {}) {
     this.#root = root;
-    const [id, author] = [makeId(hlcFromMs(1), sha256(utf8("genesis"))), keyOf("ann")];
+    const id = makeId(hlcFromMs(1), sha256(utf8("genesis")));
+    const author = keyOf("ann");
     this.genesis = { id, author, schema: 1, root: root === undefined, kind: kind && KINDS[kind] };
     const indexOf = (wanted: Uint8Array) => this.steps.findIndex((step) => equalBytes(step.id, wanted));
     this.context = {
@@ -149,7 +150,9 @@ export class SystemScript {
   /** `signer=` forges a consent, a proof or a notice, and `dated=` the date that a use has signed. */
   #opOf(author: string, [verb, name = "", roleName]: readonly string[], options: Options): Op {
     const { genesisHash } = this;
-    const [member, role, signer] = [keyOf(name), roleOf(roleName), signerOf(options["signer"] ?? name)];
+    const member = keyOf(name);
+    const role = roleOf(roleName);
+    const signer = signerOf(options["signer"] ?? name);
     const nonce = nonceOf(options["nonce"]!);
     const after = concatBytes(...(options["after"]?.split(",").map((each) => this.revocationOf(each)) ?? []));
     const secretHash = options["invite"] === undefined ? NOTHING : inviteIdOf(options["invite"]);

@@ -34,7 +34,9 @@ function hosted() {
   const names = ["ann", "ben", "phone"];
   const world = devicesOn(network, { names, types: [kvstore], activity: new Activity() });
   onTestFinished(() => world.close());
-  const [ann, ben, phone] = [world.devices[0]!, world.devices[1]!, world.devices[2]!];
+  const ann = world.devices[0]!;
+  const ben = world.devices[1]!;
+  const phone = world.devices[2]!;
   return {
     host,
     newHost,

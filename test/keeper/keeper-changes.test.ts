@@ -20,7 +20,8 @@ const notMoved = (advice: string) => ["members-not-moved", { members: "ben" }, a
 async function scene(mesh: Mesh) {
   mesh.keeper().start();
   mesh.keeper("next").start();
-  const [ann, ben] = [await appOn(mesh, "ann"), await appOn(mesh, "ben")];
+  const ann = await appOn(mesh, "ann");
+  const ben = await appOn(mesh, "ben");
   mesh.cut(mesh.device("ann"), mesh.device("ben"));
   const team = await ann.create({ name: "flat", token: mesh.keeper().token() });
   const his = await ben.join(await team.invite({ role: "writer" }), { name: "ben" });

@@ -45,7 +45,8 @@ it.each(WAYS)(`recovers ${NAMES.length} times with %s`, LONG, async (way) => {
     expect(failures).toEqual([]);
     return account!.warnings;
   };
-  const [retired, reader] = [[] as string[], mesh.device(NAMES[0]!)];
+  const retired = [] as string[];
+  const reader = mesh.device(NAMES[0]!);
   for (const [at, name] of NAMES.entries()) {
     mesh.skip(60_000);
     const device = await started(mesh, name);

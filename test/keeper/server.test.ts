@@ -66,7 +66,8 @@ it.runIf(mayMount)(
     ]);
     onTestFinished(() => void holder.stdin.end());
     await once(holder.stdout, "data");
-    const [outside, port] = [`/proc/${holder.pid}/root${disk}`, await freePort()];
+    const outside = `/proc/${holder.pid}/root${disk}`;
+    const port = await freePort();
     const wrapper = ["nsenter", `--target=${holder.pid}`, "--user", "--mount", "--preserve-credentials"];
     const keeper = await started(
       new KeeperDaemon({ directory: join(disk, "keeper"), wrapper, flags: ["--metrics", `${port}`] }),

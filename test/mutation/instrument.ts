@@ -62,7 +62,8 @@ export async function instrument(paths: readonly string[]): Promise<Instrumented
     sources: Object.fromEntries(changed.map(({ name, content }) => [name, content])),
     mutants: mutants.flatMap(({ id, fileName: file, mutatorName, replacement, location }) => {
       const text = texts.get(file)!;
-      const [start, end] = [offsetOf(text, location.start), offsetOf(text, location.end)];
+      const start = offsetOf(text, location.start);
+      const end = offsetOf(text, location.end);
       const original = text.slice(start, end);
       if (mutatorName === "StringLiteral" && isWording(original)) return [];
       const hash = createHash("sha256").update([start, end, replacement, text].join()).digest("base64");

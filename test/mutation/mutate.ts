@@ -38,7 +38,8 @@ async function main(): Promise<boolean> {
   for (const name of positionals.length > 0 ? positionals : Object.keys(SUBJECTS)) {
     const parts = SUBJECTS[name];
     if (parts === undefined) throw new Error(`no subject named "${name}"; see pnpm mutate --help`);
-    let [count, killedCount] = [0, 0];
+    let count = 0;
+    let killedCount = 0;
     for (const part of parts) {
       const { mutants, survivors } = await tryPart(part);
       for (const survivor of survivors) console.log(describe(survivor));

@@ -55,7 +55,8 @@ export default class MutationRunner extends TestRunner {
     const file = files.pop()!;
     // Reports to the main process would cost more than most tests.
     Object.assign(this, { onTaskUpdate: undefined });
-    [this.#files, this.#tests] = [files, testsIn(file)];
+    this.#files = files;
+    this.#tests = testsIn(file);
     const failure = failureOf(file);
     if (failure !== undefined) return writeNote({ kind: "failed", message: failure });
     this.#steps = job.trials === undefined ? measure(this.#tests) : tryAll(job.trials);
@@ -73,7 +74,8 @@ export default class MutationRunner extends TestRunner {
     const next = this.#steps!.next(failure);
     if (next.done === true) return allow(LOADING);
     const test = this.#tests[next.value]!;
-    [this.#running, uncaught] = [test, undefined];
+    this.#running = test;
+    uncaught = undefined;
     for (let task = test; task !== test.file; task = task.suite ?? test.file) {
       (task.suite ?? test.file).tasks = [task];
       delete task.result;
@@ -94,7 +96,8 @@ function* measure(tests: readonly RunnerTask[]): Steps {
     const failure = yield index;
     if (failure !== undefined) return writeNote({ kind: "failed", message: `${fullName}: ${failure}` });
     const after = timesNow();
-    const [processorMs, idleMs] = [after.processorMs - before.processorMs, after.idleMs - before.idleMs];
+    const processorMs = after.processorMs - before.processorMs;
+    const idleMs = after.idleMs - before.idleMs;
     const hits = coverage.perTest[switches.currentTestId] ?? {};
     writeNote({ kind: "measured", test: { index, processorMs, idleMs }, hits });
   }

@@ -139,7 +139,9 @@ it("builds the engine once for the worker, and once for browsers without one", (
 
 describeInEngines("a JSON type", ({ open }) => {
   const built = () => filesIn(join(cwd, "dist"));
-  const [hers, his, keeper] = [new Site(built), new Site(built), new KeeperForPages()];
+  const hers = new Site(built);
+  const his = new Site(built);
+  const keeper = new KeeperForPages();
   const create = (): string => `team = await app.create({ name: "flat", token: "${keeper.token()}" });`;
 
   async function visit(url: string): Promise<Tab> {
@@ -149,7 +151,8 @@ describeInEngines("a JSON type", ({ open }) => {
   }
 
   it("syncs between built pages, in their workers", async () => {
-    const [ann, ben] = [await visit(hers.url()), await visit(his.url())];
+    const ann = await visit(hers.url());
+    const ben = await visit(his.url());
     const invite = await run<string>(
       ann,
       `${create()} await addPoints(team, 5); await team.confirmed(); return team.invite()`,

@@ -51,10 +51,8 @@ beforeAll(async () => {
 afterAll(() => void vi.unstubAllEnvs());
 
 async function logIn(name: string): Promise<void> {
-  const [headers, body] = [
-    { "content-type": "application/json" },
-    JSON.stringify({ name, password: "secret" }),
-  ];
+  const headers = { "content-type": "application/json" };
+  const body = JSON.stringify({ name, password: "secret" });
   const answer = await fetch(`${registry}-/user/org.couchdb.user:${name}`, { method: "PUT", headers, body });
   const { token } = (await answer.json()) as { token: string };
   writeFileSync(

@@ -8,7 +8,8 @@ import { addPrograms, itRunsPrograms, LIBRARIES } from "./shared-stories.ts";
 
 const BUN = `@oven/bun-linux-${process.arch === "arm64" ? "aarch64" : "x64"}`;
 const folder = suiteDirectory();
-const [project, withoutQuic] = [join(folder, "project"), join(folder, "without-quic")];
+const project = join(folder, "project");
+const withoutQuic = join(folder, "without-quic");
 const bun = join(project, "node_modules", BUN, "bin/bun");
 
 beforeAll(async () => {

@@ -67,7 +67,8 @@ export function itRunsPrograms(tried: Runtime, linuxProject: string): void {
   it("refuses a second process, and after a kill has each acknowledged write and its state", async () => {
     const folder = temporaryDirectory();
     const stateMade = () => statSync(join(folder, "store/state/state.db"), { bigint: true }).birthtimeNs;
-    let [acknowledged, made] = [0, 0n];
+    let acknowledged = 0;
+    let made = 0n;
     for (const wanted of [30, 150, 300]) {
       const writer = start(tried, folder, "count-up.mjs", "store");
       expect(Number((await lineOf(writer, "found ")).slice(6))).toBeGreaterThanOrEqual(acknowledged);

@@ -22,7 +22,8 @@ it("Windows packs the same files as Linux", { timeout: 900_000 }, async () => {
   const env = {
     ESBUILD_BINARY_PATH: windowsPath(join(cwd, "tools/node_modules/@esbuild/win32-x64/esbuild.exe")),
   };
-  const [onWindows, onLinux] = [join(cwd, "on windows"), join(cwd, "on linux")];
+  const onWindows = join(cwd, "on windows");
+  const onLinux = join(cwd, "on linux");
   await outputOf(windows.node(PROGRAM, windowsPath(onWindows), ...NAMES), windows.in(cwd, env));
   await outputOf([process.execPath, PROGRAM, onLinux, ...NAMES], { cwd });
   const tarballs = readdirSync(onLinux);

@@ -16,7 +16,8 @@ import { adaptLmdb, WindowsMachine, windowsPath } from "./wine/windows-machine.t
 
 const root = join(import.meta.dirname, "../..");
 const folder = suiteDirectory();
-const [project, onLinux] = [join(folder, "my project"), join(folder, "linux")];
+const project = join(folder, "my project");
+const onLinux = join(folder, "linux");
 const windows = new WindowsMachine(folder);
 const lattice = (...words: string[]) =>
   windows.node(join(project, "node_modules/@lattice/cli/dist/lattice.js"), ...words);
@@ -128,7 +129,8 @@ describe("the command", () => {
 
   it("runs a member of a cluster, which survives a kill and restores a snapshot", async () => {
     const { start, answer, home } = newUser();
-    const [client, peer] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
+    const client = `127.0.0.1:${await freePort()}`;
+    const peer = `127.0.0.1:${await freePort()}`;
     const member = (data: string) => ["--name", "n1", "--data", data, "--initial", `n1=${peer}`];
     const started = async (data: string) => {
       const program = start("cluster", "start", ...member(data), "--client", client, "--peer", peer);

@@ -91,7 +91,8 @@ describe("a node", { concurrent: !IS_MEASURING }, () => {
   });
 
   test("explains a lost member, and remembers the address from peer connect", async ({ internet }) => {
-    const [home, other] = [await internet.home(), await internet.home()];
+    const home = await internet.home();
+    const other = await internet.home();
     const [ann, ben] = await Promise.all([internet.member("ann", home), internet.member("ben", home)]);
     await ann.share(ben);
     expect((await ann.run(["peer", "invite"])).err).toContain("only within this network");

@@ -51,7 +51,8 @@ describe("two members meet", { concurrent: !IS_MEASURING }, () => {
   });
 
   test("behind two routers without a third member, if one port is forwarded", async ({ internet }) => {
-    const [home, other] = [await internet.home(), await internet.home()];
+    const home = await internet.home();
+    const other = await internet.home();
     const [ann, ben] = await Promise.all([
       internet.member("ann", home, "--announce", `${home.outside}:4000`),
       internet.member("ben", other),

@@ -12,11 +12,13 @@ const SUCCESSORS = effort(["fourth", "fifth"], ["fourth", "fifth", "sixth"]);
 
 test("no key, row or file is lost when machines die", { timeout: 900_000 }, async ({ internet }) => {
   const home = await internet.home();
-  const [paper, backup] = [join(internet.directory, "paper"), join(internet.directory, "backup")];
+  const paper = join(internet.directory, "paper");
+  const backup = join(internet.directory, "backup");
   const phrase = ["--phrase-file", paper];
   const authors: string[] = [];
   const write = async (machine: Member): Promise<void> => {
-    const [{ name }, path] = [machine, join(internet.directory, "photo")];
+    const { name } = machine;
+    const path = join(internet.directory, "photo");
     writeFileSync(path, photoOf(name));
     await machine.answer("--team", "notes", "put", name, "was here");
     await machine.answer("--team", "notes", "put", `${name}.jpg`, `@${path}`);
@@ -36,7 +38,8 @@ test("no key, row or file is lost when machines die", { timeout: 900_000 }, asyn
     await write(dying);
     await copied(dying, alive);
     await destroy(dying);
-    const [source, next] = [alive.at(-1)!, await internet.member(name, home)];
+    const source = alive.at(-1)!;
+    const next = await internet.member(name, home);
     if (name === "fifth")
       await next.answer("account", "recover", `${source.host}:${await source.port()}`, ...phrase);
     else await link(source, next);

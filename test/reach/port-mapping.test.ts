@@ -56,10 +56,8 @@ test.concurrent.for([
     expect(await forwarded()).toEqual([]);
 
     // Ben's router forwards nothing.
-    const [text, remedy] = [
-      "the router 192.168.5.1 does not answer requests to forward a port",
-      "turn on UPnP",
-    ];
+    const text = "the router 192.168.5.1 does not answer requests to forward a port";
+    const remedy = "turn on UPnP";
     await until(async () =>
       expect(await ben.answer("node", "doctor")).toMatch(
         new RegExp(`warning +port mapping +${text}\n +→ ${remedy}`),

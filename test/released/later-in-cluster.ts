@@ -34,7 +34,8 @@ export function itGoesOnInCluster(
   it(`a cluster member of ${release} is compacted, saved and replaced`, async () => {
     const directory = temporaryDirectory();
     unpackReleasedData(release, directory);
-    const [old, restored] = [await LoneProcess.create(WITHOUT_INITIAL), await LoneProcess.create(CURRENT)];
+    const old = await LoneProcess.create(WITHOUT_INITIAL);
+    const restored = await LoneProcess.create(CURRENT);
     renameSync(join(directory, "n1"), old.dataDirectory);
     old.start();
     await until(async () => expect(await ask(old, "status")).toMatch(/cluster version 4$/));

@@ -7,7 +7,8 @@ import { expectSame, IN_PROCESS, newNode, startNode } from "../harness/daemons/i
 
 describe("nodes of today and of the releases", () => {
   it("use each other's invites, and share writes with a spanning tree between them", async () => {
-    const [eve, fay] = [newNode({ release: "0.1" }), newNode({ release: "0.1" })];
+    const eve = newNode({ release: "0.1" });
+    const fay = newNode({ release: "0.1" });
     const released = releasesFrom("0.2").map((release) => newNode({ release }));
     const [ann, ...others] = [newNode(IN_PROCESS), newNode(IN_PROCESS), newNode(IN_PROCESS), ...released];
     const all = [eve, fay, ann, ...others];
@@ -69,10 +70,8 @@ describe("nodes of today and of the releases", () => {
     const tooOld = await late.run(["join", token]);
     expect(tooOld.err).toContain("this store needs a newer Lattice: update, then join again");
     await Promise.all([late.stop(), eve.stop()]);
-    const [updated, joining] = [
-      newNode({ ...IN_PROCESS, directory: eve.dataDirectory }),
-      newNode({ ...IN_PROCESS, directory: late.dataDirectory }),
-    ];
+    const updated = newNode({ ...IN_PROCESS, directory: eve.dataDirectory });
+    const joining = newNode({ ...IN_PROCESS, directory: late.dataDirectory });
     await Promise.all([updated.start(), joining.start()]);
     await joining.answer("join", token);
     const all = await ann.answer("list");

@@ -19,7 +19,8 @@ describe("nodes of today and of the releases", () => {
   it.each(["0.1", "0.3"] as const)(
     "meet by an invite with addresses for pages, on release %s",
     async (release) => {
-      const [node, old] = [newNode(), newNode({ release })];
+      const node = newNode();
+      const old = newNode({ release });
       await Promise.all([node.start("--browsers", "--announce", "wss://localhost:1/sync"), old.start()]);
       const { addresses } = await node.json<{ addresses: string[] }>("node", "status");
       expect(
@@ -38,7 +39,8 @@ describe("nodes of today and of the releases", () => {
   it.each(effort(RETURNS.slice(0, 2), [...RETURNS]))(
     "bring the creator back after a lost disk, by $way from $release",
     async ({ way, release, shown }) => {
-      const [ann, eve] = [newNode(IN_PROCESS), newNode({ release })];
+      const ann = newNode(IN_PROCESS);
+      const eve = newNode({ release });
       await Promise.all([ann.start(), eve.start()]);
       await ann.answer("store", "create", "--root");
       await ann.answer("put", "a", "1");
@@ -55,7 +57,8 @@ describe("nodes of today and of the releases", () => {
   );
 
   it("never show a file as a value on release 0.1, which waits for its update", async () => {
-    const [ann, eve] = [newNode(IN_PROCESS), newNode({ release: "0.1" })];
+    const ann = newNode(IN_PROCESS);
+    const eve = newNode({ release: "0.1" });
     await Promise.all([ann.start(), eve.start()]);
     await ann.answer("store", "create", "--root");
     const content = "x".repeat(600_000);
@@ -71,7 +74,9 @@ describe("nodes of today and of the releases", () => {
   });
 
   it("agree on a revocation after release 0.1 is updated, which relays until then", async () => {
-    const [ann, ben, cara] = [newNode(IN_PROCESS), newNode(IN_PROCESS), newNode(IN_PROCESS)];
+    const ann = newNode(IN_PROCESS);
+    const ben = newNode(IN_PROCESS);
+    const cara = newNode(IN_PROCESS);
     const eve = newNode({ release: "0.1" });
     await Promise.all([ann, ben, cara, eve].map((node) => node.start()));
     await Promise.all([eve.answer("node", "set-name", "eve"), cara.answer("node", "set-name", "cara")]);

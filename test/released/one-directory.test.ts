@@ -46,7 +46,8 @@ const owners = {
     list: ["list"],
   }),
   member: async (directory: string): Promise<Owner> => {
-    const [client, peer] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
+    const client = `127.0.0.1:${await freePort()}`;
+    const peer = `127.0.0.1:${await freePort()}`;
     const place = ["--data", directory, "--client", client, "--peer", peer];
     return {
       lock: join(directory, "LOCK"),

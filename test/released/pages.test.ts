@@ -29,7 +29,8 @@ function appOf(build: Release | "today"): Promise<PageFiles> {
 describe.each(sampleOf(releasesFrom("0.2"), ["0.2"]))("beside release %s", (release) => {
   describeInBrowser("a site that is updated", () => {
     const node = sharedNode({ flags: ["--browsers"] });
-    const [site, browser] = [new Site(), new Profile({ canGoOffline: true })];
+    const site = new Site();
+    const browser = new Profile({ canGoOffline: true });
     let page: Page;
 
     async function deploy(code: "released" | "today's"): Promise<void> {
@@ -112,7 +113,8 @@ describe.each(sampleOf(releasesFrom("0.2"), ["0.2"]))("beside release %s", (rele
       // A worker saves large tables in another form than the main thread.
       const worker =
         release === "0.2" ? "" : `worker: () => new Worker("/worker.program.js", { type: "module" })`;
-      const [database, large] = [`{ database: "large", ${worker} }`, `"large ".repeat(60_000)`];
+      const database = `{ database: "large", ${worker} }`;
+      const large = `"large ".repeat(60_000)`;
       const tab = await openTab("released");
       await run(tab, `notes = await lattice.join("${invite}", ${database})`);
       await node.stop();
@@ -140,10 +142,8 @@ describe.each(sampleOf(releasesFrom("0.2"), ["0.2"]))("beside release %s", (rele
     });
 
     it("joins a node of that release, and reaches one of 0.1 through it", async () => {
-      const [second, first] = [
-        newNode({ release, hasTodaysCommands: release !== "0.2" }),
-        newNode({ release: "0.1" }),
-      ];
+      const second = newNode({ release, hasTodaysCommands: release !== "0.2" });
+      const first = newNode({ release: "0.1" });
       await Promise.all([second.start("--browsers"), first.start()]);
       await second.answer("store", "create", "old", "--root");
       await second.admit(first);
@@ -198,7 +198,9 @@ describe.each(sampleOf(releasesFrom("0.3"), ["0.3"]))("beside release %s", (rele
     // Each origin is a member of its own.
     const annSite = new Site(() => appOf(release));
     const benSite = new Site(() => annSite.files);
-    const [keeper, node, browser] = [new KeeperForPages(), sharedNode(IN_PROCESS), new Profile()];
+    const keeper = new KeeperForPages();
+    const node = sharedNode(IN_PROCESS);
+    const browser = new Profile();
     let ann: Page;
     let ben: Page;
 

@@ -5,7 +5,8 @@ import { until } from "../harness/until.ts";
 
 describe("a store with people", () => {
   it("pauses on both releases, which say so, and is right after their update", async () => {
-    const [ann, phone] = [newNode(IN_PROCESS), newNode(IN_PROCESS)];
+    const ann = newNode(IN_PROCESS);
+    const phone = newNode(IN_PROCESS);
     const old = [newNode({ release: "0.1" }), newNode({ release: "0.2" })];
     await Promise.all([ann, phone, ...old].map((node) => node.start()));
     await ann.answer("node", "set-name", "ann");

@@ -6,13 +6,12 @@ describe("a store with a window", () => {
   it.each(["0.1", "0.2"] as const)(
     "stays closed on release %s, whose root goes on, and opens after the update",
     async (release) => {
-      const [ann, old] = [newNode(IN_PROCESS), newNode({ release })];
+      const ann = newNode(IN_PROCESS);
+      const old = newNode({ release });
       await Promise.all([ann.start(), old.start()]);
-      const [team, oldTeam, notes] = [
-        new SharedStore(ann, "team"),
-        new SharedStore(old, "team"),
-        new SharedStore(ann, "notes"),
-      ];
+      const team = new SharedStore(ann, "team");
+      const oldTeam = new SharedStore(old, "team");
+      const notes = new SharedStore(ann, "notes");
       await ann.answer("store", "create", "team", "--root");
       await team.admit(oldTeam);
       await team.answer("store create notes --window 1h");

@@ -13,7 +13,8 @@ const newFile = () => join(temporaryDirectory(), "soak.jsonl");
 
 /** One run with time for twelve jobs. */
 function soak(file: string, resultOf: (job: Job) => Partial<JobResult> = () => ({})): Job[] {
-  const [journal, jobs] = [new Journal(file), [] as Job[]];
+  const journal = new Journal(file);
+  const jobs = [] as Job[];
   const progress = () => jobs.length / 12;
   for (const job of scheduleJobs({ work: all, journal, progress, nextSeed: () => jobs.length })) {
     journal.add({ ...job, commit: "", seconds: 300, result: "passed", failed: [], ...resultOf(job) });

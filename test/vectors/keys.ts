@@ -42,7 +42,8 @@ export function keys(): Json {
   };
   const origin = { storeId: storeIdOf(named("child")), author: recipients[0]!.identity };
   const payloads = ["", "a payload"].map((text) => {
-    const [plain, corrected] = [utf8(text), utf8(`${text}, corrected`)];
+    const plain = utf8(text);
+    const corrected = utf8(`${text}, corrected`);
     const sealed = key.seal(plain, origin, fixed(`nonce of ${text}`));
     return { ...origin, plain, sealed, corrected, resealed: key.reseal(sealed, corrected, origin) };
   });

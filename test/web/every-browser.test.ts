@@ -29,7 +29,8 @@ describeInEngines(
   "the main jobs",
   ({ home, open }) => {
     const host = sharedNode({ hasPage: true, flags: ["--browsers"] });
-    const [site, todoSite] = [new Site(), new Site(() => builtExample("todo-page"))];
+    const site = new Site();
+    const todoSite = new Site(() => builtExample("todo-page"));
     let tab: Tab;
 
     const onNode = (...words: string[]): Promise<string> => host.answer(...words, "--store", "notes");

@@ -19,7 +19,8 @@ export class KeeperForPages {
   constructor(optionsFor: (port: number) => Options | Promise<Options> = () => ({})) {
     beforeAll(async () => {
       this.dataDirectory = mkdtempSync(join(tmpdir(), "lattice-keeper-"));
-      [this.port, this.#nodePort] = [await freePort(), await freePort()];
+      this.port = await freePort();
+      this.#nodePort = await freePort();
       this.#options = await optionsFor(this.port);
       await this.start();
     });

@@ -384,14 +384,12 @@ function explanationOf(key: string): daemon.ExplainReply {
       seen: [{ author: new Uint8Array(32).fill(author), name: "alice", seq: 6n }],
       ...fields,
     });
-  const [first, second] = [
-    head(0xb, {
-      authorName: "bob",
-      value: Buffer.from("blue"),
-      unseenHashes: [new Uint8Array(32).fill(0xaa)],
-    }),
-    head(0xa, { authorName: "alice", unseenHashes: [new Uint8Array(32).fill(0xbb)] }),
-  ];
+  const first = head(0xb, {
+    authorName: "bob",
+    value: Buffer.from("blue"),
+    unseenHashes: [new Uint8Array(32).fill(0xaa)],
+  });
+  const second = head(0xa, { authorName: "alice", unseenHashes: [new Uint8Array(32).fill(0xbb)] });
   const keep = (digits: string) => ({
     method: "Resolve",
     message: ResolveRequest.toBinary(ResolveRequest.create({ key: Buffer.from(key), head: digits })),

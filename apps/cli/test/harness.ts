@@ -72,7 +72,8 @@ export function temporaryDirectory(): string {
 export function start(argv: readonly string[], options: RunOptions = {}): Run {
   const node = options.node ?? new FakeNode();
   const dataDirectory = options.env?.["LATTICE_DATA"] ?? temporaryDirectory();
-  const [input, output] = [new Input(), new Sink()];
+  const input = new Input();
+  const output = new Sink();
   const errors = options.merge === true ? output : new Sink();
   const handlers = new Map<SignalName, Set<() => void>>();
   if (options.terminal === undefined) input.end(options.input ?? "");

@@ -8,7 +8,8 @@ it("counts only a whole export that ran to its end, for all stores in it", async
   await using node = await RealNode.open();
   const { store } = node.client;
   const lastOf = async (name: string): Promise<bigint> => (await store.status({ store: name })).lastBackupMs;
-  const [full, later] = [join(temporaryDirectory(), "full"), join(temporaryDirectory(), "later")];
+  const full = join(temporaryDirectory(), "full");
+  const later = join(temporaryDirectory(), "later");
   await store.create({ name: "main" });
   await store.create({ name: "child", parent: "main" });
 

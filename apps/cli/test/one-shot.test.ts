@@ -198,7 +198,8 @@ describe("a single command", () => {
 
   test("keeps its exit code when its output is no longer read", async () => {
     const node = nodeWithStore();
-    const [gone, there] = [start(["get", "nothing"], { node }), start(["put", "a", "b"], { node })];
+    const gone = start(["get", "nothing"], { node });
+    const there = start(["put", "a", "b"], { node });
     for (const each of [gone, there]) each.stopReading();
     expect(await Promise.all([gone.exit, there.exit])).toEqual([1, 0]);
   });

@@ -330,7 +330,8 @@ describe("a column of numbers with a few texts", () => {
     ["1,234.50", "--decimal point", 1234.5],
     ["1'234", "--decimal point", 1234],
   ])("names the cell %s, and the flag that reads it", async (cell, flag, n) => {
-    const [name, content] = [`cell${cell.length}`, `k,n\na,1.5\nb,"${cell}"\nc,3\n`];
+    const name = `cell${cell.length}`;
+    const content = `k,n\na,1.5\nb,"${cell}"\nc,3\n`;
     const { notes, values } = await imported(name, content);
     expect(notes).toContain(`column "n" stays text, because "${cell}" in line 3 is not a number; ${flag}`);
     expect(values[1]).toEqual({ k: "b", n: cell });

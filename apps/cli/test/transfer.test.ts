@@ -82,7 +82,8 @@ describe("signed exports", () => {
 
   it("never replace a file by accident, and leave nothing behind after an error", async () => {
     const directory = temporaryDirectory();
-    const [first, second] = [join(directory, "1"), join(directory, "2")];
+    const first = join(directory, "1");
+    const second = join(directory, "2");
     await node.run(["store", "export", first]);
     expect((await node.run(["store", "export", first])).err).toContain("already exists");
     expect((await node.run(["store", "export", first, "--force", "--since", first])).code).toBe(2);
@@ -175,11 +176,9 @@ describe("CSV", () => {
         (await node.run([...store, "store", "export", "-", "--format", ...flags])).out;
       const cellsOf = (text: string): string[] =>
         parse(text, { delimiter: format === "csv" ? "," : "\t" }).flat();
-      const [guarded, bare, before] = [
-        await exported(format),
-        await exported(format, "--bare"),
-        await exported("jsonl"),
-      ];
+      const guarded = await exported(format);
+      const bare = await exported(format, "--bare");
+      const before = await exported("jsonl");
       expect(cellsOf(guarded).filter((cell) => /^(\t|\s*[=+@＝-])/.test(cell))).toEqual(["-5.5", "-5.5"]);
       expect(cellsOf(guarded)).toEqual(expect.arrayContaining(["'=A1*2", "'+1 555", "'+/8="]));
       expect(cellsOf(bare)).toEqual(expect.arrayContaining(values));
@@ -285,7 +284,8 @@ describe("plain files", () => {
   });
 
   it.each(["jsonl", "csv", "tsv"])("bring back any bytes as %s", async (format) => {
-    const [from, to] = [newPrefix(), newPrefix()];
+    const from = newPrefix();
+    const to = newPrefix();
     const hex = (text: string): string => Buffer.from(text).toString("hex");
     const samples = [
       "ff00",

@@ -20,7 +20,8 @@ it("takes the first letter or digit of a name as its initial", () => {
 });
 
 it("calls encrypted roots teams, and does not count their children", () => {
-  const [team, plain] = [daemon.Store.create({ encrypted: true }), daemon.Store.create()];
+  const team = daemon.Store.create({ encrypted: true });
+  const plain = daemon.Store.create();
   const data = { ...team, parentId: Uint8Array.of(1) };
   expect([[], [team, data], [plain], [plain, team]].map(listTitle)).toEqual([
     "Teams",

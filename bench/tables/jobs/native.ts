@@ -27,7 +27,8 @@ export async function native(stage: Stage, language: keyof typeof LANGUAGES): Pr
   const folder = stage.newFolder();
   mkdirSync(folder);
   await unpack(folder);
-  const [{ Member }, token] = [await compile(folder), await stage.token()];
+  const { Member } = await compile(folder);
+  const token = await stage.token();
   const newPhone = (): NativeMember => new NativeMember(stage.newFolder(), (own) => [...Member, own, token]);
 
   const count = stage.scaled(10_000 / BATCH_COUNT) * BATCH_COUNT;

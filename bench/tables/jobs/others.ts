@@ -51,7 +51,8 @@ async function tinybase(count: number): Promise<Figures> {
   const { createMergeableStore } = createRequire(`${folder}/`)("tinybase/mergeable-store") as {
     createMergeableStore: () => MergeableStore;
   };
-  const [store, copy] = [createMergeableStore(), createMergeableStore()];
+  const store = createMergeableStore();
+  const copy = createMergeableStore();
   let saved = "";
   const batches = makeBatches(count);
   const importMs = await ownMs(() => {
@@ -70,7 +71,8 @@ async function tinybase(count: number): Promise<Figures> {
 async function loro(count: number): Promise<Figures> {
   installLibraries();
   const library = requireLibrary<{ LoroDoc: new () => LoroDoc; LoroMap: new () => LoroMap }>("loro-crdt");
-  const [doc, copy] = [new library.LoroDoc(), new library.LoroDoc()];
+  const doc = new library.LoroDoc();
+  const copy = new library.LoroDoc();
   let saved: Uint8Array = new Uint8Array();
   const batches = makeBatches(count);
   const importMs = await ownMs(() => {

@@ -6,7 +6,8 @@ import { jsonBytes } from "../tickets.ts";
 
 export async function page(stage: Stage): Promise<void> {
   if (!stage.options.hasPage) return;
-  const [few, many] = [stage.scaled(200), stage.scaled(20_000)];
+  const few = stage.scaled(200);
+  const many = stage.scaled(20_000);
   const team = await stage.snapshot(many);
   await using own = await stage.tab("lattice");
   await using sqlite = await stage.tab("sqlite");

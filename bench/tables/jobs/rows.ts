@@ -7,7 +7,8 @@ import { jsonBytes } from "../tickets.ts";
 type Goals = Partial<Record<"import" | "checkpoint" | "memory" | "search", string>>;
 
 export async function rows(stage: Stage, count: number, goals: Goals): Promise<void> {
-  const [team, sqlite] = [await stage.snapshot(count), await stage.sqlite(count)];
+  const team = await stage.snapshot(count);
+  const sqlite = await stage.sqlite(count);
   const { imported, checkpoint } = team;
   const json = { peer: ["the JSON", jsonBytes(count)] } as const;
   printTime(`import ${counted(count)} rows`, imported.ms, {

@@ -5,7 +5,8 @@ import { counted, printMicroseconds, printTime } from "../print.ts";
 import type { Stage } from "../stage.ts";
 
 export async function snapshot(stage: Stage): Promise<void> {
-  const [few, many] = [stage.scaled(200), stage.scaled(20_000)];
+  const few = stage.scaled(200);
+  const many = stage.scaled(20_000);
   const [small, large] = await inTurns(stage.options.roundCount, [few, many], async (count) =>
     member.join({ ...(await stage.snapshot(count)), folder: stage.newFolder() }),
   );

@@ -24,7 +24,8 @@ export async function teams(stage: Stage): Promise<void> {
       peer: ["the only one", alone.ms],
       goal: "1.3 ×",
     });
-  const [one, many] = [await found(stage, 1), await found(stage, teamCount)];
+  const one = await found(stage, 1);
+  const many = await found(stage, teamCount);
   const inNode = await inTurns(roundCount, [one, many], async ({ folder, count }) => {
     const { openMs, firstQueryMs } = await member.start({ folder, count });
     return { ms: openMs + firstQueryMs };
@@ -40,9 +41,11 @@ export async function teams(stage: Stage): Promise<void> {
 }
 
 async function found(stage: Stage, teamCount: number): Promise<Founder> {
-  const [folder, token] = [stage.newFolder(), await stage.token()];
+  const folder = stage.newFolder();
+  const token = await stage.token();
   const device = deviceIn(folder);
-  const [all, invites]: [Desk[], string[]] = [[], []];
+  const all: Desk[] = [];
+  const invites: string[] = [];
   for (let at = 1; at <= teamCount; at++) {
     const team = await desk.create({ name: at === teamCount ? "desk" : `other-${at}`, token, device });
     invites.push(await team.invite());

@@ -13,7 +13,8 @@ type Edit = readonly [position: number, deletedCount: number, inserted?: string]
 /** Prints the bytes beyond those of joining a team with an empty text. */
 export async function text(stage: Stage): Promise<void> {
   const edits = editsOf(stage.options.trace, stage.scaled(20_000));
-  const [empty, full] = [await download(stage, []), await download(stage, edits)];
+  const empty = await download(stage, []);
+  const full = await download(stage, edits);
   printSize(`download a text after ${counted(edits.length)} edits`, full.bytes - empty.bytes, {
     peer: ["Yjs", full.yjsBytes],
     goal: "2 ×",
@@ -58,7 +59,8 @@ async function download(stage: Stage, edits: readonly Edit[]): Promise<{ bytes: 
       await editor.provider.flush();
     }
   });
-  const [typed, yjsBytes] = [body.toJSON(), Y.encodeStateAsUpdate(editor.doc).length];
+  const typed = body.toJSON();
+  const yjsBytes = Y.encodeStateAsUpdate(editor.doc).length;
   await editor.close();
   await team.confirmed();
   const invite = await team.invite();

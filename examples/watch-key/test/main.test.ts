@@ -26,7 +26,8 @@ interface Watching {
 function startExample(...words: string[]): Watching {
   const child = spawn(process.execPath, [...OPTIONS, MAIN, ...words], { stdio: ["ignore", "pipe", "pipe"] });
   onTestFinished(() => void child.kill("SIGKILL"));
-  let [said, errors] = ["", ""];
+  let said = "";
+  let errors = "";
   let look = (): void => undefined;
   child.stdout.on("data", (piece: Buffer) => {
     said += String(piece);

@@ -89,7 +89,8 @@ describe("activity", () => {
 
   it("lists an old write that arrives late, and marks it when it is cut", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await founder(mesh), await guest(mesh)];
+    const ann = await founder(mesh);
+    const ben = await guest(mesh);
     await ann.stop();
     await put(ben, "early");
     await ben.stop();

@@ -18,7 +18,8 @@ function keyStoreOf(items: Map<string, string>): KeyStore {
 }
 
 it("moves from the database into a new key store, and leaves that at a sign-out", async () => {
-  const [database, items] = [newDatabase(), new Map<string, string>()];
+  const database = newDatabase();
+  const items = new Map<string, string>();
   const seed = await loadSeed(database, undefined);
   expect(await loadSeed(database, keyStoreOf(items))).toEqual(seed);
   expect([[...items.values()], database.one("SELECT seed FROM device")]).toEqual([[toHex(seed)], null]);
@@ -28,7 +29,8 @@ it("moves from the database into a new key store, and leaves that at a sign-out"
 });
 
 it("is new for a new database, and leaves that of another one alone", async () => {
-  const [first, keyStore] = [newDatabase(), keyStoreOf(new Map())];
+  const first = newDatabase();
+  const keyStore = keyStoreOf(new Map());
   const seed = await loadSeed(first, keyStore);
   expect(await loadSeed(newDatabase(), keyStore)).not.toEqual(seed);
   expect(await loadSeed(first, keyStore)).toEqual(seed);
@@ -50,7 +52,8 @@ it.each([
   ["wrong", wrong, "identity-missing"],
   ["locked", locked, "failed-precondition"],
 ])("goes only by force, and only if it is lost: the key store is %s", async (_, other, code) => {
-  const [sqlite, keyStore] = [connect(":memory:"), keyStoreOf(new Map())];
+  const sqlite = connect(":memory:");
+  const keyStore = keyStoreOf(new Map());
   const load = () => loadSeed(new Database(sqlite), keyStore).then(toHex);
   const signOut = (force: boolean) =>
     nativeDevice({ sqlite, getRandomValues, keyStore: other })

@@ -36,13 +36,15 @@ function put(storage: Storage, key: string, value = utf8(key)): Promise<void> {
 
 describe("the database", () => {
   it("syncs a log before its flush resolves, and a state only with the next log", async () => {
-    const [sqlite, levels] = [connect(":memory:"), [] as unknown[]];
+    const sqlite = connect(":memory:");
+    const levels = [] as unknown[];
     const watched: Sqlite = (statement, values) => {
       if (statement === "COMMIT") levels.push(sqlite("PRAGMA synchronous", [])[0]![0]);
       return sqlite(statement, values);
     };
     const place = new StoreFiles(new Database(watched), "store").place();
-    const [log, state] = [place.openLog(), place.openState(LOG_TABLES)];
+    const log = place.openLog();
+    const state = place.openState(LOG_TABLES);
     levels.length = 0;
     await put(state, "a");
     await put(log, "a");

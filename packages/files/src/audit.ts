@@ -49,7 +49,9 @@ export class Audit {
   /** Reads every chunk, and fetches again what is damaged. */
   async check(signal: AbortSignal): Promise<FilesCheck> {
     const { host, blobs, notes, fetcher } = this.#options;
-    const [repaired, damaged, absent] = [[], [], []] as [Reference[], Reference[], Reference[]];
+    const repaired: Reference[] = [];
+    const damaged: Reference[] = [];
+    const absent: Reference[] = [];
     let intactCount = 0;
     for (const [key, reference] of host.references()) {
       const { file } = reference;

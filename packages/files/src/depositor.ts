@@ -39,7 +39,8 @@ export class Depositor {
 
   /** Each file that arrives wakes this, and each round asks about all the others. So rounds never overlap, and get ever rarer. */
   async #run(): Promise<void> {
-    [this.#isRunning, this.#isDue] = [true, false];
+    this.#isRunning = true;
+    this.#isDue = false;
     const isDone = await this.#deposit().finally(() => (this.#isRunning = false));
     if ((isDone && !this.#isDue) || this.#options.closing.aborted) return;
     this.#timer.start(this.#pauseMs);

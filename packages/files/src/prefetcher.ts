@@ -76,8 +76,10 @@ export class Prefetcher {
     } finally {
       this.#isRunning = false;
     }
-    if (this.#failed.size === 0) [this.#retryMs, this.problem] = [RETRY_MS_MIN, undefined];
-    else if (!closing.aborted && host.connected().length > 0) this.#timer.start(this.#retryMs);
+    if (this.#failed.size === 0) {
+      this.#retryMs = RETRY_MS_MIN;
+      this.problem = undefined;
+    } else if (!closing.aborted && host.connected().length > 0) this.#timer.start(this.#retryMs);
   }
 
   async #fetchWanted(): Promise<void> {

@@ -29,7 +29,8 @@ const SMALL = CONTENT.subarray(0, 1000);
 /** Ann has a file that the state refers to. */
 async function withFile(content: Uint8Array = CONTENT) {
   const team = new Team();
-  const [ann, ben] = [await team.add("ann"), await team.add("ben")];
+  const ann = await team.add("ann");
+  const ben = await team.add("ben");
   const file = await ann.put(content);
   team.refer(file);
   return { team, ann, ben, file };

@@ -122,9 +122,11 @@ export class KeeperProcess {
 
   /** All that is confirmed is in the engines already, so the clients need not wait until each team has closed. */
   async #close(): Promise<void> {
-    const [{ clock, transport, links }, { lease, tenures }] = [this.#options, this.#member];
+    const { clock, transport, links } = this.#options;
+    const { lease, tenures } = this.#member;
     for (const cancel of this.#timers.values()) cancel();
-    const [leaving, closing] = [transport.close(), this.keeper.close()];
+    const leaving = transport.close();
+    const closing = this.keeper.close();
     await withTimeout({ clock, timeoutMs: HANDOVER_MS }, (over) => Promise.race([closing, nextAbort(over)]));
     const ending = lease.end();
     tenures.endAll("the process stops");
@@ -173,7 +175,8 @@ export class KeeperProcess {
   }
 
   async #greet(): Promise<void> {
-    const [{ peers }, own] = [this.#member, this.#options.transport.addresses()];
+    const { peers } = this.#member;
+    const own = this.#options.transport.addresses();
     const stranger = (await peers.greet()).find(
       (theirs) => theirs.length > 0 && !theirs.some((each) => own.includes(each)),
     );
@@ -200,7 +203,8 @@ export class KeeperProcess {
 
   /** The clients, as the keeper or one of its teams sees them. */
   #transportOf(id: string | undefined): Transport {
-    const [{ transport }, tenure] = [this.#options, id && this.#member.tenures.get(id)];
+    const { transport } = this.#options;
+    const tenure = id && this.#member.tenures.get(id);
     const addresses = transport.addresses();
     return {
       self: transport.self,

@@ -5,11 +5,9 @@ import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts
 import { decodeFrame, encodeChange, encodeFrame, type Change } from "../src/frames/frame.ts";
 import { TeamDatabases } from "../src/frames/team-databases.ts";
 
-const [LOG, NEW, OLD] = [
-  "stores/s/intentions/log.db",
-  "stores/s/intentions/new.db",
-  "stores/s/intentions/archive-1.db",
-] as const;
+const LOG = "stores/s/intentions/log.db";
+const NEW = "stores/s/intentions/new.db";
+const OLD = "stores/s/intentions/archive-1.db";
 const put = (key: string, value = ""): Change => ["put", "witness", utf8(key), utf8(value)];
 const frameOf = (changes: Change[]) => encodeFrame(changes.map(encodeChange));
 

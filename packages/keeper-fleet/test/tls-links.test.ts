@@ -21,7 +21,8 @@ async function started(key = 1) {
 }
 
 async function linked() {
-  const [a, b] = [await started(), await started()];
+  const a = await started();
+  const b = await started();
   const open = async () => {
     const near = await a.open(b.address);
     await until(() => b.accepted.length > 0);
@@ -32,7 +33,8 @@ async function linked() {
 
 it.each([0, 1])("delivers all that side %i sends after the other has closed", async (side) => {
   const ends = await (await linked()).open();
-  const [sender, reader] = [ends[side]!, ends[1 - side]!];
+  const sender = ends[side]!;
+  const reader = ends[1 - side]!;
   await reader.close();
   expect([await allOf(sender.frames), sender.closed]).toEqual([[], false]);
   const frames = [1, 4 << 20, 3].map((length) => new Uint8Array(length).fill(7));
@@ -46,7 +48,8 @@ it.each([0, 1])(
   "lets side %i wait for a slow reader, without holding up another link, until an abort",
   async (side) => {
     const { open } = await linked();
-    const [ends, [near, far]] = [await open(), await open()];
+    const ends = await open();
+    const [near, far] = await open();
     let sentCount = 0;
     const sending = (async () => {
       for (; sentCount < 1_000; sentCount++) await ends[side]!.send(new Uint8Array(64 << 10));
@@ -71,7 +74,8 @@ it("keeps a link while thousands of others are aborted, and ends it when its pro
 });
 
 it("takes no link from another keeper, or from a client without the key", async () => {
-  const [own, other] = [await started(), await started(2)];
+  const own = await started();
+  const other = await started(2);
   expect(await allOf((await other.open(own.address)).frames)).toEqual([]);
   await once(connect(`https://${own.address}`, { rejectUnauthorized: false }), "error");
   expect(own.accepted).toEqual([]);
@@ -80,7 +84,8 @@ it("takes no link from another keeper, or from a client without the key", async 
 it("opens no link to a server that has a trusted certificate instead of the key", async () => {
   const read = (name: string) =>
     readFileSync(join(import.meta.dirname, "../../consensus/raft-net/test/certificates", name), "utf8");
-  const [trusted, onStream] = [getCACertificates(), vi.fn<() => void>()];
+  const trusted = getCACertificates();
+  const onStream = vi.fn<() => void>();
   setDefaultCACertificates([read("cluster.crt")]);
   const server = createSecureServer({ cert: read("member.crt"), key: read("member.key") }).on(
     "stream",

@@ -104,7 +104,8 @@ export class Keeper implements AsyncDisposable {
   }
 
   figures(): KeeperFigures {
-    const [accounts, { open, counts, diskRoomBytes }] = [this.#registry.accounts(), this.#teams];
+    const accounts = this.#registry.accounts();
+    const { open, counts, diskRoomBytes } = this.#teams;
     const unusable = this.#unusable.filter((id) => this.#options.disk.has(id));
     return {
       ...counts,
@@ -158,7 +159,8 @@ export class Keeper implements AsyncDisposable {
   }
 
   #calls(): TeamCalls {
-    const [registry, teams] = [this.#registry, this.#teams];
+    const registry = this.#registry;
+    const teams = this.#teams;
     const additions = new Additions(registry, teams, this.#options);
     return {
       ...hostCalls(registry, teams),

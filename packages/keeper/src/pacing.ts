@@ -68,10 +68,12 @@ export class Pacing {
     return ({ store, peer }) => {
       const clock = this.#clock;
       const debtNow = (): Debt => (store.roster.can(peer, "admin") ? ofAdmins : ofOthers);
-      let [start, debt] = [this.#now(), ofOthers];
+      let start = this.#now();
+      let debt = ofOthers;
       let end: (() => void) | undefined;
       const screen = (): true | Promise<boolean> => {
-        [start, debt] = [this.#now(), debtNow()];
+        start = this.#now();
+        debt = debtNow();
         const waitMs = Math.min(debt.resumeMs, this.#lastOfOthersMs(team) + AT_WORK_MS) - start.ms;
         if (waitMs <= 0) return true;
         return new Promise<boolean>((resolve) => {
@@ -118,7 +120,8 @@ export class Pacing {
       assertMayEnrol: ({ system }, key) => {
         const first = system.recoveryKeyOf(key);
         const name = bytesKey(system.personOf(key)) + (first && equalBytes(first, key) ? "phrase" : "");
-        const [debt, nowMs] = [debts.get(name) ?? newDebt(), steadyNow(this.#clock)];
+        const debt = debts.get(name) ?? newDebt();
+        const nowMs = steadyNow(this.#clock);
         if (Math.min(debt.paidMs, this.#lastOfOthersMs(team) + AT_WORK_MS) > nowMs) {
           const wait = durationText(Math.ceil((debt.paidMs - nowMs) / 60_000) * 60_000);
           throw new LatticeError(

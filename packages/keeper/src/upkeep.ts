@@ -119,7 +119,8 @@ export class Upkeep {
 
   /** With `sharesNothing`, it replaces a copy that is damaged. */
   async #copy(id: string, { sharesNothing = false } = {}): Promise<void> {
-    const [record, backup] = [this.#registry.get(id), this.#options.disk.backup!];
+    const record = this.#registry.get(id);
+    const backup = this.#options.disk.backup!;
     if (record === undefined || record.registrant !== undefined) return;
     await this.#openIfInDoubt(id);
     const isDamaged = this.#registry.get(id)!.damagedMs !== undefined;

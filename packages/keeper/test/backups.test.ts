@@ -99,7 +99,8 @@ it("a keeper that runs on a generation changes no other", async () => {
   const { ann, keeper } = await withBackups(mesh);
   await ann.stop();
   await mesh.until(() => keeper.figures().openTeamCount === 0, 150_000);
-  const [first, second] = [(await keeper.backUp()).generation!, (await keeper.backUp()).generation!];
+  const first = (await keeper.backUp()).generation!;
+  const second = (await keeper.backUp()).generation!;
   const content = () =>
     readdirSync(first, { recursive: true, withFileTypes: true })
       .flatMap((each) =>
@@ -123,7 +124,8 @@ it("a restore lets in no removed member, phrase or withdrawn invite, although no
   const { ann, keeper, invite } = await withBackups(mesh);
   const [ben, phrase] = await withPhrase(mesh, "ben");
   await joinTeam(ben, (await ann.client.store.invite(TEAM)).token);
-  const [cara, open] = [await invite("cara"), await ann.client.store.invite(TEAM)];
+  const cara = await invite("cara");
+  const open = await ann.client.store.invite(TEAM);
   const { link } = await ann.client.store.link(TEAM);
   await onKeeper(ann);
   const { generation } = await keeper.backUp();

@@ -42,7 +42,8 @@ function logOf(directory: string, root: Store): string {
 
 /** Flips a bit in every copy of a record that the file has: in its content, or in the length before its key. */
 function damageRecord(path: string, root: Store, wseq: number, part: "content" | "length"): void {
-  const [file, { intention, signature }] = [readFileSync(path), root.log.at(wseq)];
+  const file = readFileSync(path);
+  const { intention, signature } = root.log.at(wseq);
   const body = Buffer.from(intention.body);
   expect(file.includes(body)).toBe(true);
   for (let at = file.indexOf(body); at >= 0; at = file.indexOf(body, at + 1)) {
@@ -116,7 +117,8 @@ it.each([0, 1, 2])("the loss of a store's row at depth %i closes no store below 
   await kept(mesh, ann, root);
   await Promise.all([keeper.close(), ann.close()]);
   const path = join(mesh.keeper().directory, "teams", toHex(root.genesisHash), "meta.db");
-  const [file, row] = [readFileSync(path), `"genesis":"${toHex(stores[depth]!.genesisHash)}`];
+  const file = readFileSync(path);
+  const row = `"genesis":"${toHex(stores[depth]!.genesisHash)}`;
   for (let at = file.indexOf(row); at >= 0; at = file.indexOf(row, at + 1)) flip(path, at);
   const again = mesh.keeper().start();
   const newcomer = await mesh.node("newcomer");
@@ -279,7 +281,8 @@ it(
     await Promise.all([kept(mesh, ann, root), kept(mesh, cara, other)]);
     await keeper.operator.setLimits("other", { teamCountMax: 3 });
     await Promise.all([keeper.close(), ann.close(), cara.close()]);
-    const [directory, saved] = [mesh.keeper().directory, mesh.directoryOf("saved")];
+    const directory = mesh.keeper().directory;
+    const saved = mesh.directoryOf("saved");
     cpSync(directory, saved, { recursive: true });
     const random = mesh.random.fork("flips");
     let foundCount = 0;
@@ -297,7 +300,8 @@ it(
       );
       const bytes = readFileSync(path);
       const used = [...bytes.keys()].filter((at) => round % 2 === 0 || bytes[at]! + (bytes[at - 1] ?? 0) > 0);
-      const [at, bit] = [random.pick(used), random.below(8)];
+      const at = random.pick(used);
+      const bit = random.below(8);
       flip(path, at, bit);
       const where = `round ${round}: bit ${bit} of byte ${at} in ${path}`;
       const again = mesh.keeper().start();

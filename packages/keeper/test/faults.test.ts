@@ -122,7 +122,9 @@ describe("a keeper that is no longer named", () => {
   it("hears of a revocation that cuts its addition, and passes that on", async () => {
     await using mesh = new Mesh();
     mesh.keeper().start();
-    const [ann, ben, cara] = [await mesh.node("ann"), await mesh.node("ben"), await mesh.node("cara")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
+    const cara = await mesh.node("cara");
     const root = await createRoot(ann, "team", { isEncrypted: true });
     const bens = await share(ann, root, ben, Role.ADMIN);
     const caras = await share(ann, root, cara);

@@ -168,7 +168,8 @@ describe("an invite for a group", () => {
     await put(ann, "after");
     await onKeeper(ann);
     await ann.stop();
-    const [ben, cara] = [await joined(mesh, "ben", older.token), await joined(mesh, "cara", token)];
+    const ben = await joined(mesh, "ben", older.token);
+    const cara = await joined(mesh, "cara", token);
     for (const each of [ben, cara]) await mesh.until(async () => "after" in (await contentOf(each)));
     expect((await ben.client.store.listPeers(TEAM)).peers.find(({ self }) => self)!.role).toBe("admin");
   });
@@ -220,7 +221,8 @@ describe("a phrase", () => {
   it("that is wrong is called that, although a member is offline", async () => {
     await using mesh = new Mesh();
     const { ann } = await founded(mesh);
-    const [token, { phrase }] = [await linkOf(ann), await ann.client.node.newPhrase({})];
+    const token = await linkOf(ann);
+    const { phrase } = await ann.client.node.newPhrase({});
     await ann.stop();
     await expect(recovered(mesh, "tablet", { token, phrase })).rejects.toThrow(
       /^no present member of this store has/,
@@ -251,7 +253,8 @@ describe("a phrase", () => {
   it("that was replaced gives no device to a thief that has used it later", async () => {
     await using mesh = new Mesh();
     const { ann, invite } = await founded(mesh);
-    const [[ben, oldPhrase], cara] = [await withPhrase(mesh, "ben"), await invite("cara")];
+    const [ben, oldPhrase] = await withPhrase(mesh, "ben");
+    const cara = await invite("cara");
     await join(ben, (await ann.client.store.invite(TEAM)).token);
     await mesh.pass(2_000);
     const token = await linkOf(cara);
@@ -306,7 +309,8 @@ describe("a phrase", () => {
       const [ben, oldPhrase] = await withPhrase(mesh, "ben");
       await join(ben, (await ann.client.store.invite(TEAM)).token);
       await mesh.pass(2_000);
-      const [root, hidden] = [ben.node.open("team"), mesh.signer("hidden")];
+      const root = ben.node.open("team");
+      const hidden = mesh.signer("hidden");
       const seat = {
         genesisHash: root.genesisHash,
         person: root.system.personOf(ben.self),
@@ -358,7 +362,9 @@ describe("a phrase", () => {
     async (name) => {
       await using mesh = new Mesh();
       const { ann, invite } = await founded(mesh);
-      const [eve, mal, hidden] = [await invite("eve"), await invite("mal"), mesh.signer("hidden")];
+      const eve = await invite("eve");
+      const mal = await invite("mal");
+      const hidden = mesh.signer("hidden");
       const root = ann.node.open("team");
       await Promise.all([mesh.pass(2_000), mesh.keeper().stop()]);
       const grant = async ({ node, self }: Device, fields: Parameters<typeof admission>[2]) => {

@@ -43,7 +43,8 @@ describe("a token", () => {
 
   it("is not needed on the allow list", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     mesh.keeper().start({
       allowList: { keys: [ann.self], quotaBytes: 1 << 30, teamCountMax: 1 },
     });
@@ -85,7 +86,8 @@ describe("a keeper", () => {
   it("closes an idle team, and opens it for members and invites, but not for strangers", async () => {
     await using mesh = new Mesh();
     const { keeper, ann, root } = await keptTeam(mesh);
-    const [[identity], { genesisHash }] = [ann.keepersOf(root), root];
+    const [identity] = ann.keepersOf(root);
+    const { genesisHash } = root;
     await put(root, "a", "1");
     const token = await invite(ann, root);
     await ann.close();
@@ -123,7 +125,8 @@ describe("a keeper", () => {
   it("makes room for a team by closing an unused one, and tells no member that its team is gone", async () => {
     await using mesh = new Mesh();
     const keeper = mesh.keeper().start({ openTeamsMax: 1 });
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     await createTeam(ann, mesh.keeper().token());
     await expect(createTeam(ben, mesh.keeper().token())).rejects.toThrow(/too many teams are active/);
     await ann.close();
@@ -140,7 +143,8 @@ describe("a keeper", () => {
     await using mesh = new Mesh();
     let storesMax = 4;
     const keeper = mesh.keeper().start({ openStoresMax: () => storesMax });
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     await createTeam(ann, mesh.keeper().token());
     expect(keeper.figures()).toMatchObject({ load: 1, noRoomCount: 0 });
     storesMax = 3;
@@ -157,10 +161,8 @@ describe("a keeper", () => {
       const backupDirectory = mesh.directoryOf("backup");
       const keeper = mesh.keeper().start({ backupDirectory });
       const ann = await mesh.node("ann");
-      const [root, other] = [
-        await createTeam(ann, mesh.keeper().token()),
-        await createTeam(ann, mesh.keeper().token(), "other"),
-      ];
+      const root = await createTeam(ann, mesh.keeper().token());
+      const other = await createTeam(ann, mesh.keeper().token(), "other");
       const content = utf8("content".repeat(1000));
       await putFile(ann, root, "file", content);
       await kept(mesh, ann, root);

@@ -142,11 +142,9 @@ describe.each([3, 4])("at level %i", (firstLevel) => {
     const { token } = await ann.client.store.addDevice(TEAM);
     await join(await started(mesh, "phone"), token);
     await mesh.pass(5_000);
-    const [root, code, spy] = [
-      mal.node.open("team"),
-      inviteSigner(decodeInviteToken(token).secret),
-      mesh.signer("spy"),
-    ];
+    const root = mal.node.open("team");
+    const code = inviteSigner(decodeInviteToken(token).secret);
+    const spy = mesh.signer("spy");
     const offer = offerFor(root, code, mesh.clock.now());
     await root.ingest(enrol(code, offer, { ...mal.node.people.newcomer, signer: spy }));
     await ownActor(root).write([
@@ -165,7 +163,8 @@ describe.each([3, 4])("at level %i", (firstLevel) => {
   it("an expired code opens no new write, although its maker stays offline", async () => {
     await using mesh = new Mesh({ firstLevel });
     const { ann, invite } = await founded(mesh);
-    const [ben, cara] = [await invite("ben"), await invite("cara")];
+    const ben = await invite("ben");
+    const cara = await invite("cara");
     const { token } = await ben.client.store.addDevice(TEAM);
     await mesh.pass(2_000);
     await Promise.all([ann.stop(), ben.stop()]);
@@ -225,11 +224,13 @@ describe.each([3, 4])("at level %i", (firstLevel) => {
 it("at level 3, a key that a dishonest member has planted is reported, listed and cut", async () => {
   await using mesh = new Mesh({ firstLevel: 3 });
   const { ann, invite } = await founded(mesh);
-  const [mal, { token }] = [await invite("cara"), await ann.client.store.invite(TEAM)];
+  const mal = await invite("cara");
+  const { token } = await ann.client.store.invite(TEAM);
   await mesh.pass(2_000);
   await ann.stop();
   const [thief, phrase] = await withPhrase(mesh, "thief");
-  const [root, key] = [mal.node.open("team"), inviteSigner(decodeInviteToken(token).secret)];
+  const root = mal.node.open("team");
+  const key = inviteSigner(decodeInviteToken(token).secret);
   await root.ingest(
     enrolByInvite(key, offerFor(root, key, mesh.clock.now()), thief.node.people.newcomer).slice(0, 1),
   );
@@ -288,10 +289,12 @@ describe("a member that gives a key a second grant", () => {
   it("lets no spare key in with its removal", async () => {
     await using mesh = new Mesh();
     const { ann } = await founded(mesh);
-    const [mal, { token }] = [await started(mesh, "mal"), await ann.client.store.invite(TEAM)];
+    const mal = await started(mesh, "mal");
+    const { token } = await ann.client.store.invite(TEAM);
     await join(mal, token);
     await mesh.pass(5_000);
-    const [root, ticket] = [mal.node.open("team"), inviteSigner(decodeInviteToken(token).secret)];
+    const root = mal.node.open("team");
+    const ticket = inviteSigner(decodeInviteToken(token).secret);
     const spy = { ...mal.node.people.newcomer, signer: mesh.signer("spy"), name: "spy" };
     await root.ingest(enrolByTicket(ticket, offerFor(root, ticket, mesh.clock.now()), spy));
     await ownActor(root).write([
@@ -326,10 +329,12 @@ describe("a member that gives a key a second grant", () => {
   it("ends the code that it has made a ticket of its own", async () => {
     await using mesh = new Mesh();
     const { ann, invite } = await founded(mesh);
-    const [ben, mal] = [await invite("ben"), await invite("mal")];
+    const ben = await invite("ben");
+    const mal = await invite("mal");
     const { token } = await ben.client.store.addDevice(TEAM);
     await mesh.pass(2_000);
-    const [root, code] = [mal.node.open("team"), inviteSigner(decodeInviteToken(token).secret)];
+    const root = mal.node.open("team");
+    const code = inviteSigner(decodeInviteToken(token).secret);
     await ownActor(root).write([
       admission(code, { genesisHash: root.genesisHash, person: mal.self, role: Role.READER }, ticketFields),
     ]);
@@ -344,11 +349,13 @@ describe("a member that gives a key a second grant", () => {
 it("an admin cannot reopen a code that another has withdrawn", async () => {
   await using mesh = new Mesh();
   const { ann, invite } = await founded(mesh);
-  const [mal, ben] = [await invite("mal", "admin"), await invite("ben")];
+  const mal = await invite("mal", "admin");
+  const ben = await invite("ben");
   const { token } = await ben.client.store.addDevice(TEAM);
   await mesh.pass(2_000);
   await ben.stop();
-  const [root, code] = [mal.node.open("team"), inviteSigner(decodeInviteToken(token).secret)];
+  const root = mal.node.open("team");
+  const code = inviteSigner(decodeInviteToken(token).secret);
   await ann.client.store.uninvite({ ...TEAM, invite: toHex(inviteId(decodeInviteToken(token))) });
   await mesh.pass(2_000);
   const spy = { ...mal.node.people.newcomer, signer: mesh.signer("spy"), name: "spy" };

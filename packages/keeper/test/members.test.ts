@@ -152,7 +152,8 @@ describe("a team with only a keeper online", () => {
     await using mesh = new Mesh();
     const old = mesh.keeper().start();
     mesh.keeper("next").start();
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const root = await createTeam(ann, mesh.keeper().token());
     const bens = await share(ann, root, ben);
     await putFile(ben, bens, "file", CONTENT);
@@ -195,7 +196,8 @@ describe("a team with only a keeper online", () => {
     await ann.sync(root);
     await (await ann.keepers()).status(root);
     await keeper.close();
-    const [keepers, [identity]] = [await ann.keepers(), ann.keepersOf(root)];
+    const keepers = await ann.keepers();
+    const [identity] = ann.keepersOf(root);
     await expect(keepers.remove(root, identity!)).rejects.toThrow(/only the keeper may hold .*file/);
     expect(await keepers.remove(root, identity!, { force: true })).toMatchObject({ isTold: false });
   });
@@ -255,7 +257,8 @@ describe("a team with only a keeper online", () => {
     mesh.keeper("second").start();
     const ann = await mesh.node("ann");
     const root = await createTeam(ann, mesh.keeper().token());
-    const [token, link] = [await invite(ann, root), ann.link(root)];
+    const token = await invite(ann, root);
+    const link = ann.link(root);
     await (await ann.keepers()).add(root, { token: mesh.keeper("second").token() });
     const keepers = ann.keepersOf(root).map(toHex);
     await kept(mesh, ann, root);
@@ -293,7 +296,8 @@ describe("a team with only a keeper online", () => {
   it("lets only admins of encrypted stores add one", async () => {
     await using mesh = new Mesh();
     mesh.keeper().start();
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const plain = (await ann.createStore({ name: "plain", type: "", parent: undefined })).store!;
     await expect((await ann.keepers()).add(plain, { token: mesh.keeper().token() })).rejects.toThrow(
       /only encrypted stores/,
@@ -309,7 +313,8 @@ describe("a team with only a keeper online", () => {
     await using mesh = new Mesh();
     const first = mesh.keeper().start();
     mesh.keeper("second").start();
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const root = await createTeam(ann, mesh.keeper().token());
     const bens = await share(ann, root, ben);
     await putFile(ben, bens, "file", CONTENT);

@@ -33,7 +33,8 @@ describe("a full keeper takes a removal", () => {
       await using mesh = new Mesh();
       const disk = new KeeperDirectory({ directory: mesh.keeper().directory, random: mesh.random });
       const keeper = mesh.keeper().start({ disk });
-      const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+      const ann = await mesh.node("ann");
+      const ben = await mesh.node("ben");
       const root = await createTeam(ann, mesh.keeper().token());
       const child = await createChild(ann, root);
       await share(ann, root, ben);
@@ -77,7 +78,8 @@ it("a person whose recovery was slow must wait while another team is at work", a
 it("an account with many open stores makes room for another", async () => {
   await using mesh = new Mesh();
   mesh.keeper().start({ openStoresMax: 12 });
-  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
   for (const name of ["one", "two"]) {
     const root = await createTeam(ann, mesh.keeper().token({ account: "large" }), name);
     for (const child of "abcd") await createChild(ann, root, name + child);
@@ -92,7 +94,8 @@ it("a large team makes room while its record is being saved, and its returns are
   await using mesh = new Mesh();
   const { site } = mesh.keeper();
   const keeper = mesh.keeper().start({ openStoresMax: 6 });
-  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
   const large = await createTeam(ann, mesh.keeper().token({ account: "large" }));
   for (const name of "abcd") await createChild(ann, large, name);
   await kept(mesh, ann, large);

@@ -15,7 +15,8 @@ async function restart(mesh: Mesh) {
 it("a new quota reaches the members at once, and holds until a later token is used", async () => {
   await using mesh = new Mesh();
   const { keeper, ann, root } = await keptTeam(mesh);
-  const [child, early] = [await createChild(ann, root), mesh.keeper().token()];
+  const child = await createChild(ann, root);
+  const early = mesh.keeper().token();
   await kept(mesh, ann, root);
   await keeper.operator.setLimits("a", { quotaBytes: 1 });
   await put(child, "key", "v");
@@ -41,7 +42,8 @@ it("a new quota reaches the members at once, and holds until a later token is us
 it("a suspended account gets no write, newcomer or team in, and its members are told", async () => {
   await using mesh = new Mesh();
   const { keeper, ann, root } = await keptTeam(mesh);
-  const [child, token] = [await createChild(ann, root), await invite(ann, root)];
+  const child = await createChild(ann, root);
+  const token = await invite(ann, root);
   await kept(mesh, ann, root);
   await keeper.operator.setSuspended("a", true);
   const { operator } = await restart(mesh);
@@ -69,7 +71,8 @@ it("a suspended account gets no write, newcomer or team in, and its members are 
 it.each(["account", "team"])("a deleted %s stays away, until a later token adds it", async (what) => {
   await using mesh = new Mesh();
   const { keeper, ann, root } = await keptTeam(mesh);
-  const [id, early] = [toHex(root.genesisHash), mesh.keeper().token()];
+  const id = toHex(root.genesisHash);
+  const early = mesh.keeper().token();
   expect(await keeper.operator.delete("a", what === "team" ? id.slice(0, 8) : undefined)).toEqual([id]);
   const again = await restart(mesh);
   await mesh.pass(600_000);

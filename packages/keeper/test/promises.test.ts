@@ -10,7 +10,8 @@ import { founded, namesOn, onKeeper, TEAM } from "./scene.ts";
 
 it("a changed write is not taken, although a later one of its author is signed", async () => {
   await using mesh = new Mesh();
-  const [ann, ben] = [mesh.device("ann"), mesh.device("ben")];
+  const ann = mesh.device("ann");
+  const ben = mesh.device("ben");
   const own = await createRoot(await ann.start());
   const other = await share(ann.node, own, await ben.start());
   mesh.cut(ann, ben);
@@ -27,7 +28,8 @@ it("a changed write is not taken, although a later one of its author is signed",
 it("a keeper can neither write nor admit", async () => {
   await using mesh = new Mesh();
   const { ann } = await founded(mesh);
-  const [root, { signer }] = [ann.node.open("team"), mesh.keeper()];
+  const root = ann.node.open("team");
+  const { signer } = mesh.keeper();
   const seat = { genesisHash: root.genesisHash, person: signer.publicKey, role: Role.READER };
   const write = { op: { oneofKind: "app", app: { schema: 1, payload: utf8("junk") } } } as const;
   const before = root.history.local.summary().count;
@@ -52,7 +54,8 @@ it("a write that is dated ahead loses against one whose author has seen it", asy
 it("a wait for all after a removal ends only when the last member has it", async () => {
   await using mesh = new Mesh();
   const { ann, invite } = await founded(mesh);
-  const [, cara] = [await invite("ben"), await invite("cara")];
+  await invite("ben");
+  const cara = await invite("cara");
   await cara.stop();
   await ann.client.store.revoke({ ...TEAM, member: "ben" });
   await onKeeper(ann);

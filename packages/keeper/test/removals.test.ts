@@ -275,7 +275,8 @@ describe("writes that an honest checkpoint has covered", () => {
   it("are reported if they were made while the remover was away, and the archives stay", async () => {
     await using mesh = new Mesh();
     const { ann, invite } = await founded(mesh, { windowMs: 20_000 });
-    const [cara, ben] = [await invite("cara", "admin"), await invite("ben")];
+    const cara = await invite("cara", "admin");
+    const ben = await invite("ben");
     mesh.cut(ann, cara, ben, mesh.keeper());
     await ann.client.store.revoke({ ...TEAM, member: "ben", force: true });
     await mesh.pass(6_000);
@@ -332,7 +333,8 @@ describe("a promotion beside a removal", () => {
   it("asks the admins about a person that the removed admin has let in", async () => {
     await using mesh = new Mesh();
     const { ann, invite } = await founded(mesh);
-    const [ben, cara] = [await invite("ben", "admin"), await invite("cara", "admin")];
+    const ben = await invite("ben", "admin");
+    const cara = await invite("cara", "admin");
     mesh.cut(ann, ben, cara, mesh.keeper(), mesh.device("dan"));
     await ann.client.store.revoke({ ...TEAM, member: "cara", force: true });
     await invite("dan", "reader", cara);
@@ -408,7 +410,9 @@ it("the admin with the highest rank writes the checkpoints after their author's 
 it("a removal that has missed one by its target says that this member is back", async () => {
   await using mesh = new Mesh();
   const { ann, invite } = await founded(mesh);
-  const [ben] = [await invite("ben", "admin"), await invite("cara"), await invite("dan")];
+  const ben = await invite("ben", "admin");
+  await invite("cara");
+  await invite("dan");
   await ann.stop();
   await ben.client.store.revoke({ ...TEAM, member: "cara" });
   const sinceMs = await moment(mesh);
@@ -428,7 +432,8 @@ it("a removal that has missed one by its target says that this member is back", 
 it("a device that has recovered from an outdated member gets the later keys when it removes the last one that has them", async () => {
   await using mesh = new Mesh();
   const { ann, phrase, invite, recover } = await founded(mesh);
-  const [ben, cara] = [await invite("ben"), await invite("cara")];
+  const ben = await invite("ben");
+  const cara = await invite("cara");
   const { link } = await ben.client.store.link(TEAM);
   await Promise.all([ben.stop(), cara.stop()]);
   await ann.client.store.revoke({ ...TEAM, member: "cara", force: true });

@@ -6,7 +6,8 @@ import type { Mesh } from "../../../test/harness/nodes/mesh.ts";
 import { allOf } from "../../../test/harness/nodes/steps.ts";
 import type { Grant } from "../src/index.ts";
 
-export const [TEAM, NOTES] = [{ store: "team" }, { store: "notes" }];
+export const TEAM = { store: "team" };
+export const NOTES = { store: "notes" };
 
 export async function founded(
   mesh: Mesh,

@@ -44,7 +44,8 @@ describe("an exported identity", () => {
   });
 
   it("is encrypted with a new salt each time, and at the full cost by default", () => {
-    const [one, other] = [seal(), seal()];
+    const one = seal();
+    const other = seal();
     expect(one).not.toBe(other);
     const usual = decodeSealed(encodeIdentity(seed, { passphrase, random: systemRandom }));
     expect(usual.cost).toBe(PASSPHRASE_COST);

@@ -105,8 +105,10 @@ describe("a history", () => {
 describe("a feed", () => {
   it("sends the backlog, then new writes, but never those of its peer", async () => {
     const { ann, ben } = await pair();
-    const [early, fromBen] = [await write(ann), await write(ben)];
-    const [toBen, toAnn] = [ann.history.feed(() => {}), ben.history.feed(() => {})];
+    const early = await write(ann);
+    const fromBen = await write(ben);
+    const toBen = ann.history.feed(() => {});
+    const toAnn = ben.history.feed(() => {});
     await toBen.catchUp(ben.history.tips());
     await toAnn.catchUp(ann.history.tips());
     await toBen.ingest(takeAll(toAnn)).durable;

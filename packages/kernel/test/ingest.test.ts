@@ -844,7 +844,8 @@ describe("a batch that a node sends", () => {
 
   it("contains a signed group as a whole, even if other authors' writes are in between", () => {
     const made = replica();
-    const [hers, his] = [chain(alice, first, 6), chain(bob, first, 6)];
+    const hers = chain(alice, first, 6);
+    const his = chain(bob, first, 6);
     const mixed = hers.flatMap((link, at) =>
       at < 5 ? [unsigned(link), unsigned(his[at]!)] : [link, his[at]!],
     );

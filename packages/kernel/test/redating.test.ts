@@ -166,7 +166,8 @@ describe("a restored backup with a write that the lost log had redated", () => {
   const recordsOf = ({ replica }: Desk) => [...replica.log.records({ from })];
 
   function copies() {
-    const [restored, lost] = [new Desk(), new Desk()];
+    const restored = new Desk();
+    const lost = new Desk();
     for (const each of [restored, lost]) {
       each.clock.jump(HOUR_MS);
       each.write("k", "in the backup");
@@ -197,7 +198,9 @@ describe("a restored backup with a write that the lost log had redated", () => {
   });
 
   it("does not repeat it if both have given their last write the same date", () => {
-    const [restored, lost, bens] = [new Desk(), new Desk(), new Desk(ben)];
+    const restored = new Desk();
+    const lost = new Desk();
+    const bens = new Desk(ben);
     bens.tick(3 * MINUTE_MS);
     bens.write();
     for (const each of [restored, lost]) {
@@ -235,7 +238,8 @@ describe("a restored backup with a write that the lost log had redated", () => {
   });
 
   it("dates no new write before one of another member that it replaces", () => {
-    const [{ restored, lost }, bens] = [copies(), new Desk(ben)];
+    const { restored, lost } = copies();
+    const bens = new Desk(ben);
     bens.tick(MINUTE_MS);
     bens.write("k", "of Ben");
     pull(restored, bens);

@@ -167,7 +167,8 @@ describe.each([
 
   it("a fork below the cut is cut, and each branch that the cut names is kept", () => {
     const history = team();
-    const [one, two] = [history.put(dan, "1"), history.put(dan, "2")];
+    const one = history.put(dan, "1");
+    const two = history.put(dan, "2");
     const honest = history.write(dan, putOps("k", "restored"), { prev: one });
     const backdated = history.write(dan, putOps("k", "backdated"), { prev: one });
     history.revoke(ann, dan, { tips: [two, honest] });
@@ -213,7 +214,8 @@ it("the earlier admin wins a mutual revocation, even if the other one dates its 
 });
 
 it("the writes of a member that was admitted beyond a cut are witnessed, but have no effect", () => {
-  const [history, eve] = [team(), signerNamed("eve")];
+  const history = team();
+  const eve = signerNamed("eve");
   history.admit(ben, eve, Role.WRITER);
   const write = history.put(eve, "x");
   history.revoke(ann, ben, { tips: [] });
@@ -349,7 +351,8 @@ it("any history ends alike in every order, and has an owner", () => {
           .map(({ intention }) => intention)
           .filter((each) => !author || each.author === author.publicKey);
       for (const { kind, role, pick, ...step } of steps) {
-        const [by, member] = [people[step.by]!, people[step.member]!];
+        const by = people[step.by]!;
+        const member = people[step.member]!;
         const some = (all: Intention[]) => all.filter((_, at) => at === pick % (all.length + 1));
         const after = names.filter((_, at) => (pick >> at) % 2 === 1);
         if (kind < 3)

@@ -72,7 +72,8 @@ it("gives nobody a right while the root is closed", () => {
 
 it("takes roles that have no history", () => {
   const roles = { roleNow: () => Role.ADMIN, roleAt: () => Role.ADMIN };
-  const [ann, bob] = [keyOf("ann"), keyOf("bob")];
+  const ann = keyOf("ann");
+  const bob = keyOf("bob");
   const roster = new Roster(ann, new SystemScript({ root: new SystemScript() }).system, roles);
   expect([
     roster.can(bob, "admin"),
@@ -121,7 +122,8 @@ describe("with people", () => {
   ])(
     "after «%s», Ann is the last owner as a device: %s, and as a person: %s",
     (steps, asDevice, asPerson) => {
-      const [roster, ann] = [rosterOf(BEN + steps), keyOf("ann")];
+      const roster = rosterOf(BEN + steps);
+      const ann = keyOf("ann");
       expect([roster.isLastOwner(ann), roster.isLastOwner(ann, { isPerson: true })]).toEqual([
         asDevice,
         asPerson,

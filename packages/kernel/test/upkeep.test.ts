@@ -209,7 +209,8 @@ it("a state that is ahead of a long log after a rollback knows the members at on
   const log = memoryLog(world);
   const replica = world.replica({ log, signer: world.owner });
   const submit = (ops: Uint8Array): unknown => replica.submit(weaver.Ops.fromBinary(ops), { sign: false });
-  const [kept, lost] = [signerNamed("kept"), signerNamed("lost")];
+  const kept = signerNamed("kept");
+  const lost = signerNamed("lost");
   submit(admitOps(kept));
   for (let n = 0; n < PROJECT_COUNT_MAX; n++) submit(putOps(`k${n}`, "v"));
   replica.seal();

@@ -260,11 +260,17 @@ export class Keyring {
     }
     const hasLost = this.#known.keys().some((name) => !known.has(name));
     if (hasLost) for (const key of this.#held.all()) this.#lost.set(bytesKey(key.id), key);
-    if (hasLost) [this.#held, this.#known] = [this.#held.emptied(), new Map()];
+    if (hasLost) {
+      this.#held = this.#held.emptied();
+      this.#known = new Map();
+    }
     const offers = [...known.values()].filter((offer) => offer !== undefined).reverse();
     // The newest key mostly encloses all others, which then need no unwrapping.
     for (const offer of offers) if (!this.#known.has(bytesKey(offer.opId))) this.#held.add(offer);
-    [this.#known, this.#offers, this.#writing, this.#version] = [known, offers, undefined, version];
+    this.#known = known;
+    this.#offers = offers;
+    this.#writing = undefined;
+    this.#version = version;
     const basis = basisOf(ids);
     if (this.#epoch !== undefined && equalBytes(basis, this.#epoch.basis)) return this.#epoch;
     const { system } = this.#source;

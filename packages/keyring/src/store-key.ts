@@ -89,7 +89,8 @@ export class StoreKey {
 
   /** With one for each author and store, nobody can pass a payload off as its own, or move it. */
   #payloadKey(origin: Origin): Uint8Array {
-    const [context, { purpose = "payload" }] = [bytesOf(origin), origin];
+    const context = bytesOf(origin);
+    const { purpose = "payload" } = origin;
     return this.#subkeys.getOrCompute(purpose + bytesKey(context), () => this.derive(purpose, context));
   }
 }

@@ -62,11 +62,9 @@ it("locks the past for a newcomer until a member passes the keys on, even a read
 
 it("gives neither of two members a key after they were removed at the same time", async () => {
   const ann = await found();
-  const [ben, cat, dan] = [
-    await ann.admit("ben", Role.ADMIN),
-    await ann.admit("cat"),
-    await ann.admit("dan"),
-  ];
+  const ben = await ann.admit("ben", Role.ADMIN);
+  const cat = await ann.admit("cat");
+  const dan = await ann.admit("dan");
   await ben.pull(ann);
   await Promise.all([ann.remove(cat), ben.remove(dan)]);
   await Promise.all([ann.put("a", "1"), ben.put("b", "2")]);
@@ -110,7 +108,8 @@ it("makes a key for the empty write that comes with a new layout", async () => {
 
 it("does not pass a key on to a removed member after the log has lost the removal", async () => {
   const ann = await found();
-  const [ben, cat] = [await ann.admit("ben"), await ann.admit("cat")];
+  const ben = await ann.admit("ben");
+  const cat = await ann.admit("cat");
   await ben.pull(ann);
   const backup = await new Device("ben", ben).open(ann.all()[0]);
   await backup.pull(ben);

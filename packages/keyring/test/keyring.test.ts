@@ -11,7 +11,8 @@ const sorted = (...names: string[]): string[] => names.sort((a, b) => compareByt
 describe("a key is good", () => {
   it("for all members, until the members change", () => {
     const root = new ScriptedRoot();
-    const [ann, ben] = [root.keyringOf("ann"), root.keyringOf("ben")];
+    const ann = root.keyringOf("ann");
+    const ben = root.keyringOf("ben");
     const stateOf = () =>
       [ann, ben].map((each) => [each.hasGoodKey(), each.writingKey()?.id, each.isKeyDue()]);
     expect(stateOf()).toEqual(Array(2).fill([false, undefined, false]));
@@ -72,7 +73,8 @@ describe("a key is good", () => {
 
 it("a device writes with the newest good key on its disk, and with none while its state is behind", async () => {
   const root = new ScriptedRoot();
-  const [first, second] = [root.writeKey("ann"), root.writeKey("ben")];
+  const first = root.writeKey("ann");
+  const second = root.writeKey("ben");
   root.unsaved.add(root.steps.at(-1)!.id);
   const ann = root.keyringOf("ann");
   expect(ann.writingKey()?.id).toEqual(first);
@@ -84,7 +86,8 @@ it("a device writes with the newest good key on its disk, and with none while it
 
 it("a device computes the wraps of a key once", () => {
   const root = new ScriptedRoot();
-  const [ann, ben] = [root.keyringOf("ann"), root.keyringOf("ben")];
+  const ann = root.keyringOf("ann");
+  const ben = root.keyringOf("ben");
   root.writeKey("ann", ann);
   for (const _ of [1, 2]) {
     expect([ann.hasGoodKey(), ben.hasGoodKey(), root.wrapCount]).toEqual([true, true, 4]);
@@ -96,7 +99,8 @@ it("a new key gives a newcomer all earlier ones, and a removed member none", () 
   const root = new ScriptedRoot();
   const first = root.writeKey("ann");
   const second = root.play("ann invite i reader").writeKey("ann");
-  const [ben, cy] = [root.keyringOf("ben"), root.keyringOf("cy")];
+  const ben = root.keyringOf("ben");
+  const cy = root.keyringOf("cy");
   root.play("ann revoke ben none; ann admit cy reader");
   expect([cy.lacksFirstKey(), cy.isKeyDue(), ben.isMember, ben.isKeyDue()]).toEqual([
     true,
@@ -116,11 +120,9 @@ it("a new key gives a newcomer all earlier ones, and a removed member none", () 
 
 it("a later op for a key gives its holders the keys that it encloses", () => {
   const root = new ScriptedRoot();
-  const [older, key, ben] = [
-    root.forgeKey("ann", ["ann"]),
-    root.forgeKey("ann", ["ben"]),
-    root.keyringOf("ben"),
-  ];
+  const older = root.forgeKey("ann", ["ann"]);
+  const key = root.forgeKey("ann", ["ben"]);
+  const ben = root.keyringOf("ben");
   expect(ben.all()).toHaveLength(1);
   root.forgeKey("ann", [], { id: key.id, older: key.enclose([older], root.random) });
   expect(ben.all().map(({ id }) => id)).toEqual([key.id, older.id]);
@@ -131,13 +133,16 @@ it("the first key is the earliest whose author was a member", () => {
   const ann = root.keyringOf("ann");
   root.forgeKey("eve", ["ann"]);
   expect([ann.firstKey(), ann.lacksFirstKey()]).toEqual([undefined, false]);
-  const [first] = [root.writeKey("ann"), root.writeKey("ben")];
+  const first = root.writeKey("ann");
+  root.writeKey("ben");
   expect(ann.firstKey()?.id).toEqual(first);
 });
 
 it("a device reads with the keys of another identity only while it borrows that", () => {
   const root = new ScriptedRoot();
-  const [cy, dan, token] = [root.keyringOf("cy"), root.keyringOf("dan"), recipientOf(seedOf("token"))];
+  const cy = root.keyringOf("cy");
+  const dan = root.keyringOf("dan");
+  const token = recipientOf(seedOf("token"));
   const forge = () => root.forgeKey("ann", ["token"]).id;
   const before = forge();
   dan.openWith(token);
@@ -150,8 +155,11 @@ it("a device reads with the keys of another identity only while it borrows that"
 });
 
 it("a key that the log has lost still opens, but is not passed on", () => {
-  const [root, restored] = [new ScriptedRoot(), new ScriptedRoot()];
-  const [kept, lost] = [root.writeKey("ann"), root.writeKey("ann"), restored.writeKey("ann")];
+  const root = new ScriptedRoot();
+  const restored = new ScriptedRoot();
+  const kept = root.writeKey("ann");
+  const lost = root.writeKey("ann");
+  restored.writeKey("ann");
   const ben = root.keyringOf("ben");
   expect(ben.all()).toHaveLength(2);
   restored.version = root.version;
@@ -186,7 +194,8 @@ describe("an invite that expires", () => {
 
   it("ends the key at level 4, although nobody writes an op", () => {
     const root = new ScriptedRoot(`ann raise 4; ${TICKET}`);
-    const [ann, ben] = [root.keyringOf("ann"), root.keyringOf("ben")];
+    const ann = root.keyringOf("ann");
+    const ben = root.keyringOf("ben");
     const first = root.writeKey("ann", ann);
     expect([ben.writingKey()?.id, opens(root, first)]).toEqual([first, true]);
     root.nowMs = 45;
@@ -213,7 +222,8 @@ describe("an invite that expires", () => {
 
 it("a key that a removed device has dated back is not the first", () => {
   const root = new ScriptedRoot("ann name-store x; ann name-store y");
-  const [ann, ben] = [root.keyringOf("ann"), root.keyringOf("ben")];
+  const ann = root.keyringOf("ann");
+  const ben = root.keyringOf("ben");
   const first = root.writeKey("ann", ann);
   root.play("ann revoke ben none keeps=nothing");
   const { op } = root.add("ben", ben.makeKey(root.random), { timeMs: 25 });
@@ -222,7 +232,8 @@ it("a key that a removed device has dated back is not the first", () => {
 
 it("a key that the first device has dated back and given to nobody is not the first", () => {
   const root = new ScriptedRoot("ann name-store x; ann name-store y");
-  const [ann, ben] = [root.keyringOf("ann"), root.keyringOf("ben")];
+  const ann = root.keyringOf("ann");
+  const ben = root.keyringOf("ben");
   const first = root.writeKey("ann", ann);
   const made = keyIn(root.keyringOf("ann").makeKey(root.random))!;
   const op = toSystemOp({ ...made, wraps: new Uint8Array(made.wraps.length) });

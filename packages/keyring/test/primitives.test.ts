@@ -22,7 +22,8 @@ it("nodes and pages encrypt alike, and open each other's bytes", () => {
 
 it("nodes and pages agree on the same secret", () => {
   const property = fc.property(bytes(32), bytes(32), (a, b) => {
-    const [node, page] = [inNode.x25519(a), inPage.x25519(b)];
+    const node = inNode.x25519(a);
+    const page = inPage.x25519(b);
     expect(node.publicKey).toEqual(inPage.x25519(a).publicKey);
     expect(node.agree(page.publicKey)).toEqual(page.agree(node.publicKey));
   });

@@ -79,7 +79,8 @@ describe("a name", () => {
   it("is left out of an admission, which needs no key", async () => {
     const { cipher } = await found();
     const other: Op = { oneofKind: "setSchema", setSchema: { schema: 2 } };
-    const [named, unnamed] = [opsWith("Secret"), opsWith("")];
+    const named = opsWith("Secret");
+    const unnamed = opsWith("");
     expect([named.admit, named.redeem, other].map((op) => cipher.hideNames(op))).toEqual([
       unnamed.admit,
       unnamed.redeem,

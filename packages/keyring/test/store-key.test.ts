@@ -10,7 +10,10 @@ import { keyIdIn, keyIn, recipientOf, StoreKey, toSystemOp, wrap } from "../src/
 import { noncePool } from "../src/nonce-pool.ts";
 import { unwrap } from "../src/wraps.ts";
 
-const [root, storeId, author, plain] = [sha256(utf8("root")), utf8("store"), utf8("author"), utf8("plain")];
+const root = sha256(utf8("root"));
+const storeId = utf8("store");
+const author = utf8("author");
+const plain = utf8("plain");
 const NOTHING = new Uint8Array();
 const keyNamed = (name: string) => new StoreKey(seedOf(name), root);
 
@@ -26,7 +29,8 @@ function decrypt(key: Uint8Array, sealed: Uint8Array): Uint8Array {
 }
 
 it("a payload has the key's id, and opens only under its key and origin", () => {
-  const [key, origin] = [keyNamed("key"), { storeId, author }];
+  const key = keyNamed("key");
+  const origin = { storeId, author };
   const sealed = key.seal(plain, origin, new FakeRandom());
   expect([keyIdIn(sealed), decrypt(derive("payload", storeId, author), sealed.subarray(32))]).toEqual([
     derive("id"),
@@ -45,7 +49,8 @@ it("a payload has the key's id, and opens only under its key and origin", () => 
 });
 
 it("a corrected payload takes its nonce from its content", () => {
-  const [key, origin] = [keyNamed("key"), { storeId, author }];
+  const key = keyNamed("key");
+  const origin = { storeId, author };
   const sealed = key.seal(utf8("before"), origin, new FakeRandom());
   const mac = createHmac("sha256", derive("nonce", storeId, author))
     .update(plain)
@@ -55,7 +60,8 @@ it("a corrected payload takes its nonce from its content", () => {
 });
 
 it("a key encloses up to 1,024 others", () => {
-  const [key, older] = [keyNamed("key"), [keyNamed("a"), keyNamed("b")]];
+  const key = keyNamed("key");
+  const older = [keyNamed("a"), keyNamed("b")];
   const enclosed = key.enclose(older, new FakeRandom());
   expect(decrypt(derive("older"), enclosed)).toEqual(concatBytes(seedOf("a"), seedOf("b")));
   expect(key.enclosedIn(enclosed).map(({ id }) => id)).toEqual(older.map(({ id }) => id));
@@ -65,8 +71,10 @@ it("a key encloses up to 1,024 others", () => {
 });
 
 it("a wrap has a hint and the key, and only the first with a recipient's hint is tried", () => {
-  const [key, ben] = [keyNamed("key"), recipientOf(seedOf("ben"))];
-  const [own, other] = [wrap(key, ben.identity), wrap(key, keyOf("cy"))];
+  const key = keyNamed("key");
+  const ben = recipientOf(seedOf("ben"));
+  const own = wrap(key, ben.identity);
+  const other = wrap(key, keyOf("cy"));
   const info = concatBytes(utf8("lattice/wrap/1"), root, key.id, ben.identity);
   expect(own.subarray(0, 8)).toEqual(sha256(concatBytes(key.id, ben.identity)).subarray(0, 8));
   expect([own.length, open(ben.pair, own.subarray(8), { info })]).toEqual([88, key.bytes]);

@@ -41,7 +41,9 @@ export class LiveMap {
   #cancelRelease: (() => void) | undefined;
 
   constructor(methods: Methods<KvStoreClient>, prefix: string, inUse: Set<LiveMap>) {
-    [this.#methods, this.prefix, this.#inUse] = [methods, prefix, inUse];
+    this.#methods = methods;
+    this.prefix = prefix;
+    this.#inUse = inUse;
     this.#prefixBytes = encodeText("prefix", prefix);
     inUse.add(this);
     this.#releaseLater();
@@ -82,12 +84,10 @@ export class LiveMap {
       this.#inUse.delete(this);
       this.#stream?.abort();
       this.#own.clear();
-      [this.#stream, this.#stored, this.#resume, this.#isFollowing] = [
-        undefined,
-        undefined,
-        new Uint8Array(),
-        false,
-      ];
+      this.#stream = undefined;
+      this.#stored = undefined;
+      this.#resume = new Uint8Array();
+      this.#isFollowing = false;
       this.#publish(undefined);
     });
   }
@@ -111,17 +111,24 @@ export class LiveMap {
   async #read(signal: AbortSignal): Promise<void> {
     const covered = this.#written();
     const request = { prefix: this.#prefixBytes, resume: this.#resume, batched: true };
-    let [edits, isWhole]: [Edit[], boolean] = [[], this.#stored === undefined];
+    let edits: Edit[] = [];
+    let isWhole: boolean = this.#stored === undefined;
     for await (const event of this.#methods.watch(request, { signal })) {
       if (signal.aborted) return;
-      if (event.kind === Kind.GAP) [edits, isWhole] = [[], true];
+      if (event.kind === Kind.GAP) {
+        edits = [];
+        isWhole = true;
+      }
       for (const { key, value, file } of changesIn(event)) {
         const name = decodeText(key);
         if (name !== undefined) edits.push([name, value && !file ? decodeText(value) : undefined]);
       }
       if (event.resume.length === 0 || event.batch?.hasMore === true) continue;
       this.#stored = withEdits(isWhole ? new Map() : this.#stored!, edits);
-      [edits, isWhole, this.#resume, this.#isFollowing] = [[], false, event.resume, true];
+      edits = [];
+      isWhole = false;
+      this.#resume = event.resume;
+      this.#isFollowing = true;
       for (const edit of covered.splice(0)) this.#own.delete(edit);
       // Own writes that are on disk but still on top would hide parts of later writes.
       if (this.#written().length > 0) void this.#follow();
@@ -134,7 +141,8 @@ export class LiveMap {
   }
 
   #publish(error: LatticeError | undefined): void {
-    const [last, isReady] = [this.#snapshot, this.#stored !== undefined];
+    const last = this.#snapshot;
+    const isReady = this.#stored !== undefined;
     const texts = withEdits(new Map(this.#stored), isReady ? this.#own.keys() : []);
     const value = areEqual(texts, last.value) ? last.value : texts;
     if (value === last.value && isReady === last.isReady && error === last.error) return;

@@ -24,7 +24,8 @@ export function* recreate(read: StateReader): Iterable<KvOp> {
     const keyBytes = writes.reduce((sum, write) => sum + bytesOf(write), 0);
     if (bytes + keyBytes > BATCH_BYTES_MAX || ops[0]?.writes.length === RECREATE_KEY_COUNT) {
       yield* ops.toReversed();
-      [ops, bytes] = [[], 0];
+      ops = [];
+      bytes = 0;
     }
     for (const [at, write] of writes.entries()) (ops[at] ??= { writes: [] }).writes.push(write);
     bytes += keyBytes;

@@ -42,7 +42,8 @@ function cutAfterwards(source: KvReplica): KvReplica {
 }
 
 function cutOnArrival(source: KvReplica): KvReplica {
-  const [on, cut] = [replica("c"), idsOf(source, "d")];
+  const on = replica("c");
+  const cut = idsOf(source, "d");
   for (const entry of source.log) on.apply(cut.includes(entry.op.id) ? { ...entry, role: "cut" } : entry);
   return on;
 }

@@ -47,7 +47,8 @@ describe("deletePrefix", () => {
 
   it("says how far it got if a later write fails", async () => {
     const on = await filled(DELETE_STEP_COUNT_MAX + 1, 8);
-    const [context, { length }] = [on.commandContext(), on.log];
+    const context = on.commandContext();
+    const { length } = on.log;
     const submit: CommandContext<object>["submit"] = (payload) =>
       on.log.length > length
         ? Promise.reject(new LatticeError("disk-full", "the disk is full"))

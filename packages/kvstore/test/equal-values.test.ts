@@ -13,7 +13,8 @@ const file = { size: 1n, hash: sha256(key) as Uint8Array };
 
 /** Each author replaces the same first value, without seeing the others. */
 async function concurrent(...writes: readonly Write[]): Promise<KvReplica> {
-  const [first, merged] = [replica("first"), replica("merged")];
+  const first = replica("first");
+  const merged = replica("merged");
   await put(first, "k", "first");
   for (const [at, write] of writes.entries()) {
     const author = replica(`author ${at}`);
@@ -70,7 +71,8 @@ describe("concurrent writes", () => {
   });
 
   it("tell a watcher when the conflict ends because the values have become equal", async () => {
-    const [a, b] = [replica("a"), replica("b")];
+    const a = replica("a");
+    const b = replica("b");
     await put(b, "k", "y");
     for (const value of ["1", "2", "x"]) await put(a, "k", value);
     a.pull(b);
@@ -90,7 +92,8 @@ describe("concurrent writes", () => {
 });
 
 it("conflicts ends a page after many equal keys, and the next page continues there", async () => {
-  const [a, b] = [replica("a"), replica("b")];
+  const a = replica("a");
+  const b = replica("b");
   const value = new Uint8Array(500 << 10);
   const equalCount = PAGE_COMPARED_COUNT_MAX / 1000 + 5;
   for (const [name, on] of Object.entries({ a, b })) {

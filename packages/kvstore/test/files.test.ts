@@ -25,7 +25,8 @@ describe("a file as a value", () => {
   });
 
   it("counts while it is a head, also one that has lost, and not in the history", async () => {
-    const [a, b] = [replica("a"), replica("b")];
+    const a = replica("a");
+    const b = replica("b");
     const { hash } = await a.methods.put({ key, file: ONE! });
     await b.methods.batch({ writes: [{ key: utf8("other"), file: ONE! }] });
     await b.methods.put({ key, file: TWO! });
@@ -39,7 +40,8 @@ describe("a file as a value", () => {
   });
 
   it("counts again when a revocation cuts the write that replaced it", async () => {
-    const [a, d] = [replica("a"), replica("d")];
+    const a = replica("a");
+    const d = replica("d");
     await a.methods.put({ key, file: ONE! });
     d.pull(a);
     await d.methods.put({ key, file: TWO! });

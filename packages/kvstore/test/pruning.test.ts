@@ -24,7 +24,9 @@ async function historyOf({ methods }: KvReplica): Promise<string[]> {
 }
 
 it("history, getVersion, restore and explain find covered heads", async () => {
-  const [ann, ben, cara] = [replica("ann"), replica("ben", 2n), replica("cara", 3n)];
+  const ann = replica("ann");
+  const ben = replica("ben", 2n);
+  const cara = replica("cara", 3n);
   const replaced = await put(ann, "k", "replaced");
   const { hash } = await put(ann, "k", "ann");
   await put(ben, "k", "ben");
@@ -46,7 +48,9 @@ it("history, getVersion, restore and explain find covered heads", async () => {
 });
 
 it("history lists a late cut write that is older than a covered one", async () => {
-  const [ann, ben, cara] = [replica("ann"), replica("ben", 2n), replica("cara", 3n)];
+  const ann = replica("ann");
+  const ben = replica("ben", 2n);
+  const cara = replica("cara", 3n);
   for (const [on, value] of [
     [ann, "ann"],
     [ben, "ben"],
@@ -60,7 +64,9 @@ it("history lists a late cut write that is older than a covered one", async () =
 });
 
 it("leaves no row of a deleted key, and a late value then is not a conflict", async () => {
-  const [ann, ben, cara] = [replica("ann", 9n), replica("ben"), replica("cara")];
+  const ann = replica("ann", 9n);
+  const ben = replica("ben");
+  const cara = replica("cara");
   await put(ann, "k", "first");
   for (const other of [ben, cara]) other.pull(ann);
   await put(ben, "k", "late");
@@ -76,7 +82,9 @@ it("leaves no row of a deleted key, and a late value then is not a conflict", as
 });
 
 it("keeps a covered cut write, so that a late write that builds on it still replaces the value", async () => {
-  const [ann, thief, ben] = [replica("ann"), replica("thief"), replica("ben")];
+  const ann = replica("ann");
+  const thief = replica("thief");
+  const ben = replica("ben");
   await put(ann, "k", "first");
   thief.pull(ann);
   await put(thief, "k", "cut");

@@ -28,7 +28,8 @@ class Watching {
 
   async next(): Promise<string> {
     const { value: event } = (await this.#events.next()) as { value: kvstoreV1.WatchEvent };
-    const [key, value] = [text(event.key), text(event.value)];
+    const key = text(event.key);
+    const value = text(event.value);
     if (event.resume.length > 0) this.token = event.resume;
     const flag = event.conflicted ? " conflicted" : "";
     if (event.kind === Kind.READY) return "ready";
@@ -98,7 +99,8 @@ describe("watch", () => {
   });
 
   it("keeps showing a value whose writer had not seen a deletion", async () => {
-    const [alice, bob] = [replica("alice"), replica("bob")];
+    const alice = replica("alice");
+    const bob = replica("bob");
     await put(alice, "plan", "first");
     bob.pull(alice);
     const watching = new Watching(alice);
@@ -190,7 +192,8 @@ describe("watch", () => {
   it("sends batches on request, and completes a write that came between two pages", async () => {
     const alice = replica("alice");
     await alice.methods.batch({ writes: manyWrites(1500) });
-    const [mirror, sizes] = [new Map<string, string | undefined>(), [] as number[]];
+    const mirror = new Map<string, string | undefined>();
+    const sizes = [] as number[];
     for await (const { kind, batch } of alice.methods.watch({ batched: true })) {
       if (kind === Kind.READY) break;
       for (const { key, value } of batch!.changes) mirror.set(text(key), text(value));
@@ -236,7 +239,8 @@ describe("watch", () => {
     });
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (script) => {
-        const [alice, bob] = [replica("alice"), replica("bob")];
+        const alice = replica("alice");
+        const bob = replica("bob");
         alice.holdsChanges = true;
         let watching = new Watching(alice);
         await watching.until("ready");

@@ -103,7 +103,8 @@ export function ruleText({ last, days }: KeepRule): string {
 }
 
 function findFirstKept(read: StateReader): Uint8Array {
-  const [rule, entries] = [latestRule(read), entriesOf(read)];
+  const rule = latestRule(read);
+  const entries = entriesOf(read);
   if (rule === undefined || rule.last + rule.days === 0) return FIRST_ENTRY;
   const { gte = FIRST_ENTRY } = tailRange(entries, { reverse: false }, rule.last || 1);
   // The entries of a fork stay or go together, because `undo` moves them to each other's keys.

@@ -39,7 +39,8 @@ describe("append", () => {
   });
 
   it("orders concurrent entries by time", async () => {
-    const [alice, bob] = [replica("alice", 10), replica("bob", 5)];
+    const alice = replica("alice", 10);
+    const bob = replica("bob", 5);
     await append(alice, "later");
     await append(bob, "earlier");
     alice.pull(bob);
@@ -160,7 +161,9 @@ function permutations<T>(items: readonly T[]): readonly T[][] {
 }
 
 it("recreates the entries in their order", async () => {
-  const [alice, bob, copy] = [replica("alice", 9), replica("bob", 2), replica("copy")];
+  const alice = replica("alice", 9);
+  const bob = replica("bob", 2);
+  const copy = replica("copy");
   await append(alice, "late");
   await append(bob, "early");
   alice.pull(bob);

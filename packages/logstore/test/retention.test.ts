@@ -20,7 +20,8 @@ async function appendAll(on: LogReplica, texts: string): Promise<void> {
 }
 
 it("keeps the last entries at each checkpoint, and shows a late one until the next", async () => {
-  const [ann, ben] = [admin(), replica("ben")];
+  const ann = admin();
+  const ben = replica("ben");
   await append(ben, "late");
   await ann.methods.retain({ last: 2 });
   await appendAll(ann, "abcd");
@@ -53,7 +54,8 @@ it("counts days back from the last entry, or from a later rule", async () => {
 });
 
 it("follows the latest rule that is not cut, and none of a writer", async () => {
-  const [ann, ben] = [admin(), replica("ben", 9 * DAY_MS)];
+  const ann = admin();
+  const ben = replica("ben", 9 * DAY_MS);
   await appendAll(ann, "abc");
   await ann.methods.retain({ last: 1 });
   await ann.methods.retain({ all: true });
@@ -68,7 +70,8 @@ it("follows the latest rule that is not cut, and none of a writer", async () => 
 });
 
 it("keeps the entries of a fork together", async () => {
-  const [ann, copy] = [admin(), admin()];
+  const ann = admin();
+  const copy = admin();
   await append(ann, "a");
   await append(copy, "b");
   ann.pull(copy);

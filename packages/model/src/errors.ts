@@ -82,7 +82,8 @@ export class LatticeError extends Error {
   constructor(code: ErrorCode, message: Reason, options: LatticeErrorOptions = {}) {
     super(hideTokens(say(message)), options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
-    const [advice, problem] = [adviceIn(message), codeIn(message)];
+    const advice = adviceIn(message);
+    const problem = codeIn(message);
     const { cause } = options;
     const quoted = cause instanceof LatticeError && this.message.includes(cause.message) ? cause.details : {};
     this.details = {

@@ -13,9 +13,7 @@ if (version !== undefined && compareVersions(version, NODE_MIN) < 0) {
 }
 
 function compareVersions(a: string, b: string): number {
-  const [[majorA = 0, minorA = 0], [majorB = 0, minorB = 0]] = [
-    a.split(".").map(Number),
-    b.split(".").map(Number),
-  ];
+  const [majorA = 0, minorA = 0] = a.split(".").map(Number);
+  const [majorB = 0, minorB = 0] = b.split(".").map(Number);
   return majorA - majorB || minorA - minorB;
 }

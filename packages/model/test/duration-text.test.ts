@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { durationText } from "../src/index.ts";
 
-const [SECOND, MINUTE, HOUR, DAY] = [1_000, 60_000, 3_600_000, 86_400_000];
+const SECOND = 1_000;
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
+const DAY = 86_400_000;
 
 describe("the text for a duration", () => {
   it.each([

@@ -161,7 +161,8 @@ function smallOrderCases(): EdgeCase[] {
 function scalarCases(): EdgeCase[] {
   const signer = signerFromSeed(sha256(utf8("seed")));
   const signature = signer.sign(message);
-  const [r, s] = [signature.subarray(0, 32), number(signature.subarray(32))];
+  const r = signature.subarray(0, 32);
+  const s = number(signature.subarray(32));
   const others = [0n, 1n, 2n, 7n, 14n]
     .map((times) => ({ times, value: s + times * L }))
     .filter(({ value }) => value < 2n ** 256n);

@@ -50,7 +50,8 @@ it("an address from a user means both carriers, unless it names one", () => {
 });
 
 it("the carriers of a host stay together", () => {
-  const [a, b] = [parseAddresses("10.0.0.1:1"), parseAddresses("10.0.0.2:1")];
+  const a = parseAddresses("10.0.0.1:1");
+  const b = parseAddresses("10.0.0.2:1");
   expect(groupedByHost([a[0]!, b[0]!, a[1]!, b[1]!])).toEqual([...a, ...b]);
 });
 

@@ -10,7 +10,8 @@ it.each([Date.UTC(2027, 0, 1), Date.UTC(2050, 0, 1)])(
   (nowMs) => {
     const { pem, privateKey } = webTransportCertificate(seedOf(1), periodAt(nowMs));
     const certificate = new X509Certificate(pem);
-    const [fromMs, toMs] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
+    const fromMs = Date.parse(certificate.validFrom);
+    const toMs = Date.parse(certificate.validTo);
     expect(certificate.verify(certificate.publicKey)).toBe(true);
     expect(certificate.checkPrivateKey(createPrivateKey(privateKey))).toBe(true);
     expect(Math.min(nowMs - fromMs, toMs - nowMs)).toBeGreaterThanOrEqual(DAY_MS);

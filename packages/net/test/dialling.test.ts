@@ -27,7 +27,8 @@ afterEach(async () => {
 });
 
 it("a peer that is not running is reported as unreachable without waiting for QUIC", async () => {
-  const [alice, bob] = [await open(), await open()];
+  const alice = await open();
+  const bob = await open();
   const addresses = bob.addresses();
   await bob.close();
   const error = await alice.open(bob.self, PROTOCOL, { addresses }).catch((thrown: unknown) => thrown);
@@ -41,7 +42,8 @@ it("a QUIC handshake that never finishes does not block others", async () => {
   const bob = await open();
   bob.handle(PROTOCOL, () => undefined);
   // Forwards everything to bob, but nothing back.
-  const [near, far] = [createSocket("udp4"), createSocket("udp4")];
+  const near = createSocket("udp4");
+  const far = createSocket("udp4");
   closers.push(() => [near, far].forEach((socket) => socket.close()));
   near.bind(0, "127.0.0.1");
   await once(near, "listening");
@@ -65,7 +67,8 @@ it("a QUIC handshake that never finishes does not block others", async () => {
 
 it("a slow peer gets more time than a silent one", async () => {
   const dialTimeoutMs = 1000;
-  const [alice, bob] = [await open({ dialTimeoutMs }), await open()];
+  const alice = await open({ dialTimeoutMs });
+  const bob = await open();
   bob.handle(PROTOCOL, () => undefined);
   const server = await slowServer({ port: portOf(bob, "tcp"), delayMs: 1.5 * dialTimeoutMs });
   const { port } = server.address() as { port: number };

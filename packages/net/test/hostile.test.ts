@@ -208,7 +208,8 @@ describe("a node keeps serving its peers", () => {
 
 describe("a broken network", () => {
   it("closes both ends of a TCP connection that breaks during a transfer", async () => {
-    const [a, b] = [await open(), await open()];
+    const a = await open();
+    const b = await open();
     const sockets: Socket[] = [];
     const proxy = createServer((inner) => {
       const outer = connectSocket(portOf(b, "tcp"), "127.0.0.1");
@@ -244,7 +245,8 @@ describe("a broken network", () => {
 });
 
 it("an observer of a connection sees neither the protocol nor a frame", async () => {
-  const [near, far] = [await open(), await open()];
+  const near = await open();
+  const far = await open();
   const port = Number(/\/tcp\/(\d+)/.exec(far.addresses().join())![1]);
   const seen: Buffer[] = [];
   const observer = createServer((socket) => {

@@ -45,8 +45,10 @@ describe.each(["udp", "tcp"])("a node (%s)", (carrier) => {
     transport.addresses().filter((address) => address.includes(`/${carrier}/`));
 
   it("can have 256 channels of one protocol on a connection, in each direction", async () => {
-    const [alice, bob] = [await open(), await open()];
-    const [heardByAlice, heardByBob] = [hear(alice, CHANNELS_COUNT_MAX), hear(bob, CHANNELS_COUNT_MAX)];
+    const alice = await open();
+    const bob = await open();
+    const heardByAlice = hear(alice, CHANNELS_COUNT_MAX);
+    const heardByBob = hear(bob, CHANNELS_COUNT_MAX);
     const openAll = async (from: Transport, to: Transport, channels: Channel[]) => {
       // Without addresses, no other connection can be opened.
       while (channels.length < CHANNELS_COUNT_MAX) channels.push(await from.open(to.self, PROTOCOL));
@@ -62,7 +64,8 @@ describe.each(["udp", "tcp"])("a node (%s)", (carrier) => {
   });
 
   it("opens another connection for more channels, also all at once", async () => {
-    const [alice, bob] = [await open(), await open()];
+    const alice = await open();
+    const bob = await open();
     const count = 2 * CHANNELS_COUNT_MAX + 1;
     const heard = hear(bob, count);
     const addresses = addressesOf(bob);
@@ -73,7 +76,8 @@ describe.each(["udp", "tcp"])("a node (%s)", (carrier) => {
   });
 
   it("can open a new channel for each one that was closed", async () => {
-    const [alice, bob] = [await open(), await open()];
+    const alice = await open();
+    const bob = await open();
     void hear(bob, Infinity);
     await alice.open(bob.self, PROTOCOL, { addresses: addressesOf(bob) });
     for (let count = 0; count < CHANNELS_COUNT_MAX; count++) {
@@ -86,7 +90,8 @@ describe.each(["udp", "tcp"])("a node (%s)", (carrier) => {
 });
 
 it("a node reaches a peer while it waits for hundreds that do not respond", async () => {
-  const [alice, bob] = [await open(), await open()];
+  const alice = await open();
+  const bob = await open();
   const heard = hear(bob, 1);
   const over = new AbortController();
   const silent = Array.from({ length: 600 }, async (_, index) => {

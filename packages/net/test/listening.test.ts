@@ -112,7 +112,8 @@ describe("a transport", () => {
   });
 
   it("reaches a peer that has restarted", async () => {
-    const [a, seed] = [await open({ host: "127.0.0.1" }), seedOf(made++)];
+    const a = await open({ host: "127.0.0.1" });
+    const seed = seedOf(made++);
     const listen = [{ host: "127.0.0.1", port: await freePort("127.0.0.1") }];
     const first = await openLibp2pTransport({ seed, listen });
     const addresses = first.addresses();
@@ -133,7 +134,8 @@ describe("a transport", () => {
   });
 
   it("can open many channels to a new peer at once", async () => {
-    const [a, b] = [await open({ host: "127.0.0.1" }), await open({ host: "127.0.0.1" })];
+    const a = await open({ host: "127.0.0.1" });
+    const b = await open({ host: "127.0.0.1" });
     const channels = await Promise.all(
       Array.from({ length: 20 }, async () => await connect(a, b, b.addresses())),
     );

@@ -47,7 +47,8 @@ it("stops when it is aborted, before or after connecting", async () => {
       () => outcomes.push("resolved"),
       () => outcomes.push("rejected"),
     );
-  const [early, late] = [new AbortController(), new AbortController()];
+  const early = new AbortController();
+  const late = new AbortController();
   watch(early.signal);
   early.abort();
   watch(late.signal);

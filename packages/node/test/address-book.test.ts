@@ -14,7 +14,8 @@ const ann = signer.publicKey;
 const fromAnn = { reporter: ann, scope: "public" } as const;
 const fromBen = { reporter: signerFromSeed(new Uint8Array(32).fill(2)).publicKey, scope: "public" } as const;
 const at = (host: string, port = 1) => `/ip4/${host}/tcp/${port}`;
-const [HOME, CAFE] = [at("203.0.113.1"), at("203.0.113.2")];
+const HOME = at("203.0.113.1");
+const CAFE = at("203.0.113.2");
 const ALL = [HOME, at("10.0.0.1"), at("127.0.0.1")];
 const clock = new FakeClock();
 
@@ -53,7 +54,8 @@ it("neither a neighbour's plain list nor a shared router lets a member's names p
 
 it("others can pass on newer addresses, but neither older nor forged ones", () => {
   const book = newBook();
-  const [older, newer] = [signAddresses(signer, [HOME], 1), signAddresses(signer, [CAFE], 2)];
+  const older = signAddresses(signer, [HOME], 1);
+  const newer = signAddresses(signer, [CAFE], 2);
   for (const record of [older, newer, older]) book.learnRecord(record, fromBen);
   book.learn(ann, [HOME], fromBen);
   expect(() =>

@@ -9,7 +9,8 @@ export function aroundFlushes(around: (flush: () => Promise<void>) => Promise<vo
     return Object.assign(storage, { flush: () => around(flush) });
   };
   const watchedPlace = (place: StorePlace): StorePlace => {
-    const [openLog, openState] = [place.openLog.bind(place), place.openState.bind(place)];
+    const openLog = place.openLog.bind(place);
+    const openState = place.openState.bind(place);
     place.openLog = () => watched(openLog());
     place.openState = (...given) => watched(openState(...given));
     return place;

@@ -42,7 +42,8 @@ it("logs an invariant that breaks in a timer", async () => {
 it("closes only the store in which an invariant breaks", async () => {
   await using mesh = new Mesh();
   const node = await mesh.node("ann");
-  const [broken, other] = [await createRoot(node, "one"), await createRoot(node, "two")];
+  const broken = await createRoot(node, "one");
+  const other = await createRoot(node, "two");
   const op = { oneofKind: "setName", setName: { name: "new" } } as const;
   broken.replica.project = () => defined<never>(undefined, "a rule holds");
   await expect(broken.submitSystem(op)).rejects.toThrow("invariant broken: a rule holds");

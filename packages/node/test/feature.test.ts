@@ -18,7 +18,8 @@ describe("the feature in recipes.md", () => {
     declareUptime();
     const lastFeature = uptimeOfTheDocument();
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann", { lastFeature }), await mesh.node("ben", { lastFeature })];
+    const ann = await mesh.node("ann", { lastFeature });
+    const ben = await mesh.node("ben", { lastFeature });
     const old = await mesh.node("old");
     await ben.setName("ben");
     const notes = await createRoot(ann);
@@ -88,7 +89,8 @@ function declareUptime(): void {
     vi.spyOn(type as Codec, "internalBinaryRead").mockImplementation(wider.internalBinaryRead.bind(wider));
     vi.spyOn(type as Codec, "internalBinaryWrite").mockImplementation(wider.internalBinaryWrite.bind(wider));
   };
-  const [bool, uint32] = [8, 13];
+  const bool = 8;
+  const uint32 = 13;
   const uptime = new MessageType("Uptime", [{ no: 1, name: "seconds", kind: "scalar", T: uint32 }]);
   addField(sync.Frame, { no: 25, name: "uptime", kind: "message", oneof: "frame", T: () => uptime });
   addField(sync.Hello, { no: 16, name: "uptime", kind: "scalar", opt: true, T: bool });

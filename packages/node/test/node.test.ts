@@ -17,7 +17,8 @@ import {
 describe("two nodes", () => {
   it("exchange what they wrote while they were disconnected", async () => {
     await using mesh = new Mesh();
-    const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
     const hers = await createRoot(alice);
     const his = await share(alice, hers, bob);
     mesh.cut(alice, bob);
@@ -35,7 +36,8 @@ describe("two nodes", () => {
 
   it("send new writes immediately", async () => {
     await using mesh = new Mesh();
-    const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
     const hers = await createRoot(alice);
     const his = await share(alice, hers, bob);
     await put(hers, "k", "v");
@@ -45,7 +47,8 @@ describe("two nodes", () => {
 
   it("share a child store, with the same roles as in its parent", async () => {
     await using mesh = new Mesh();
-    const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
     const hers = await createRoot(alice);
     await share(alice, hers, bob);
     const child = await createChild(alice, hers);
@@ -71,7 +74,8 @@ it("a mistyped store name gets a suggestion", async () => {
 describe("a child store", () => {
   it("is created only if its genesis names the parent that announces it", async () => {
     await using mesh = new Mesh();
-    const [ann, bob] = [await mesh.node("ann"), await mesh.node("bob")];
+    const ann = await mesh.node("ann");
+    const bob = await mesh.node("bob");
     const store = await createRoot(ann);
     const other = await createRoot(ann, "other");
     await share(ann, store, bob);
@@ -98,7 +102,9 @@ describe("a child store", () => {
 describe("a third node", () => {
   it("learns about the second through the first, and reaches it without the first", async () => {
     await using mesh = new Mesh();
-    const [alice, bob, carol] = [await mesh.node("alice"), await mesh.node("bob"), await mesh.node("carol")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
+    const carol = await mesh.node("carol");
     const hers = await createRoot(alice);
     const bobs = await share(alice, hers, bob);
     const carols = await share(alice, hers, carol);
@@ -114,7 +120,9 @@ describe("a third node", () => {
 describe("an invite", () => {
   it("admits one node, which can use it again", async () => {
     await using mesh = new Mesh();
-    const [alice, bob, carol] = [await mesh.node("alice"), await mesh.node("bob"), await mesh.node("carol")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
+    const carol = await mesh.node("carol");
     const store = await createRoot(alice);
     const token = await invite(alice, store);
     await redeem(bob, token);
@@ -124,7 +132,8 @@ describe("an invite", () => {
 
   it("is rejected if it is damaged or incomplete", async () => {
     await using mesh = new Mesh();
-    const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
     const store = await createRoot(alice);
     const { token } = await alice.invite(store, { role: Role.WRITER, expiresInMs: 1 });
 
@@ -136,7 +145,8 @@ describe("an invite", () => {
 
   it("for a reader does not permit writes", async () => {
     await using mesh = new Mesh();
-    const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
     const hers = await createRoot(alice);
     await put(hers, "k", "v");
     const his = await share(alice, hers, bob, Role.READER);
@@ -148,7 +158,8 @@ describe("an invite", () => {
 describe("a node that restarts", () => {
   it("has its stores and finds its peers", async () => {
     await using mesh = new Mesh();
-    const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
     const hers = await createRoot(alice);
     await share(alice, hers, bob);
     await bob.close();

@@ -74,7 +74,8 @@ it("a used-up quota stops only the member that has asked, for a day", async () =
 });
 
 it("another limit of a relay is not taken for its quota", async () => {
-  const [clock, network] = [new FakeClock(), new MemoryNetwork()];
+  const clock = new FakeClock();
+  const network = new MemoryNetwork();
 
   const [relay, member] = ["relay", "member"].map((name) => network.transport(signerNamed(name).publicKey));
   const limit = new LatticeError("resource-exhausted", "too many tunnels are open");

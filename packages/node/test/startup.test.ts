@@ -36,7 +36,8 @@ function openNames(node: Node): string[] {
 
 /** Ann and Ben have `notes`, with `a` and `b` below it, and `deep` below `b`. */
 async function team(mesh: Mesh): Promise<{ ann: Node; ben: Node }> {
-  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
   const notes = await createRoot(ann);
   await createChild(ann, notes, "a");
   await createChild(ann, await createChild(ann, notes, "b"), "deep");
@@ -72,7 +73,8 @@ describe("a node that opens its child stores later", () => {
     await put(ben.open("deep"), "his", "1");
     const ann = await restart(mesh, "ann");
     await ann.whenOpen("deep");
-    const [hers, his] = [ann.open("deep"), ben.open("deep")];
+    const hers = ann.open("deep");
+    const his = ben.open("deep");
     await put(hers, "hers", "2");
     await mesh.until(async () => (await get(hers, "his")) === "1" && (await get(his, "hers")) === "2");
     expect(openNames(ann)).toEqual(["notes", "b", "deep"]);
@@ -165,7 +167,8 @@ describe("a node that opens its child stores later", () => {
     await put(ann.open("a"), "k", "late");
     await ann.sync(ann.open("a"));
     await ann.settleTimes(ann.open("a"));
-    const [a, deep] = [ben.open("a"), ben.open("deep")];
+    const a = ben.open("a");
+    const deep = ben.open("deep");
     await mesh.until(async () => (await get(a, "k")) === "late" && (await get(deep, "k")) === "early");
     for (const { log } of [a, deep])
       expect(hlcToMs(log.head.maxTimestamp)).toBeLessThan(mesh.clock.now() + 60_000);

@@ -12,8 +12,10 @@ const rename = (store: Store, name: string): Promise<unknown> =>
 it("finds a store by its path, the end of its path, or ids within it", async () => {
   await using mesh = new Mesh();
   const ann = await mesh.node("ann");
-  const [team, home] = [await createRoot(ann, "team"), await createRoot(ann, "home")];
-  const [ours, mine] = [await createChild(ann, team, "photos"), await createChild(ann, home, "photos")];
+  const team = await createRoot(ann, "team");
+  const home = await createRoot(ann, "home");
+  const ours = await createChild(ann, team, "photos");
+  const mine = await createChild(ann, home, "photos");
   const nameless = await createChild(ann, ours, "");
   const deep = await createChild(ann, nameless, "a/b");
   const short = idOf(nameless).slice(0, 8);
@@ -46,11 +48,13 @@ it("finds a store by its path, the end of its path, or ids within it", async () 
 
 it("reports two children that got one name through sync, until one is renamed or destroyed", async () => {
   await using mesh = new Mesh();
-  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
   const team = await createRoot(ann, "team");
   const his = await share(ann, team, ben, Role.ADMIN);
   mesh.cut(ann, ben);
-  const [first, second] = [await createChild(ann, team, "docs"), await createChild(ben, his, "docs")];
+  const first = await createChild(ann, team, "docs");
+  const second = await createChild(ben, his, "docs");
   mesh.heal(ann, ben);
   await ann.sync(team);
   await mesh.until(() => ann.entries().length === 3);

@@ -119,8 +119,10 @@ async function invitedMap(
   const store = entry?.row.isReturning === true ? entry.store : undefined;
   const isStranded = store !== undefined && store.system.memberCount() + node.keepersOf(store).length === 1;
   if (entry === undefined || isJoined === false || isStranded)
-    for await (const step of joinWithPhrase(node, invite, { phrase }))
-      [entry, warnings] = [step.entry ?? entry, step.warnings];
+    for await (const step of joinWithPhrase(node, invite, { phrase })) {
+      entry = step.entry ?? entry;
+      warnings = step.warnings;
+    }
   return [entry!, warnings];
 }
 

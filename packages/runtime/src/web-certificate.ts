@@ -20,7 +20,8 @@ export function readOwnersCertificate({
   certFile: string;
   keyFile: string;
 }): Certificate {
-  const [cert, key] = [readPem(certFile), readPem(keyFile)];
+  const cert = readPem(certFile);
+  const key = readPem(keyFile);
   if (parsed(cert, key) !== undefined) return { cert, key, isOwners: true };
   throw new LatticeError(
     "invalid-argument",

@@ -13,7 +13,8 @@ describe("a device in a folder", () => {
     const folder = dataDirectory();
     const device = folderDevice(folder, OPTIONS);
     await expect(device.open(undefined, type)).rejects.toMatchObject({ code: "not-found" });
-    const [notes, same] = [await device.create("notes", type), await device.open("notes", type)];
+    const notes = await device.create("notes", type);
+    const same = await device.open("notes", type);
     await notes.close();
     await mapOf(same.client).set("key", "value");
     const other = folderDevice(folder, OPTIONS);
@@ -39,7 +40,8 @@ describe("a device in a folder", () => {
 
   test("signs out only if a member has its writes, and keeps nothing of the person", async () => {
     const folder = dataDirectory();
-    const [owner, device] = [folderDevice(dataDirectory(), OPTIONS), folderDevice(folder, OPTIONS)];
+    const owner = folderDevice(dataDirectory(), OPTIONS);
+    const device = folderDevice(folder, OPTIONS);
     await using notes = await owner.create("notes", type);
     await expect(owner.signOut()).rejects.toThrow("may exist only on this device");
     const joined = await device.join(await notes.invite(), { ...type, name: "ben" });

@@ -8,14 +8,17 @@ import { until } from "../../../test/harness/until.ts";
 import { openRuntime } from "../src/index.ts";
 import { keeperToken, openKeeper, verifyKeeper } from "../src/keeper/index.ts";
 
-const [host, store] = ["127.0.0.1", "team"];
+const host = "127.0.0.1";
+const store = "team";
 
 it.skipIf(process.platform === "win32").each(["accounts.json", "teams/ID.new/meta.db"])(
   "with %s, it serves, removes, stops and starts, and the backup catches up",
   async (hung) => {
     const top = mkdtempSync(join(tmpdir(), "lattice-keeper-"));
     onTestFinished(() => rmSync(top, { recursive: true, force: true }));
-    const [dataDirectory, backupDirectory, lines] = [join(top, "data"), join(top, "backup"), [] as string[]];
+    const dataDirectory = join(top, "data");
+    const backupDirectory = join(top, "backup");
+    const lines = [] as string[];
     const start = () =>
       openKeeper({
         dataDirectory,

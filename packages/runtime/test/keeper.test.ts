@@ -55,7 +55,9 @@ async function takeUdpPort(): Promise<number> {
 }
 
 it("starts from its backup with its identity, its tokens and its teams", async () => {
-  const [dataDirectory, backupDirectory, signUp] = [directory(), directory(), directory()];
+  const dataDirectory = directory();
+  const backupDirectory = directory();
+  const signUp = directory();
   const keeper = await startKeeper({ dataDirectory, backupDirectory, metrics: { port: 0 } });
   for (const name of ["token.key", "keeper.json"])
     copyFileSync(join(dataDirectory, name), join(signUp, name));
@@ -101,7 +103,8 @@ it("takes a store from an allowed node by its address, and from no other", async
 });
 
 it("gives out its own addresses unless it announces only reverse proxies", async () => {
-  const [url, proxy] = ["wss://keeper.example.org", "/dns/keeper.example.org/tcp/443/tls/ws"];
+  const url = "wss://keeper.example.org";
+  const proxy = "/dns/keeper.example.org/tcp/443/tls/ws";
   const start = (announce: string[], browsers: OpenKeeperOptions["browsers"]) =>
     startKeeper({ dataDirectory: directory(), announce, browsers });
   const forPages = { port: 0, carriers: ["websocket"] } as const;
@@ -130,7 +133,9 @@ it.each([
 });
 
 it("shares its directory with no node and no other keeper", async () => {
-  const [ofNode, ofKeeper, backupDirectory] = [directory(), directory(), directory()];
+  const ofNode = directory();
+  const ofKeeper = directory();
+  const backupDirectory = directory();
   await (await startNode(ofNode)).close();
   await expect(startKeeper({ dataDirectory: ofNode })).rejects.toThrow("belongs to a node");
   const keeper = await startKeeper({ dataDirectory: ofKeeper, backupDirectory });
@@ -203,7 +208,8 @@ it.each<[string, (path: string) => void]>([
   const options = { dataDirectory: directory(), backupDirectory: directory() };
   const keyIn = (folder: string) => readFileSync(join(folder, "token.key"), "hex");
   const first = await startKeeper(options);
-  const [{ generation }, leaked] = [await first.backUp(), keyIn(options.dataDirectory)];
+  const { generation } = await first.backUp();
+  const leaked = keyIn(options.dataDirectory);
   await first.close();
   change(join(options.dataDirectory, "token.key"));
   expect(await verifyKeeper(options.dataDirectory)).toEqual([]);

@@ -39,7 +39,8 @@ describe("a shared map", () => {
   });
 
   test("syncs between two devices, also what they wrote while they were apart", async () => {
-    const [laptop, phone] = [dataDirectory(), dataDirectory()];
+    const laptop = dataDirectory();
+    const phone = dataDirectory();
     const first = await open(laptop);
     await first.set("from", "laptop");
     const invite = await first.invite();

@@ -8,7 +8,8 @@ import { dataDirectory } from "./data-directories.ts";
 const ADDRESSES = ["/ip4/127.0.0.1/udp/4001/quic-v1", "/ip4/127.0.0.1/tcp/40012"];
 
 test("a chosen port that is not available gives a warning, with its protocols", () => {
-  const [host, without] = ["127.0.0.1", "free it and restart the node"];
+  const host = "127.0.0.1";
+  const without = "free it and restart the node";
   expect(portWarnings([{ host, port: 4001 }], ADDRESSES).map((each) => say(each))).toEqual([
     expect.stringContaining(`port 4001 is not available for TCP: ${without}`),
   ]);

@@ -46,7 +46,8 @@ it("a command that has not written yet runs again if its store is replaced under
   const { client, node } = runtime;
   await client.store.create({ name: "notes" });
   const notes = methodsOfStore(client, { store: "notes", service: KvStoreClient });
-  const [key, file] = [utf8("k"), await uploadFile(client, { store: "notes", content: [utf8("content")] })];
+  const key = utf8("k");
+  const file = await uploadFile(client, { store: "notes", content: [utf8("content")] });
   await notes.put({ key, file });
   const version = toHex(idHash(node.open("notes").history.local.ownTip().id));
   await notes.delete({ key });

@@ -51,7 +51,8 @@ test("the name of a store can have at most 256 bytes", async () => {
 });
 
 test("a writer cannot rename a store, and the attempt writes nothing", async () => {
-  const [owner, writer] = [await newNode(), await newNode()];
+  const owner = await newNode();
+  const writer = await newNode();
   await owner.store.create({ name: "ours" });
   const { token } = await owner.store.invite({ store: "ours" });
   for await (const _ of writer.node.join({ token }));

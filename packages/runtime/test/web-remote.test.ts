@@ -189,10 +189,12 @@ describe("a paired device", () => {
 
   test("loses its streams when it is removed, and others keep theirs", async () => {
     const { node, send, status, pair } = await open();
-    const [phone, tablet] = [await pair("phone"), await pair("tablet")];
+    const phone = await pair("phone");
+    const tablet = await pair("tablet");
     const watch = async (cookie: string) =>
       (await send("/api/NodeService/Events", { cookie, headers: { accept: "text/event-stream" } })).resume();
-    const [ended, kept] = [await watch(phone), await watch(tablet)];
+    const ended = await watch(phone);
+    const kept = await watch(tablet);
     expect([ended.statusCode, ended.destroyed]).toEqual([200, false]);
     const closed = new Promise((resolve) => ended.on("close", resolve));
     await node.removeDevice({ device: "phone" });
@@ -205,7 +207,8 @@ describe("a paired device", () => {
 
   test("survives a restart, but not its removal or a new token", async () => {
     const { directory, port, fingerprint, pair, runtime } = await open();
-    const [phone, tablet] = [await pair("phone"), await pair("tablet")];
+    const phone = await pair("phone");
+    const tablet = await pair("tablet");
     expect(readFileSync(join(directory, "web-devices.json"), "utf8")).not.toContain(phone.split("=")[1]);
     await runtime.close();
     const off = await start(directory);
@@ -243,7 +246,8 @@ describe("the certificate", () => {
   test("can be the owner's, whose names then count as the node's", async () => {
     const directory = dataDirectory();
     mkdirSync(directory, { recursive: true });
-    const [certFile, otherFile] = [join(directory, "own.pem"), join(directory, "other.pem")];
+    const certFile = join(directory, "own.pem");
+    const otherFile = join(directory, "other.pem");
     await loadOwnCertificate(certFile, ["node.test", "127.0.0.1"]);
     await loadOwnCertificate(otherFile, ["127.0.0.1"]);
     const withKey = (keyFile: string) => open(directory, { certificate: { certFile, keyFile } });

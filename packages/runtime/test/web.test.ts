@@ -217,7 +217,8 @@ describe("the client over HTTP", () => {
 
 describe("monitoring", () => {
   test("reports writes, syncs and peers under the names in docs/reference/http.md", async () => {
-    const [alice, bob] = [await open(), await open()];
+    const alice = await open();
+    const bob = await open();
     await alice.client.store.create({ name: "notes" });
     const { token } = await alice.client.store.invite({ store: "notes" });
     for await (const step of bob.client.node.join({ token })) void step;

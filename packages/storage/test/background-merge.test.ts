@@ -109,7 +109,8 @@ describe.each(["journal", "lazy"] as const)(
     });
 
     it.runIf(system.replacesOpenFiles)("does not go to another file that has taken the path", async () => {
-      const [directory, moved] = [temporaryDirectory(), temporaryDirectory()];
+      const directory = temporaryDirectory();
+      const moved = temporaryDirectory();
       const storage = open(directory, durability);
       renameSync(directory, moved);
       cpSync(moved, directory, { recursive: true });

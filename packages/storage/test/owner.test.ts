@@ -77,7 +77,8 @@ describe.skipIf(!hasContainers)("between containers", () => {
 });
 
 it("a copy of a directory is free while the original has an owner", async () => {
-  const [original, copy] = [temporaryDirectory(), temporaryDirectory()];
+  const original = temporaryDirectory();
+  const copy = temporaryDirectory();
   expect(await start("directory", original).says).toBe("owner");
   cpSync(original, copy, { recursive: true });
   expect(await start("directory", copy).says).toBe("owner");

@@ -34,7 +34,8 @@ it("a sorted map keeps thousands of keys in order through many small changes", (
           naive.add(key);
         }
       }
-      const [lower, upper] = [String(next()).padStart(4, "0"), String(next()).padStart(4, "0")];
+      const lower = String(next()).padStart(4, "0");
+      const upper = String(next()).padStart(4, "0");
       const inside = [...naive].filter((key) => key > lower && key <= upper).sort();
       const bounds = { lower, lowerIncluded: false, upper, upperIncluded: true, reverse: round % 2 === 1 };
       const found = [...map.range(bounds)].map(([key]) => key);

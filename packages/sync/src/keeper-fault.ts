@@ -33,7 +33,8 @@ export function lossText({ restoredFromMs }: sync.KeeperFault): string {
 
 /** The problem of a refusal with this text. Without one, the warning for a newcomer that the keeper has admitted. */
 export function faultReason(fault: sync.KeeperFault, peer: PubKey, refusal?: string): Reason {
-  const [keeper, fromMs] = [`keeper ${toHex(peer).slice(0, 8)}`, fault.restoredFromMs];
+  const keeper = `keeper ${toHex(peer).slice(0, 8)}`;
+  const fromMs = fault.restoredFromMs;
   const [before, ...after] = refusal?.split("try again") ?? [];
   const text =
     after.length === 1

@@ -256,7 +256,8 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
 
   #fail(error: unknown): void {
     // Other codes are this node's own trouble, such as a full disk or a store that was closed.
-    const [{ code }, message] = [LatticeError.from(error), reasonOf(error)];
+    const { code } = LatticeError.from(error);
+    const message = reasonOf(error);
     if (code === "disk-full")
       this.#finish({
         kind: "closed",

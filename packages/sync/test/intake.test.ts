@@ -12,7 +12,8 @@ async function stalledReceiver() {
   const team = new Team(2);
   const disk = Promise.withResolvers<void>();
   let flush = Promise.resolve();
-  const [store, sender] = [await team.member(0, { disk: () => flush }), await team.member(1)];
+  const store = await team.member(0, { disk: () => flush });
+  const sender = await team.member(1);
   const errors: unknown[] = [];
   const onTaken = vi.fn<() => void>();
   const intake = new Intake({

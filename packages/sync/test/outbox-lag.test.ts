@@ -22,7 +22,8 @@ it("an outbox counts what a peer may still lack, during the opening and afterwar
 
 it("a session knows when both sets were last equal", async () => {
   const team = new Team(2);
-  const [a, b] = [await team.member(0), await team.member(1)];
+  const a = await team.member(0);
+  const b = await team.member(1);
   await put(a, "k", "1");
   const { wire, sides, end } = connect(a, b, team.clock);
   const sessions = sides.map(({ session }) => session);

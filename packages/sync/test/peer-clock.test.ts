@@ -49,7 +49,8 @@ describe("a peer's clock", () => {
 
   it("is sent with the hello and with each answer", async () => {
     const team = new Team(2);
-    const [hers, his] = [new FakeClock(), new FakeClock()];
+    const hers = new FakeClock();
+    const his = new FakeClock();
     const stores = [await team.member(0), await team.member(1)] as const;
     his.jump(HOUR_MS);
     const heard: number[][] = [[], []];

@@ -70,7 +70,8 @@ describe("presence", () => {
 
   it("ends everywhere with the session of its author, and comes back with the next one", async () => {
     const { team, a, b, c } = await three();
-    const [ab, bc] = [connect(a, b, team.clock), connect(b, c, team.clock)];
+    const ab = connect(a, b, team.clock);
+    const bc = connect(b, c, team.clock);
     a.presence.set("a", utf8("1"));
     c.presence.set("c", utf8("2"));
     await atRest(ab.wire, bc.wire);

@@ -6,7 +6,8 @@ import { signReceipt } from "../src/receipts/receipt.ts";
 it("a node replaces each wrong receipt of its copy, even if a later one of that copy is right", async () => {
   const team = new Team(2);
   const store = await team.member(0);
-  const [signer, peer] = [team.signers[0]!, team.signers[1]!.publicKey];
+  const signer = team.signers[0]!;
+  const peer = team.signers[1]!.publicKey;
   const book = new ReceiptBook({ store, signer, clock: team.clock, saved: [] });
   book.renew();
   const own = book.own!;

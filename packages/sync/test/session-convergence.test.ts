@@ -115,7 +115,8 @@ describe("sessions between copies of a store", () => {
     const author = await team.member(0);
     await put(author, "k", "before");
     const backup = await team.copy(author, 0);
-    const [left, right] = [await team.member(1), await team.member(2)];
+    const left = await team.member(1);
+    const right = await team.member(2);
     for (let write = 0; write < 5; write++) await put(author, "k", `left ${write}`);
     for (let write = 0; write < 9; write++) await put(backup, "k", `right ${write}`);
     await talk(author, left, team.clock);
@@ -131,7 +132,8 @@ describe("sessions between copies of a store", () => {
 
   it("exchange more than 64 heads of many authors", async () => {
     const team = new Team(150);
-    const [a, b] = [await team.member(0), await team.member(1)];
+    const a = await team.member(0);
+    const b = await team.member(1);
     const writes = team.signers.map((signer, index) =>
       team.craft({ signer, key: `k${index % 20}`, timestamp: later(a, index) }),
     );
@@ -148,7 +150,8 @@ describe("sessions between copies of a store", () => {
 
   it("send many owed batches while both sides write", async () => {
     const team = new Team(2);
-    const [a, b] = [await team.member(0), await team.member(1)];
+    const a = await team.member(0);
+    const b = await team.member(1);
     const large = "x".repeat(524_288);
     for (let write = 0; write < 6; write++) await put(a, `a${write}`, large);
     const { wire, end } = connect(a, b, team.clock);
@@ -168,7 +171,8 @@ describe("sessions between copies of a store", () => {
 
   it("send any amount of writes from one turn", async () => {
     const team = new Team(2);
-    const [a, b] = [await team.member(0), await team.member(1)];
+    const a = await team.member(0);
+    const b = await team.member(1);
     const large = "x".repeat(524_288);
     const live = connect(a, b, team.clock);
     await atRest(live.wire);
@@ -185,7 +189,8 @@ describe("sessions between copies of a store", () => {
 
   it("send a fork among owed intentions once and completely", async () => {
     const team = new Team(3);
-    const [a, b] = [await team.member(0), await team.member(1)];
+    const a = await team.member(0);
+    const b = await team.member(1);
     const signer = team.signers[2]!;
     const value = new Uint8Array(700_000);
     let at = later(a, 1);
@@ -207,7 +212,8 @@ describe("an intention that one side holds back because its timestamp is ahead",
     const team = new Team(3);
     const ahead = new FakeClock();
     ahead.advance(10 * 60_000);
-    const [a, b] = [await team.member(0, { clock: ahead }), await team.member(1)];
+    const a = await team.member(0, { clock: ahead });
+    const b = await team.member(1);
     const future = team.craft({
       signer: team.signers[2]!,
       timestamp: BigInt(team.clock.now() + 6 * 60_000) << 16n,
@@ -238,7 +244,8 @@ describe("an intention that one side holds back because its timestamp is ahead",
 
 it("sends what it has withheld for long with the first comparison after that ends", async () => {
   const team = new Team(2);
-  const [a, b] = [await team.member(0), await team.member(1)];
+  const a = await team.member(0);
+  const b = await team.member(1);
   let mayRead = false;
   const { wire, end } = connect(a, b, team.clock, [{ mayRead: () => mayRead }, {}]);
   await atRest(wire);

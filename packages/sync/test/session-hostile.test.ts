@@ -564,7 +564,8 @@ describe("a non-member", () => {
   it.each([SYNC_PROTOCOL, JOIN_PROTOCOL])(
     "cannot make a node keep what it sends after a refusal on %s",
     async (protocol) => {
-      const [network, { clock }] = [new MemoryNetwork(), team];
+      const network = new MemoryNetwork();
+      const { clock } = team;
       const [node, stranger] = [store.replica.self, signerNamed("stranger").publicKey].map((key) =>
         network.transport(key),
       );

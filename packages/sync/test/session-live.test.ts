@@ -9,7 +9,8 @@ import { atRest } from "../../../test/harness/stores/wire.ts";
 describe("a write during a session", () => {
   it("is sent once and not returned", async () => {
     const team = new Team(2);
-    const [a, b] = [await team.member(0), await team.member(1)];
+    const a = await team.member(0);
+    const b = await team.member(1);
     const { wire, end } = connect(a, b, team.clock);
     await atRest(wire);
     const before = wire.kinds.length;
@@ -27,7 +28,8 @@ describe("a write during a session", () => {
 
   it("is sent once even if the other side has floating intentions", async () => {
     const team = new Team(3);
-    const [a, b] = [await team.member(0), await team.member(1)];
+    const a = await team.member(0);
+    const b = await team.member(1);
     const signer = team.signers[2]!;
     const missing = team.craft({ signer });
     await b.ingest([team.craft({ signer, prev: missing })]);
@@ -47,7 +49,8 @@ describe("a write during a session", () => {
 
   it("makes the other side send the floating intentions that it releases", async () => {
     const team = new Team(3);
-    const [a, b] = [await team.member(0), await team.member(1)];
+    const a = await team.member(0);
+    const b = await team.member(1);
     const signer = team.signers[2]!;
     const parent = team.craft({ signer });
     await b.ingest([team.craft({ signer, prev: parent })]);
@@ -98,7 +101,8 @@ describe("a write during a session", () => {
 
   it("is not returned if it takes several batches and both sides write", async () => {
     const team = new Team(2);
-    const [a, b] = [await team.member(0), await team.member(1)];
+    const a = await team.member(0);
+    const b = await team.member(1);
     const { wire, sides, end } = connect(a, b, team.clock);
     await atRest(wire);
     const value = "x".repeat(400_000);
@@ -208,7 +212,8 @@ describe("nodes in any topology", () => {
 describe("syncNow", () => {
   it("does not reconcile intentions that are in transit", async () => {
     const team = new Team(2);
-    const [a, b] = [await team.member(0), await team.member(1)];
+    const a = await team.member(0);
+    const b = await team.member(1);
     const { wire, sides, end } = connect(a, b, team.clock);
     await atRest(wire);
     await put(a, "k", "1");
@@ -221,7 +226,8 @@ describe("syncNow", () => {
 
   it("resolves with the exchanged counts once both sets are equal", async () => {
     const team = new Team(2);
-    const [a, b] = [await team.member(0), await team.member(1)];
+    const a = await team.member(0);
+    const b = await team.member(1);
     await put(a, "a", "1");
     await put(b, "b", "1");
     const { wire, sides, end } = connect(a, b, team.clock);
@@ -236,7 +242,8 @@ describe("syncNow", () => {
 
   it("does not resolve before all differences have been sent", async () => {
     const team = new Team(2);
-    const [a, b] = [await team.member(0), await team.member(1)];
+    const a = await team.member(0);
+    const b = await team.member(1);
     const backup = await team.copy(a, 0);
     const value = "x".repeat(500_000);
     // A fork, so that only a reconciliation finds it. It takes several batches in both directions.
@@ -262,7 +269,8 @@ describe("syncNow", () => {
 
 it("a session knows that both sets are equal until the next write", async () => {
   const team = new Team(2);
-  const [a, b] = [await team.member(0), await team.member(1)];
+  const a = await team.member(0);
+  const b = await team.member(1);
   const { wire, sides, end } = connect(a, b, team.clock);
   await atRest(wire);
   expect(sides.map(({ session }) => session.isSame)).toEqual([true, true]);

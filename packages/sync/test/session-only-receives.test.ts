@@ -8,7 +8,8 @@ import { peerDigest } from "../src/index.ts";
 
 it("a session that only receives takes the peer's writes, tells only its frontier, and ends", async () => {
   const team = new Team(4);
-  const [a, b] = [await team.member(0), await team.member(1)];
+  const a = await team.member(0);
+  const b = await team.member(1);
   await a.ingest([team.craft({ signer: team.signers[2]! })]);
   await b.ingest([team.craft({ signer: team.signers[3]! })]);
   a.presence.set("tab", new Uint8Array(1));
@@ -37,7 +38,9 @@ it.each([
   "an appeal brings a branch to a node that has %i writes of another one, and it has %i, from a node with %s",
   async (theirCount, ownCount, branches) => {
     const team = new Team(3);
-    const [a, b, author] = [await team.member(0), await team.member(1), await team.member(2)];
+    const a = await team.member(0);
+    const b = await team.member(1);
+    const author = await team.member(2);
     await put(author, "k", "before the fork");
     const twin = await team.copy(author, 2);
     for (let at = 0; at < theirCount; at++) await put(author, "k", "one branch");

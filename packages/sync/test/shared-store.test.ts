@@ -29,7 +29,8 @@ function withoutState(store: Store): SharedStore {
 it("a session needs only the shared part of a store, and no state", async () => {
   const team = new Team(4);
   const { clock } = team;
-  const [a, b] = [await team.member(0), await team.member(1)];
+  const a = await team.member(0);
+  const b = await team.member(1);
   await a.ingest([team.craft({ signer: team.signers[2]! })]);
   await b.ingest([team.craft({ signer: team.signers[3]! })]);
   const [near, far] = new Wire(a.author, b.author).ends;

@@ -35,7 +35,8 @@ export function topOf(
   grant: Seat,
   earlier: readonly weaver.Revocation[],
 ): Role | undefined {
-  const [byAge, byRank] = [topByAge(revoker, grant), topByRank(revoker, grant, earlier)];
+  const byAge = topByAge(revoker, grant);
+  const byRank = topByRank(revoker, grant, earlier);
   return byAge === undefined ? byRank : Math.max(byAge, byRank ?? Role.UNSPECIFIED);
 }
 

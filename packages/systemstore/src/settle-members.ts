@@ -157,7 +157,8 @@ class Settlement implements SettledMembers {
 
   affiliationOf(id: IntentionId): Authority["affiliation"] {
     const consent = this.#people?.consentIn(id);
-    const [isTicket, isUse] = [this.#people?.isTicket(id), this.#people?.isUse(id)];
+    const isTicket = this.#people?.isTicket(id);
+    const isUse = this.#people?.isUse(id);
     const grant = this.#grants.get(bytesKey(id));
     const isRival =
       grant?.kind === KeyKind.INVITE &&
@@ -273,7 +274,8 @@ class Settlement implements SettledMembers {
     const { id, author } = at;
     if (!this.#endings.has(bytesKey(id)) && this.#isSound(at, revoke)) {
       const { member, role, nonce, tips, after } = revoke;
-      const [kind, name] = [RevocationKind.UNSPECIFIED, revocationName(author, nonce)];
+      const kind = RevocationKind.UNSPECIFIED;
+      const name = revocationName(author, nonce);
       // Cuts in child stores go by the name, and no member may write one for a name that is against itself.
       if (this.#people?.applyTo(id) === true && this.#names.has(bytesKey(name))) return undefined;
       this.#names.add(bytesKey(name));

@@ -457,7 +457,8 @@ export class SystemState implements RoleSource {
     const all = Array.from(this.#table.range(prefixRange(MEMBER)), ([row, stored]) => {
       const key = row.slice(MEMBER.length) as PubKey;
       const name = bytesKey(key);
-      const [last, settled] = [this.#decoded?.get(name), standings.get(name)];
+      const last = this.#decoded?.get(name);
+      const settled = standings.get(name);
       const isSame =
         last?.settled && settled && equalBytes(last.settled, settled) && equalBytes(last.stored, stored);
       const known = isSame ? last : decodeKey({ key, stored: stored.slice(), settled: settled?.slice() });

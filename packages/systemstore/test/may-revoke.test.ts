@@ -61,7 +61,8 @@ it("allows a revocation only if it takes the roles away, and refuses a member of
     fc.property(history, key, key, (given, actor, member) => {
       const script = play(given);
       const { system } = script;
-      const [by, of] = [keyOf(actor), keyOf(member)];
+      const by = keyOf(actor);
+      const of = keyOf(member);
       const before = system.standingOf(of)?.terms ?? [];
       const personOf = ({ person = of }: weaver.Term): string => toHex(person);
       const isAllowed = mayRevoke(system, by, of);

@@ -23,7 +23,8 @@ export function outcomeOf(script: SystemScript): string {
   foldAgain(other, genesis, context);
   expect(other.dump()).toBe(tables.dump());
   const members = system.members().map(({ key, role }) => {
-    const [name, person] = [nameOf(key), nameOf(system.personOf(key))];
+    const name = nameOf(key);
+    const person = nameOf(system.personOf(key));
     return `${name}:${roleName(role)}${person === name ? "" : `@${person}`}`;
   });
   return members.sort().join(" ");

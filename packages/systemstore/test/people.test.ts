@@ -141,7 +141,8 @@ describe("in a root with people and the writer Ben", () => {
 
   it("without people, each member is a person with one device", () => {
     const { system } = new SystemScript().play("ann admit ben writer");
-    const [ben, cy] = [keyOf("ben"), keyOf("cy")];
+    const ben = keyOf("ben");
+    const cy = keyOf("cy");
     expect([system.keysOf(ben), system.devicesOf(ben), system.devicesOf(cy), system.recoveryKeys()]).toEqual([
       [ben],
       [ben],
@@ -200,7 +201,9 @@ describe("in a root with people and the writer Ben", () => {
     ["keeps its first inviter", "ann admit token admin person=token kind=invite", false, ""],
   ])("an invite %s", (_, steps, revoked, user) => {
     const { system } = play(`ann admit bob admin; bob admit token writer person=token kind=invite; ${steps}`);
-    const [key, inviter, usedBy] = [keyOf("token"), keyOf("bob"), user ? keyOf(user) : new Uint8Array()];
+    const key = keyOf("token");
+const inviter = keyOf("bob");
+const usedBy = user ? keyOf(user) : new Uint8Array();
     const row = { role: Role.WRITER, expiresMs: 7n, key, inviter, users: [], usedBy, revoked };
     expect([system.invite(inviteIdOf("token")), system.invites()]).toEqual([row, [{ ...row, secretHash: inviteIdOf("token") }]]);
   });
@@ -252,7 +255,9 @@ describe("a signature", () => {
   it("of a consent holds for one key, store, person and kind", () => {
     // A process remembers its verdicts.
     const store = sha256(utf8(`store ${runCount++}`));
-    const [signer, person, kind] = [signerOf("phone"), keyOf("ben"), KeyKind.RECOVERY];
+    const signer = signerOf("phone");
+    const person = keyOf("ben");
+    const kind = KeyKind.RECOVERY;
     const consent = signConsent(signer, store, { person, kind });
     const signed = concatBytes(
       utf8("lattice/consent/1"),
@@ -277,7 +282,9 @@ describe("a signature", () => {
   });
 
   it("of an invite comes from a key that the invite's id does not reveal", () => {
-    const [secret, genesisHash, member] = [utf8("secret"), sha256(utf8("store")), keyOf("cy")];
+    const secret = utf8("secret");
+    const genesisHash = sha256(utf8("store"));
+    const member = keyOf("cy");
     const context = utf8("lattice/redeem/1");
     const signer = signerFromSeed(sha256(concatBytes(context, secret)));
     const proof = proveInvite(secret, { genesisHash, member });

@@ -143,8 +143,10 @@ describe("in a child of that root", () => {
 
   it("a revocation has the tips and authors of all its cuts, and the id of the first that is judged", () => {
     const child = childWithCuts().play("second: ann cut dan r keeps=v,w");
-    const [revocation, tips] = [child.revocationOf("r"), [child.idOf("v"), child.idOf("w")]];
-    const [id, by] = [child.idOf("second"), keyOf("ann")];
+    const revocation = child.revocationOf("r");
+    const tips = [child.idOf("v"), child.idOf("w")];
+    const id = child.idOf("second");
+    const by = keyOf("ann");
     expect(child.system.cutOf(revocation)).toMatchObject({ tips, id });
     expect(child.system.cutOf(revocation)!.by.map(nameOf).sort()).toEqual(["ann", "bob"]);
     expect(child.system.firstCuts()).toEqual([{ revocation, tips, id, by }]);
@@ -211,7 +213,9 @@ describe("the system table", () => {
   it("remembers former members, their revocations, and the status", () => {
     const root = script();
     const { system } = root;
-    const [cy, dan, fay] = [keyOf("cy"), keyOf("dan"), keyOf("fay")];
+    const cy = keyOf("cy");
+    const dan = keyOf("dan");
+    const fay = keyOf("fay");
     expect(
       system
         .formerMembers()
@@ -268,7 +272,8 @@ describe("the system table", () => {
       .play(`ann admit bob writer; bob invite i writer; ann invite other reader; i: ann invite i writer
       bob redeem spy invite=i signer=cy;       bob redeem cy invite=i name=${"x".repeat(257)}; bob redeem dan invite=i; bob redeem bob invite=i; ann admit eve reader invite=unknown`);
     const { system } = root;
-    const [inviter, usedBy] = [keyOf("ann"), keyOf("cy")];
+    const inviter = keyOf("ann");
+    const usedBy = keyOf("cy");
     expect(system.invite(inviteIdOf("i"))).toEqual({
       role: Role.WRITER,
       expiresMs: 5n,
@@ -341,7 +346,9 @@ describe("the system table", () => {
 });
 
 it("a notice is valid only for leaving, in its own store", () => {
-  const [store, signer, nonce] = [sha256(utf8("store")), signerOf("dan"), new Uint8Array(16)];
+  const store = sha256(utf8("store"));
+  const signer = signerOf("dan");
+  const nonce = new Uint8Array(16);
   const notice = signNotice(signer, store, nonce);
   const signed = concatBytes(utf8("lattice/leave/1"), sha256(concatBytes(store, nonce)));
   expect([verifyNotice(notice, store), notice.signature]).toEqual([true, signer.sign(signed)]);

@@ -175,7 +175,8 @@ it("a device whose enrolment is cut was last changed by the ticket, not by its r
 it("a write counts for the people in which its author may write", () => {
   const script = play(`ann admit cy reader; ben admit phone writer person=ben
     cy admit phone reader person=cy; ann admit phone writer; w: phone write`);
-  const [phone, position] = [keyOf("phone"), script.context.ancestry.positionOf(script.idOf("w"))];
+  const phone = keyOf("phone");
+  const position = script.context.ancestry.positionOf(script.idOf("w"));
   expect(namesOf(peopleOfWrite(script.system.standingOf(phone)!, phone, position))).toBe("ben phone");
 });
 

@@ -49,7 +49,8 @@ const PNPM = `npx -y ${(config as { pnpm: string }).pnpm}`;
 const TOOLS = ["esbuild@0.28.2", "fast-check@4.10.2", "vite@8.3.8", "vitest@5.1.1"];
 /** The oldest supported version of TypeScript, which checks the declarations too, and what they import. */
 const TYPES = ["typescript@5.4", "@types/node@22", "react@19.3.1", "@types/react@19.3.3", "yjs@13.6.33"];
-const [GLOBAL, LOCAL] = [runNode("global/bin/lattice"), runNode("node_modules/.bin/lattice")];
+const GLOBAL = runNode("global/bin/lattice");
+const LOCAL = runNode("node_modules/.bin/lattice");
 
 export const JOBS: Readonly<Record<JobName, readonly Trial[]>> = {
   starter: [starterAndDocs()],

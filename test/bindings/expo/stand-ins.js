@@ -12,7 +12,10 @@ export const setItemAsync = async (name, value, options) =>
 export const deleteItemAsync = async (name) => void phone.secrets.delete(name);
 
 export const AppState = { addEventListener: (_type, listener) => (phone.setState = listener) };
-export const [Button, ScrollView, Text, TextInput] = ["Button", "ScrollView", "Text", "TextInput"];
+export const Button = "Button";
+export const ScrollView = "ScrollView";
+export const Text = "Text";
+export const TextInput = "TextInput";
 
 export function registerRootComponent(Root) {
   phone.screen = create(createElement(Root));

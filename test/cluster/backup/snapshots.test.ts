@@ -32,7 +32,8 @@ describe.skipIf(isEtcdMissing)("etcd's snapshots", () => {
     await fillUsers(filling);
     const original = await first.client({ user: ROOT });
 
-    const [there, back] = [join(directory, "there.db"), join(directory, "back.db")];
+    const there = join(directory, "there.db");
+    const back = join(directory, "back.db");
     await run("etcdctl", "snapshot", "save", there, "--endpoints", first.address, ...AS_ROOT);
     expect(JSON.parse(await run(ETCDUTL, "snapshot", "status", there, "-w", "json"))).toMatchObject({
       revision: 48,

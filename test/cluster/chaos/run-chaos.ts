@@ -138,7 +138,8 @@ class Load {
     const staying = world.members.map((_, at) => {
       const address = (): string =>
         world.network.clientAddress(world.members[at % world.members.length]!.name);
-      const [reader, writer] = [newClient(30 + at, address), newClient(40 + at, address)];
+      const reader = newClient(30 + at, address);
+      const writer = newClient(40 + at, address);
       return stayInPlace({ reader, writer, name: `s${at}`, signal });
     });
     this.keepers = Array.from({ length: LEASE_KEEPERS }, (_, at) => {

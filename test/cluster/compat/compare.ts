@@ -32,7 +32,8 @@ export function compare(
 ): Comparison {
   const exchangeCount = Math.max(expected.length, found.length);
   const differences = Array.from({ length: exchangeCount }, (_, at): Difference | undefined => {
-    const [theirs, ours] = [expected[at], found[at]];
+    const theirs = expected[at];
+    const ours = found[at];
     if (theirs?.asked === ours?.asked && theirs?.answered === ours?.answered) return undefined;
     const reason = allowed.find((each) => explains(each, { script, theirs, ours }));
     return { script, expected: theirs, found: ours, allowed: reason };

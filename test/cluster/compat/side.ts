@@ -132,7 +132,8 @@ export class Side implements Disposable {
   /** Chooses the ports of a member that does not run yet. */
   async newMember(name: string): Promise<Member> {
     const seat = await this.cluster.seatOf(name);
-    const [address, peer] = [`127.0.0.1:${seat.clientPort}`, `127.0.0.1:${seat.peerPort}`];
+    const address = `127.0.0.1:${seat.clientPort}`;
+    const peer = `127.0.0.1:${seat.peerPort}`;
     this.mask.name(address, `client ${name}`);
     this.mask.name(peer, `peer ${name}`);
     return { ...seat, address, peerUrl: `http://${peer}` };

@@ -20,7 +20,8 @@ const OPTIONAL = new Set(["storageVersion", "dbSizeQuota", "downgradeInfo", "has
 test.skipIf(VERSION === undefined)(`plain requests get the same answers as from ${VERSION}`, async () => {
   await using theirs = await ProcessCluster.start(1, { program: etcd });
   await using ours = await ProcessCluster.start(1);
-  const [reference, lattice] = [new Server(theirs.addresses[0]!), new Server(ours.addresses[0]!)];
+  const reference = new Server(theirs.addresses[0]!);
+  const lattice = new Server(ours.addresses[0]!);
   const has = {
     "3.5": IS_3_5,
     "new gateway": (await reference.ask({ path: "/v3/kv/range" })).status === 501,
@@ -37,7 +38,8 @@ test.skipIf(!IS_3_5)("the metrics have the names and types of etcd 3.5 and later
   // Only with this flag does etcd measure the duration of requests.
   await using theirs = await ProcessCluster.start(1, { program: etcd, flags: ["--metrics=extensive"] });
   await using ours = await ProcessCluster.start(1);
-  const [reference, lattice] = [new Server(theirs.addresses[0]!), new Server(ours.addresses[0]!)];
+  const reference = new Server(theirs.addresses[0]!);
+  const lattice = new Server(ours.addresses[0]!);
   for (const server of [reference, lattice]) for (const step of STEPS) await server.ask(step);
   const known = await reference.metricTypes();
   const foreign = (await lattice.metricTypes()).filter((type) => !known.includes(type));

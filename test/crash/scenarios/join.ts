@@ -24,7 +24,8 @@ interface Shared {
 }
 
 async function run(world: World): Promise<void> {
-  const [host, guest] = [world.node("host"), world.node("guest")];
+  const host = world.node("host");
+  const guest = world.node("guest");
   await host.start();
   const root = await createRoot(host);
   const child = await createStore(host, { name: "child", parent: root });

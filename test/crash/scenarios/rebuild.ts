@@ -41,7 +41,8 @@ async function sound(world: World): Promise<void> {
 }
 
 async function damaged(world: World): Promise<void> {
-  const [node, peer] = [world.node("node"), world.node("peer")];
+  const node = world.node("node");
+  const peer = world.node("peer");
   await Promise.all([node.start(), peer.start()]);
   const store = await createRoot(node);
   await join(peer, await invite(node, store));

@@ -37,7 +37,8 @@ async function run(world: World): Promise<void> {
 }
 
 async function startPair(world: World): Promise<Pair> {
-  const [a, b] = [world.node("a"), world.node("b")];
+  const a = world.node("a");
+  const b = world.node("b");
   await Promise.all([a.start(), b.start()]);
   const store = await createRoot(a);
   await join(b, await invite(a, store));

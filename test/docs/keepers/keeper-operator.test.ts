@@ -17,7 +17,8 @@ import { patternOf, type ConsoleBlock } from "../console-blocks.ts";
 import { blocksOf } from "../team-transcript.ts";
 
 async function scene(page: string, data = "/var/lib/lattice-keeper") {
-  const [root, metrics] = [temporaryDirectory(), await freePort()];
+  const root = temporaryDirectory();
+  const metrics = await freePort();
   const local = (text: string) =>
     text.replaceAll(/\/var\/lib|\/mnt\/backup/g, root).replace(":9100", `:${metrics}`);
   mkdirSync(local(data), { mode: 0o700 });
@@ -96,7 +97,8 @@ it.runIf(HAS_ENGINES)("grow-a-keeper: a team moves into a database and back", as
     "grow-a-keeper",
     "/var/lib/old",
   );
-  const [invite, bucket] = [await createTeam(), await seaweed.createBucket()];
+  const invite = await createTeam();
+  const bucket = await seaweed.createBucket();
   const env = { ...BUCKET_KEYS, LATTICE_KEEPER_DATABASE: await postgres.createDatabase() };
   const server = newKeeper({ directory: join(root, "lattice-keeper"), port: keeper.port, env });
   for (const block of blocks.slice(0, -1)) await runSteps(block, { server, bucket });

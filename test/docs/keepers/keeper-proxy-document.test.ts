@@ -24,7 +24,8 @@ const ROOT = join(import.meta.dirname, "../../..");
 const RECIPE = /^## From an empty server[^]*?^##/m.exec(
   readFileSync(join(ROOT, "docs/run/start-a-keeper.md"), "utf8"),
 )![0];
-const [NAME, PUBLIC_IP] = ["keeper.example.org", "203.0.113.1"];
+const NAME = "keeper.example.org";
+const PUBLIC_IP = "203.0.113.1";
 const PROXY = `/dns/${NAME}/tcp/443/tls/ws/http-path/sync`;
 const CADDY_OPTIONS = "{\n\tadmin off\n\tlocal_certs\n\tskip_install_trust\n}\n";
 
@@ -52,14 +53,16 @@ it.skipIf(isMissing)("nodes and programs use a keeper that has only Caddy's addr
   expect(decodeKeeperToken(token)!.addresses).toEqual([PROXY]);
 
   const [ann, ben, tablet] = await Promise.all([server.startNode(), server.startNode(), server.startNode()]);
-  const [phrase, photo] = [join(temporaryDirectory(), "phrase"), join(temporaryDirectory(), "photo")];
+  const phrase = join(temporaryDirectory(), "phrase");
+  const photo = join(temporaryDirectory(), "photo");
   const content = "0123456789".repeat(300_000);
   writeFileSync(photo, content);
   await ann.answer("person", "create", "ann", "--save-phrase", phrase);
   await ann.answer("store", "create", "team", "--root", "--encrypt");
   await ann.answer("keeper", "add", token);
   await ann.answer("put", "photo", `@${photo}`);
-  const [invite, link] = [await ann.answer("peer", "invite"), await ann.answer("peer", "link")];
+  const invite = await ann.answer("peer", "invite");
+  const link = await ann.answer("peer", "link");
   expect(decodeInviteToken(invite).helpers).toMatchObject([{ addresses: [PROXY] }]);
   expect(decodeStoreLink(link)!.members.slice(1)).toMatchObject([{ addresses: [PROXY] }]);
   await ann.answer("store", "wait", "keeper");

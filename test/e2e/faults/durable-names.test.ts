@@ -77,7 +77,8 @@ describe.skipIf(!mayTrace)("new files and their names are flushed to disk", () =
 
   it("by a cluster member, when a snapshot is saved, and when it is restored", async () => {
     const [member, backup, restored] = Array.from({ length: 3 }, () => realpathSync(temporaryDirectory()));
-    const [peer, client] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
+    const peer = `127.0.0.1:${await freePort()}`;
+    const client = `127.0.0.1:${await freePort()}`;
     const seat = (data: string) => ["--name", "n1", "--data", data, "--initial", `n1=${peer}`];
     const file = join(backup!, "all.snapshot");
     let saved: string[] = [];

@@ -65,7 +65,8 @@ it("a node that has lost its identity does not create a new one", async () => {
 });
 
 it("a cluster member that cannot start leaves no files behind", async () => {
-  const [port, junk] = [await takenPort(), join(temporaryDirectory(), "junk.pem")];
+  const port = await takenPort();
+  const junk = join(temporaryDirectory(), "junk.pem");
   writeFileSync(junk, "-----BEGIN CERTIFICATE-----\njunk");
   const start = (peer: string) => [
     "cluster",
@@ -78,7 +79,8 @@ it("a cluster member that cannot start leaves no files behind", async () => {
     `n1=${peer}`,
   ];
   const peerPort = await freePort();
-  const [taken, free] = [`127.0.0.1:${port}`, `127.0.0.1:${peerPort}`];
+  const taken = `127.0.0.1:${port}`;
+  const free = `127.0.0.1:${peerPort}`;
   const above = temporaryDirectory();
   const data = join(above, "new", "long".repeat(100));
   expectRefusal(await newNode().run([...start(free), "--data", data]), "its name is too long");

@@ -135,7 +135,9 @@ describe("a contributed store type", () => {
   });
 
   it("converges with nodes that have it, and waits on a node that does not", async () => {
-    const [alice, bob, carol] = [newNode(), newNode(), await startNode()];
+    const alice = newNode();
+    const bob = newNode();
+    const carol = await startNode();
     await Promise.all([alice.start("--types", counter), bob.start("--types", counter)]);
     await alice.answer(...create);
     await alice.answer("increment", "5");
@@ -173,7 +175,8 @@ describe("a contributed store type", () => {
   });
 
   it("waits in a child store on a node that does not have it, while the parent store works", async () => {
-    const [alice, bob] = [newNode(), await startNode()];
+    const alice = newNode();
+    const bob = await startNode();
     await alice.start("--types", counter);
     const parent = await alice.answer("store", "create", "--root");
     await bob.answer("join", await alice.answer("peer", "invite"));

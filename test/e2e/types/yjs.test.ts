@@ -18,7 +18,8 @@ import { until } from "../../harness/until.ts";
 const TYPES = ["--types", join(import.meta.dirname, "../../../packages/types/yjs")];
 
 async function startPair(role: string): Promise<[Daemon, Daemon]> {
-  const [ann, bob] = [newNode(), newNode()];
+  const ann = newNode();
+  const bob = newNode();
   await Promise.all([ann.start(...TYPES, "--web", "0"), bob.start(...TYPES)]);
   await ann.answer("store", "create", "docs", "--root", "--type", "lattice:yjs");
   await bob.answer("join", await ann.answer("peer", "invite", "--role", role));
@@ -39,7 +40,8 @@ it("an editor's text survives kill -9, and a reader sees it and shows a cursor b
   const [ann, bob] = await startPair("reader");
   const token = readFileSync(join(ann.dataDirectory, "lattice.token"), "utf8").trim();
   const url = new URL(await ann.answer("node", "link")).origin;
-  const [writer, reader] = [editorOn(await ann.connect()), editorOn(await bob.connect())];
+  const writer = editorOn(await ann.connect());
+  const reader = editorOn(await bob.connect());
   const page = editorOn(httpClient({ url, token }));
   const text = writer.doc.getText("text");
   reader.awareness.setLocalStateField("user", "bob");

@@ -3,6 +3,7 @@ import { freePort } from "../free-port.ts";
 
 /** Ports for a member. */
 export async function freeSeat(name: string): Promise<Seat> {
-  const [clientPort, peerPort] = [await freePort(), await freePort()];
+  const clientPort = await freePort();
+  const peerPort = await freePort();
   return { name, clientPort, peerPort, peerPortSeen: peerPort };
 }

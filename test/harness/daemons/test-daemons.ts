@@ -29,10 +29,8 @@ export async function startPair(options: Options = {}): Promise<[Daemon, Daemon]
 
 /** Starts a node that has nothing but the identity of another one. */
 export async function withIdentityOf(old: Daemon): Promise<Daemon> {
-  const [node, file] = [
-    newNode({ isInProcess: old instanceof InProcessNode }),
-    join(temporaryDirectory(), "identity.txt"),
-  ];
+  const node = newNode({ isInProcess: old instanceof InProcessNode });
+  const file = join(temporaryDirectory(), "identity.txt");
   await old.answer("node", "identity", "export", file);
   await node.answer("node", "identity", "import", file);
   await node.start();

@@ -87,7 +87,9 @@ export class Fleet {
   async #open(): Promise<void> {
     const { directory, count, flags = [], release } = this.#options;
     const hosts = Array.from({ length: count }, (_, at) => ({ name: `k${at + 1}`, ip: `127.0.1.${at + 1}` }));
-    const [nodePort, pagePort, healthPort] = [await freePort(), await freePort(), await freePort()];
+    const nodePort = await freePort();
+    const pagePort = await freePort();
+    const healthPort = await freePort();
     const upstreams = hosts.map(({ ip }) => `${ip}:${pagePort}`);
     this.entrance = this.#resources.use(await startCaddy({ directory, upstreams, healthPort }));
     const common = [

@@ -58,7 +58,8 @@ export class Network {
     }
     const file = join(directory, `${own.name}.hosts`);
     writeFileSync(file, lines.join(""));
-    const [database, bucket] = [await this.#lead(own, "database"), await this.#lead(own, "bucket")];
+    const database = await this.#lead(own, "database");
+    const bucket = await this.#lead(own, "bucket");
     return { database, bucket, peer: `${own.name}:${port}`, wrapper: [...WITH_HOSTS, file] };
   }
 

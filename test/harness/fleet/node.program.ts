@@ -7,10 +7,8 @@ import type * as Sdk from "../../../packages/sdk/app/src/index.ts";
 import { deviceCalls } from "./device-calls.ts";
 
 const load = (name: string): Promise<unknown> => import(createRequire(resolve("main.js")).resolve(name));
-const [sdk, runtime] = [
-  (await load("@lattice/app")) as typeof Sdk,
-  (await load("@lattice/runtime")) as typeof Runtime,
-];
+const sdk = (await load("@lattice/app")) as typeof Sdk;
+const runtime = (await load("@lattice/runtime")) as typeof Runtime;
 const device = runtime.folderDevice(process.argv[2]!, { listen: [], discovery: false, portMapping: false });
 Object.assign(globalThis, { calls: deviceCalls(sdk, { device }) });
 

@@ -26,10 +26,8 @@ export class Balancer {
   }
 
   transportOf(name: string): Transport {
-    const [transport, backend]: [Transport, Backend] = [
-      this.#transport,
-      { handlers: new Map(), clients: new Map() },
-    ];
+    const transport: Transport = this.#transport;
+    const backend: Backend = { handlers: new Map(), clients: new Map() };
     const has = (peer: PubKey): boolean => this.#backendOf(peer) === backend;
     const close = async (): Promise<void> => {
       const clients = [...backend.clients.values()].filter(has);

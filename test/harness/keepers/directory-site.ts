@@ -22,7 +22,8 @@ export class DirectorySite implements KeeperSite {
   }
 
   start({ backupDirectory, ...options }: SiteOptions): Keeper {
-    const [directory, { random, clock }] = [this.#directory, options];
+    const directory = this.#directory;
+    const { random, clock } = options;
     const backup =
       backupDirectory === undefined ? undefined : new DirectoryBackup(directory, backupDirectory);
     this.#disk = options.disk ?? new KeeperDirectory({ directory, backup, random, clock });
@@ -44,7 +45,8 @@ export class DirectorySite implements KeeperSite {
   }
 
   async backUp({ keepsBars = false } = {}): Promise<() => Promise<void>> {
-    const [directory, backup] = [this.#directory, `${this.#directory}-copy-${++this.#backupCount}`];
+    const directory = this.#directory;
+    const backup = `${this.#directory}-copy-${++this.#backupCount}`;
     cpSync(directory, backup, { recursive: true });
     return async () => {
       const filter = (path: string) => /(teams|teams.\w+|bars\.json)$/.test(path);

@@ -23,7 +23,9 @@ export class FleetProcess extends KeeperProcess {
   readonly #life: AbortController;
 
   constructor(name: string, options: Options) {
-    const [gates, links, life] = [{}, linksOf(name, options.network), new AbortController()];
+    const gates = {};
+    const links = linksOf(name, options.network);
+    const life = new AbortController();
     super({
       ...options,
       ...behind(gates, options),

@@ -42,10 +42,12 @@ export class FleetSite implements KeeperSite {
     const layout =
       this.layout ??
       ((options.openTeamsMax ?? options.openStoresMax) === undefined ? FORWARDING : { owner: {} });
-    const [{ database, bucket }, network] = [this.engines, new MemoryNetwork()];
+    const { database, bucket } = this.engines;
+    const network = new MemoryNetwork();
     const balancer = (this.balancer = new Balancer(options.transport, () => this.#started));
     this.processes = Object.entries(layout).map(([name, own]) => {
-      const [directory, transport] = [join(this.#ports.directory, name), balancer.transportOf(name)];
+      const directory = join(this.#ports.directory, name);
+      const transport = balancer.transportOf(name);
       return new FleetProcess(name, { ...options, ...own, database, bucket, network, directory, transport });
     });
     this.#started = this.#ports.hold(this.#start(options));
@@ -72,7 +74,8 @@ export class FleetSite implements KeeperSite {
 
   /** With `keepsBars`, only the database goes back. */
   async backUp({ keepsBars = false } = {}): Promise<() => Promise<void>> {
-    const [rows, objects] = [await this.engines.rows(), keepsBars ? undefined : await this.engines.objects()];
+    const rows = await this.engines.rows();
+    const objects = keepsBars ? undefined : await this.engines.objects();
     return async () => {
       await this.engines.replaceRows(rows);
       if (objects !== undefined) await this.engines.replaceObjects(objects);

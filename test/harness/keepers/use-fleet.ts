@@ -43,7 +43,8 @@ export function useFleet(): void {
   let usedCount = 0;
   beforeEach(() => void (usedCount = 0));
   beforeAll(async () => {
-    const [servers, { newSite }] = [await startServers(), keeperMode];
+    const servers = await startServers();
+    const { newSite } = keeperMode;
     const bucket = new S3Bucket(await createBucket(servers.seaweed), KEYS);
     const create = async (): Promise<Engines> => ({
       database: new Client(await createDatabase(servers.postgres)),

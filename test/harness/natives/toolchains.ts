@@ -35,7 +35,8 @@ export async function compileSwift(folder: string): Promise<Programs> {
 }
 
 export async function compileKotlin(folder: string): Promise<Programs> {
-  const [cwd, library] = [join(folder, "kotlin"), join(folder, "package/dist/kotlin")];
+  const cwd = join(folder, "kotlin");
+  const library = join(folder, "package/dist/kotlin");
   mkdirSync(cwd);
   await outputOf(
     [

@@ -16,7 +16,8 @@ import { FakeClock } from "../../../packages/proof/testkit/src/fakes/fake-clock.
 import { ann, Team } from "./team.ts";
 import { memoryLog } from "./world.ts";
 
-export const [MINUTE_MS, HOUR_MS] = [60_000, 3_600_000];
+export const MINUTE_MS = 60_000;
+export const HOUR_MS = 3_600_000;
 
 /** Ann and Ben are writers. */
 export class Desk {

@@ -23,7 +23,9 @@ import { app, kvPayload } from "./ops.ts";
 import { memoryLog, owner, World, type CopyOptions, type Disk, type Forged } from "./world.ts";
 
 /** The first members after the owner. */
-export const [ann, ben, cat] = [signerNamed("ann"), signerNamed("ben"), signerNamed("cat")];
+export const ann = signerNamed("ann");
+export const ben = signerNamed("ben");
+export const cat = signerNamed("cat");
 
 export interface Crafted extends Offered, Pick<Intention, "id" | "seq"> {}
 

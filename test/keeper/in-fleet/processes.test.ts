@@ -80,7 +80,9 @@ describe("a process that is not the owner", () => {
   it("suspends, revokes and deletes at once", async () => {
     await using mesh = new Mesh();
     const { host, site, engines, a, b, ann, root } = await teamOnA(mesh);
-    const [{ operator }, token, child] = [b.keeper, host.token(), await createChild(ann, root)];
+    const { operator } = b.keeper;
+    const token = host.token();
+    const child = await createChild(ann, root);
     await putFile(ann, root, "file", CONTENT);
     await kept(mesh, ann, root);
     await operator.setSuspended("a", true);
@@ -245,9 +247,11 @@ describe("a commit", () => {
   it("of a former owner is refused, and reaches nobody whom the new owner has seen removed", async () => {
     await using mesh = new Mesh();
     const { site, engines, a, b, ann, root } = await teamOnA(mesh);
-    const [ben, cara] = [await mesh.node("ben"), await mesh.node("cara")];
+    const ben = await mesh.node("ben");
+    const cara = await mesh.node("cara");
     for (const node of [ben, cara]) site.balancer!.send(node, "a");
-    const [bens, caras] = [await share(ann, root, ben), await share(ann, root, cara)];
+    const bens = await share(ann, root, ben);
+    const caras = await share(ann, root, cara);
     await mesh.pass(2_000);
     await ann.close();
     mesh.cut(ben, ann, cara);
@@ -345,9 +349,12 @@ describe("a restored database", () => {
   it("undoes no decision of the operator and no removal, and a recovery hears of it", async () => {
     await using mesh = new Mesh();
     const { host, site, a } = startFleet(mesh);
-    const [ann, ben, cara] = [await started(mesh, "ann"), await mesh.node("ben"), await mesh.node("cara")];
+    const ann = await started(mesh, "ann");
+    const ben = await mesh.node("ben");
+    const cara = await mesh.node("cara");
     await accounts.createTeam(mesh, ann, "flat");
-    const [phrase, flat] = [await accounts.savePhrase(ann), ann.node.open("flat")];
+    const phrase = await accounts.savePhrase(ann);
+    const flat = ann.node.open("flat");
     await kept(mesh, ben, await share(ann.node, flat, ben));
     await createTeam(cara, host.token({ account: "deleted" }));
     await Promise.all([ben.close(), cara.close()]);
@@ -396,7 +403,8 @@ describe("upkeep", () => {
     await ann.close();
     await host.stop();
     mesh.skip(31 * DAY_MS);
-    const [{ a, b }, sinceMs] = [startFleet(mesh, { a: {}, b: { openTeamsMax: 0 } }), mesh.clock.now()];
+    const { a, b } = startFleet(mesh, { a: {}, b: { openTeamsMax: 0 } });
+    const sinceMs = mesh.clock.now();
     await mesh.until(() => b.fleetFigures().isReady);
     await b.keeper.sweep();
     expect(ownedBy(a, b)).toEqual([0, 0]);

@@ -25,7 +25,8 @@ interface Descriptor {
 }
 
 export function unpackImage(archive: Buffer, directory: string): UnpackedImage {
-  const [layout, root] = [join(directory, "layout"), join(directory, "root")];
+  const layout = join(directory, "layout");
+  const root = join(directory, "root");
   extract(archive, layout);
   const pathOf = ({ digest }: Descriptor): string => `blobs/${digest.replace(":", "/")}`;
   const file = (path: string): Buffer => readFileSync(join(layout, path));

@@ -15,7 +15,8 @@ import { temporaryDirectory } from "../../harness/temporary-directory.ts";
 import { until } from "../../harness/until.ts";
 
 async function served(): Promise<{ path: string; pipe: string }> {
-  const [path, server] = [join(temporaryDirectory(), "s.sock"), createServer((socket) => socket.destroy())];
+  const path = join(temporaryDirectory(), "s.sock");
+  const server = createServer((socket) => socket.destroy());
   onTestFinished(() => void server.close());
   await claimSocket(path, (address) => new Promise((resolve) => server.listen(address, resolve)));
   return { path, pipe: readFileSync(path, "utf8") };
@@ -29,7 +30,8 @@ it("a pipe belongs to this user, and lets nobody else in", async () => {
 });
 
 it("a client does not connect to the pipe of another owner", async () => {
-  const [path, server] = [join(temporaryDirectory(), "s.sock"), createServer((socket) => socket.destroy())];
+  const path = join(temporaryDirectory(), "s.sock");
+  const server = createServer((socket) => socket.destroy());
   const pipe = String.raw`\\.\pipe\lattice-${"1".repeat(32)}`;
   onTestFinished(() => void server.close());
   await once(server.listen(pipe), "listening");

@@ -24,7 +24,8 @@ describe("beside an app of release 0.4", () => {
     const oldSite = new Site(() => appPage(join(import.meta.dirname, "older.program.ts"), "0.4"));
     const newSite = new Site(() => appPage(join(import.meta.dirname, "newer.program.ts")));
     const latestSite = new Site(() => appPage(join(import.meta.dirname, "newer.program.ts"), LATEST_RELEASE));
-    const [keeper, browser] = [new KeeperForPages(), new Profile()];
+    const keeper = new KeeperForPages();
+    const browser = new Profile();
     let old: Page;
     let next: Page;
     let owner: Page;

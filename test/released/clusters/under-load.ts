@@ -71,7 +71,8 @@ async function openLoads(addresses: readonly string[]) {
 
 /** Each write sets its own key, and sets or deletes a shared one. */
 function noteWrites(key: string): readonly object[] {
-  const [own, shared] = [Buffer.from(key), Buffer.from("shared")];
+  const own = Buffer.from(key);
+  const shared = Buffer.from("shared");
   const isEven = Number(key.slice(1)) % 2 === 0;
   return [{ key: own, value: own }, isEven ? { key: shared, delete: true } : { key: shared, value: own }];
 }

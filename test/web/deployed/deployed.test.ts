@@ -75,7 +75,8 @@ describe.skipIf(versionOf("caddy", "version") === undefined)("behind Caddy", () 
     ({ engine, open }) => {
       // Only Chromium has a virtual authenticator.
       const hasPasskeys = engine.name === chromium.name;
-      let [ann, ben] = [] as StarterUser[] as [StarterUser, StarterUser];
+      let ann: StarterUser;
+      let ben: StarterUser;
       let link = "";
       let words: string | undefined;
 

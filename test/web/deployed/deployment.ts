@@ -95,7 +95,8 @@ export class Deployment<Device extends string> {
   }
 
   async #serveApi(keeperDirectory: string): Promise<number> {
-    const [answer, port] = [signUp({ keeperDirectory }), await freePort()];
+    const answer = signUp({ keeperDirectory });
+    const port = await freePort();
     this.#api.on("request", (asked, response) =>
       answer(asked, response, () => this.#answerTest(asked, response)),
     );

@@ -58,7 +58,8 @@ async function connect(url: string): Promise<Send> {
   };
   await once(socket, "open");
   return <Result>(method: string, params: object) => {
-    const [id, answer] = [waiting.size, Promise.withResolvers<unknown>()];
+    const id = waiting.size;
+    const answer = Promise.withResolvers<unknown>();
     waiting.set(id, answer);
     socket.send(JSON.stringify({ id, method, params }));
     return answer.promise as Promise<Result>;

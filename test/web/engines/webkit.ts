@@ -6,7 +6,8 @@ import { freePort } from "../../harness/daemons/index.ts";
 import type { Tab } from "../in-tab.ts";
 import { awaitLine, endGroup, type Engine } from "./engine.ts";
 
-const [DRIVER, XVFB] = ["/usr/bin/WebKitWebDriver", "/usr/bin/Xvfb"];
+const DRIVER = "/usr/bin/WebKitWebDriver";
+const XVFB = "/usr/bin/Xvfb";
 
 type Send = <Result>(method: string, path: string, body?: object) => Promise<Result>;
 
@@ -17,7 +18,8 @@ export const webkit: Engine = {
     const screen = spawn(XVFB, ["-displayfd", "1", "-nolisten", "tcp"], {
       stdio: ["ignore", "pipe", "ignore"],
     });
-    const [display, port] = [await awaitLine(screen.stdout, /^(\d+)$/), await freePort()];
+    const display = await awaitLine(screen.stdout, /^(\d+)$/);
+    const port = await freePort();
     const env = { PATH: process.env["PATH"], HOME: home, DISPLAY: `:${display}`, NO_AT_BRIDGE: "1" };
     const driver = spawn(DRIVER, [`--port=${port}`], {
       env: { ...env, WEBKIT_DISABLE_COMPOSITING_MODE: "1" },

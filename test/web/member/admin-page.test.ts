@@ -12,7 +12,8 @@ const ROLES = `return Object.fromEntries((await notes.members()).map(({ name, ro
 
 describeInBrowser("a page that is an admin", () => {
   const node = sharedNode({ flags: ["--browsers"] });
-  const [site, browser] = [new Site(), new Profile()];
+  const site = new Site();
+  const browser = new Profile();
   let ann: Page;
   let ben: Page;
 

@@ -6,14 +6,16 @@ import { u64be, type StoreId } from "../../../packages/model/src/index.ts";
 declare const name: "write" | "read";
 declare function postMessage(result: object): void;
 
-const [ROUND_COUNT, ROW_COUNT] = [4, 12_000];
+const ROUND_COUNT = 4;
+const ROW_COUNT = 12_000;
 
 /** Each round fills the journal, and the last one starts a merge. */
 async function use(): Promise<object> {
   const { lease, blocks } = await Lease.take({ database: "disk", tab: name, term: 0, onLost: () => {} });
   const disk = await PageDisk.open(lease, blocks);
   const place = disk.placeOf(new Uint8Array(16) as StoreId);
-  const [log, state] = [place.openLog(), place.openState(["meta"])];
+  const log = place.openLog();
+  const state = place.openState(["meta"]);
   const found = [];
   for (const storage of [log, state]) {
     for (let round = 0; name === "write" && round < ROUND_COUNT; round++) {

@@ -67,7 +67,8 @@ describeInBrowser("the editor", () => {
 
   it("asks a page that is no member for an invite, and admits two by their links", async () => {
     const links = await start();
-    [ann, bob] = [await browsers[0]!.open(), await browsers[1]!.open()];
+    ann = await browsers[0]!.open();
+    bob = await browsers[1]!.open();
     for (const [at, person] of [ann, bob].entries()) {
       await person.goToOrigin(links[at]!);
       await expectShown(person.page.getByRole("alert").getByText("invite"));

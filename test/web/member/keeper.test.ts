@@ -17,7 +17,9 @@ const IN_SYNC = `for await (const { isInSync } of team.watchStatus()) if (isInSy
 const fileOf = (word: string): string => `new Blob(["${word} ".repeat(${Math.ceil(600_000 / word.length)})])`;
 
 describeInBrowser("a team of pages with only a keeper", () => {
-  const [site, ann, ben] = [new Site(), new Profile({ canGoOffline: true }), new Profile()];
+  const site = new Site();
+  const ann = new Profile({ canGoOffline: true });
+  const ben = new Profile();
   const received = tapFrames();
   const logged: string[] = [];
   const seeds: Uint8Array[] = [];
@@ -26,7 +28,11 @@ describeInBrowser("a team of pages with only a keeper", () => {
     log: (...line) => void logged.push(JSON.stringify(line)),
   }));
   let page: Page;
-  let [token, invite, link, phrase, metrics] = ["", "", "", "", ""];
+  let token = "";
+  let invite = "";
+  let link = "";
+  let phrase = "";
+  let metrics = "";
 
   async function noteSeed(): Promise<void> {
     seeds.push(seedIn(await run(page, "return lattice.exportIdentity()"), undefined));
@@ -136,10 +142,8 @@ describeInBrowser("a team of pages with only a keeper", () => {
     await run(page, "await data.close(); await team.close()");
     metrics = await (await fetch(keeper.running.metricsUrl!)).text();
     await keeper.stop();
-    const [anns, bens] = [
-      await readableWith(seeds[0]!, keeper.dataDirectory),
-      await readableWith(seeds[1]!, keeper.dataDirectory),
-    ];
+    const anns = await readableWith(seeds[0]!, keeper.dataDirectory);
+    const bens = await readableWith(seeds[1]!, keeper.dataDirectory);
     expect(anns).toMatchObject({
       text: expect.stringContaining("secret-later-value"),
       lockedWriteCount: 0,

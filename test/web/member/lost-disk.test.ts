@@ -6,16 +6,15 @@ import { until } from "../../harness/until.ts";
 import { Browser, describeInBrowser, expectShown } from "../browser.ts";
 
 describeInBrowser("the page after a lost disk", () => {
-  const [ann, ben, cat] = [
-    sharedNode({ hasPage: true }),
-    sharedNode({ hasPage: true }),
-    sharedNode({ hasPage: true }),
-  ];
+  const ann = sharedNode({ hasPage: true });
+  const ben = sharedNode({ hasPage: true });
+  const cat = sharedNode({ hasPage: true });
   const browser = new Browser();
 
   /** Only Cat has Ann's last write. Ben has Cat's receipt for it. */
   async function loseDisk() {
-    const [stores, backup] = [join(ben.dataDirectory, "stores"), temporaryDirectory()];
+    const stores = join(ben.dataDirectory, "stores");
+    const backup = temporaryDirectory();
     await cat.answer("node", "set-name", "cat");
     await ann.answer("store", "create", "notes", "--root");
     for (const node of [cat, ben]) await node.answer("join", await ann.answer("peer", "invite"));

@@ -31,7 +31,8 @@ const hasFileCode = (page: Page): Promise<boolean> =>
 describeInBrowser("files in pages", () => {
   const node = sharedNode({ flags: ["--browsers"] });
   const site = new Site();
-  const [annsBrowser, bobsBrowser] = [new Profile({ canGoOffline: true }), new Profile()];
+  const annsBrowser = new Profile({ canGoOffline: true });
+  const bobsBrowser = new Profile();
   const smallBrowser = new Profile();
   let ann: Page;
   let bob: Page;
@@ -46,7 +47,8 @@ describeInBrowser("files in pages", () => {
   }
 
   async function putOnNode(key: string, ...flags: string[]): Promise<string> {
-    const [path, bytes] = [join(temporaryDirectory(), key), randomBytes(3_500_000)];
+    const path = join(temporaryDirectory(), key);
+    const bytes = randomBytes(3_500_000);
     writeFileSync(path, bytes);
     await node.answer("put", key, `@${path}`, ...flags);
     return hashOf(bytes);

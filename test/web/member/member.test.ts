@@ -15,7 +15,8 @@ const ENTRIES = "return Object.fromEntries(await Array.fromAsync(notes.entries()
 describeInBrowser("pages that are members", () => {
   const node = sharedNode({ flags: ["--browsers"] });
   const site = new Site();
-  const [annsBrowser, bobsBrowser] = [new Profile({ canGoOffline: true }), new Profile()];
+  const annsBrowser = new Profile({ canGoOffline: true });
+  const bobsBrowser = new Profile();
   let ann: Page;
   let bob: Page;
   let invite = "";
@@ -248,10 +249,8 @@ describeInBrowser("pages that are members", () => {
   });
 
   it("moves identities to and from the command line", async () => {
-    const [other, file] = [
-      newNode({ env: { LATTICE_PASSPHRASE: "sesame" } }),
-      join(temporaryDirectory(), "id"),
-    ];
+    const other = newNode({ env: { LATTICE_PASSPHRASE: "sesame" } });
+    const file = join(temporaryDirectory(), "id");
     const key = await run<string>(ann, "return lattice.publicKey()");
     writeFileSync(file, await run<string>(ann, `return lattice.exportIdentity({ passphrase: "sesame" })`));
     expect(await other.answer("node", "identity", "import", file)).toContain(key.slice(0, 8));

@@ -17,10 +17,12 @@ async function seenBy(node: Daemon): Promise<unknown> {
 }
 
 describeInBrowser("a page among nodes", () => {
-  const [site, browser] = [new Site(), new Profile()];
+  const site = new Site();
+  const browser = new Profile();
 
   it("syncs with a node that does not listen for pages, and is no problem when it is closed", async () => {
-    const [host, other] = [newNode(), newNode()];
+    const host = newNode();
+    const other = newNode();
     await Promise.all([host.start("--browsers"), other.start()]);
     await host.answer("store", "create", "--root");
     await other.answer("join", await host.answer("peer", "invite"));

@@ -20,11 +20,9 @@ const SHOWN = `const { value, isReady, isPreview = false } = list.getSnapshot();
   return { titles: value.map(({ title }) => title), isReady, isPreview };`;
 
 describeInBrowser("the preview of an app", () => {
-  const [site, keeper, browser] = [
-    new Site(() => bundled({ entryPoints }, {})),
-    new KeeperForPages(),
-    new Profile(),
-  ];
+  const site = new Site(() => bundled({ entryPoints }, {}));
+  const keeper = new KeeperForPages();
+  const browser = new Profile();
   let page: Page;
   const hasSaved = (title: string): Promise<boolean> =>
     run(page, `return JSON.stringify(localStorage).includes("${Buffer.from(title).toString("hex")}")`);

@@ -20,7 +20,8 @@ const STORED = `const opening = indexedDB.open("lattice");
 
 describeInBrowser("a shared browser", () => {
   const node = sharedNode({ flags: ["--browsers"] });
-  const [site, browser] = [new Site(), new Profile({ canGoOffline: true })];
+  const site = new Site();
+  const browser = new Profile({ canGoOffline: true });
   let page: Page;
   let annsKey = "";
   let bobsInvite = "";
@@ -107,7 +108,8 @@ describeInBrowser("a shared browser", () => {
   });
 
   it("ends a join of the previous person that still waits for the node", async () => {
-    const [token, second] = [await invite("writer"), await browser.open(site.url())];
+    const token = await invite("writer");
+    const second = await browser.open(site.url());
     process.kill(node.pid, "SIGSTOP");
     try {
       await run(

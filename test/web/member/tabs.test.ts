@@ -82,7 +82,8 @@ describeInBrowser("tabs", () => {
     it("takes over when the leader's tab crashes", () => expectTakeover("crashed", crash));
 
     it("takes over from a leader that hangs, which follows when it wakes up", async () => {
-      const [sleeper, next] = [leader, await openTab()];
+      const sleeper = leader;
+      const next = await openTab();
       const session = await sleeper.context().newCDPSession(sleeper);
       await session.send("Debugger.enable");
       const paused = new Promise((resolve) => session.once("Debugger.paused", resolve));

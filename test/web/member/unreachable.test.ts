@@ -63,7 +63,9 @@ describeInBrowser("a page", () => {
   });
 
   it("warns if another node has the address of its own, and finds that by a new link", async () => {
-    const [own, other, port] = [newNode(), newNode(), String(await freePort())];
+    const own = newNode();
+    const other = newNode();
+    const port = String(await freePort());
     await own.start("--browser-port", port);
     await own.answer("node", "set-name", "office");
     await own.answer("store", "create", "--root");

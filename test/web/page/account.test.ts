@@ -12,12 +12,10 @@ import { Screen } from "./screens.ts";
 
 describeInBrowser("an account on the page", () => {
   const keeper = new KeeperForPages();
-  const [laptop, phone, spare, desk] = [
-    sharedNode({ hasPage: true }),
-    sharedNode({ hasPage: true }),
-    sharedNode({ hasPage: true }),
-    sharedNode({ hasPage: true }),
-  ];
+  const laptop = sharedNode({ hasPage: true });
+  const phone = sharedNode({ hasPage: true });
+  const spare = sharedNode({ hasPage: true });
+  const desk = sharedNode({ hasPage: true });
   const folder = suiteDirectory();
   const screen = new Screen(false);
   const dialog = () => screen.page.getByRole("dialog");

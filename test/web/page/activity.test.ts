@@ -14,7 +14,8 @@ const THOUSANDS = effort(2, 10);
 const LONG_KEY = `archive/${"very-long-folder-name/".repeat(12)}שלום.txt`;
 
 describeOnScreens("the activity of a store", (screen) => {
-  const [ann, ben] = [sharedNode({ hasPage: true }), sharedNode({ hasPage: true })];
+  const ann = sharedNode({ hasPage: true });
+  const ben = sharedNode({ hasPage: true });
   const rows = () => screen.page.getByRole("list", { name: "Changes, latest first" }).getByRole("listitem");
   const row = (text: string) => rows().filter({ hasText: text });
   const button = (name: string) => screen.page.getByRole("button", { name, exact: true });

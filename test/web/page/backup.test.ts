@@ -36,8 +36,11 @@ describeOnScreens("backups and imports", (screen) => {
   }
 
   it("downloads a backup, and restores it after the disk is lost", async () => {
-    const [old, fresh, directory] = [newNode(), newNode(), temporaryDirectory()];
-    const [backup, identity] = [join(directory, "backup"), join(directory, "identity.txt")];
+    const old = newNode();
+    const fresh = newNode();
+    const directory = temporaryDirectory();
+    const backup = join(directory, "backup");
+    const identity = join(directory, "identity.txt");
     const photo = fileOf("photo", randomBytes(2_500_000));
     const keysOf = (node: Daemon): Promise<string[]> =>
       Promise.all(

@@ -24,7 +24,8 @@ async function writeApart(...writers: (readonly [Daemon, Writes])[]): Promise<vo
 }
 
 describeOnScreens("a conflict", (screen) => {
-  const [ann, ben] = [sharedNode({ hasPage: true }), sharedNode({ hasPage: true })];
+  const ann = sharedNode({ hasPage: true });
+  const ben = sharedNode({ hasPage: true });
   const key = new KeyPage(screen, ann);
   const customer = (city: string, plan: string): string =>
     `{"id":9007199254740993,"name":"Alma Berg","city":"${city}","plan":"${plan}"}`;
@@ -83,11 +84,9 @@ describeOnScreens("a conflict", (screen) => {
 
 describeInBrowser("a conflict of three members", () => {
   const screen = new Screen(false);
-  const [ann, ben, cy] = [
-    sharedNode({ hasPage: true }),
-    sharedNode({ hasPage: true }),
-    sharedNode({ hasPage: true }),
-  ];
+  const ann = sharedNode({ hasPage: true });
+  const ben = sharedNode({ hasPage: true });
+  const cy = sharedNode({ hasPage: true });
   const key = new KeyPage(screen, ann);
   const scans = ["a", "b"].map((letter) => letter.repeat(600_000));
   const lines = (): Promise<string[]> => key.editor.locator(".cm-line").allTextContents();

@@ -7,7 +7,8 @@ import { KeyPage } from "./key-page.ts";
 import { Screen } from "./screens.ts";
 
 describeInBrowser("drafts in forms and logs", () => {
-  const [ann, ben] = [sharedNode({ hasPage: true }), sharedNode({ hasPage: true })];
+  const ann = sharedNode({ hasPage: true });
+  const ben = sharedNode({ hasPage: true });
   const screen = new Screen(false);
   const paths = { notes: "", diary: "" };
   const onAnn = (...words: string[]): Promise<string> => ann.answer(...words, "--store", "notes");

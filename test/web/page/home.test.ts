@@ -11,7 +11,8 @@ import { expectShown } from "../browser.ts";
 import { describeOnScreens } from "./screens.ts";
 
 describeOnScreens("the home page", (screen) => {
-  const [ann, ben] = [sharedNode({ hasPage: true }), sharedNode({ hasPage: true })];
+  const ann = sharedNode({ hasPage: true });
+  const ben = sharedNode({ hasPage: true });
   const main = (): Locator => screen.page.getByRole("main");
   const button = (name: string): Locator => main().getByRole("button", { name, exact: true });
   const heading = (name: string): Locator => main().getByRole("heading", { name, exact: true });

@@ -6,7 +6,8 @@ import { describeInBrowser, expectShown } from "../browser.ts";
 import { Screen } from "./screens.ts";
 
 describeInBrowser("keepers", () => {
-  const [screen, ann] = [new Screen(true), sharedNode({ hasPage: true })];
+  const screen = new Screen(true);
+  const ann = sharedNode({ hasPage: true });
 
   it("creates an encrypted store, and adds and removes a keeper", async () => {
     const dataDirectory = temporaryDirectory();

@@ -93,7 +93,8 @@ export function picture(width: number, level: number): Buffer {
   const height = (width * 5) / 8;
   const rows = Array.from({ length: height }, (_, y) => {
     const pixels = Array.from({ length: width }, (_unused, x) => {
-      const [across, down] = [x / width, y / height];
+      const across = x / width;
+      const down = y / height;
       if (down > 0.62 + Math.sin(across * 7) / 12) return [50, 190 - down * 90, 90];
       return Math.hypot(across - 0.75, (down - 0.25) / 1.6) < 0.06
         ? [255, 220, 120]

@@ -42,7 +42,8 @@ const VIEWS = [
 describeOnScreens(
   "late content",
   (screen) => {
-    const [ann, ben] = [sharedNode({ hasPage: true }), sharedNode({ hasPage: true })];
+    const ann = sharedNode({ hasPage: true });
+    const ben = sharedNode({ hasPage: true });
     const ids = new Map<string, string>();
 
     beforeAll(async () => {
@@ -106,7 +107,8 @@ describeOnScreens(
 
 /** Holds back the calls and the code that the page asks for after its start. Polls pass, because they never end. */
 async function holdRequests(page: Page): Promise<Route[]> {
-  const [held, seen] = [[] as Route[], new Set<string>()];
+  const held = [] as Route[];
+  const seen = new Set<string>();
   await page.route(/\/api\/|\/assets\/(?!index-).*\.js$/, async (route) => {
     const name = `${route.request().url()} ${route.request().postData()}`;
     if (seen.has(name)) return await route.continue();

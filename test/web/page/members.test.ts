@@ -9,11 +9,9 @@ import { describeOnScreens } from "./screens.ts";
 const LONG_NAME = "مكتب المحاسبة في الطابق الثالث من المبنى القديم بجانب النهر";
 
 describeOnScreens("the members of a store", (screen) => {
-  const [ann, office, cat] = [
-    sharedNode({ hasPage: true }),
-    sharedNode({ hasPage: true }),
-    sharedNode({ hasPage: true }),
-  ];
+  const ann = sharedNode({ hasPage: true });
+  const office = sharedNode({ hasPage: true });
+  const cat = sharedNode({ hasPage: true });
   const dialog = () => screen.page.getByRole("dialog");
   const heading = (name: string) => screen.page.getByRole("heading", { name });
   let path = "";

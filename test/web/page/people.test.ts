@@ -7,12 +7,10 @@ import { button, membersPath, row } from "./member-locators.ts";
 import { Screen } from "./screens.ts";
 
 describeInBrowser("a person with several devices on the page", () => {
-  const [laptop, phone, ben, spare] = [
-    sharedNode({ hasPage: true }),
-    sharedNode({ hasPage: true }),
-    sharedNode({ hasPage: true }),
-    sharedNode({ hasPage: true }),
-  ];
+  const laptop = sharedNode({ hasPage: true });
+  const phone = sharedNode({ hasPage: true });
+  const ben = sharedNode({ hasPage: true });
+  const spare = sharedNode({ hasPage: true });
   // One screen saves time. The phone is harder for the layout.
   const screen = new Screen(true);
   const dialog = () => screen.page.getByRole("dialog");

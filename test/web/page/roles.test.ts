@@ -9,11 +9,9 @@ import { button, membersPath, row } from "./member-locators.ts";
 import { Screen } from "./screens.ts";
 
 describeInBrowser("the roles of members on the page", () => {
-  const [ann, ben, cat] = [
-    sharedNode({ hasPage: true }),
-    sharedNode({ hasPage: true }),
-    sharedNode({ hasPage: true }),
-  ];
+  const ann = sharedNode({ hasPage: true });
+  const ben = sharedNode({ hasPage: true });
+  const cat = sharedNode({ hasPage: true });
   const screen = new Screen(false);
   let anns: Page;
   let bens: Page;

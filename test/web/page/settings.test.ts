@@ -12,10 +12,8 @@ import { describeOnScreens } from "./screens.ts";
 const counterStore = join(import.meta.dirname, "../../../examples/counter-store");
 
 describeOnScreens("the settings of a store", (screen) => {
-  const [ann, ben] = [
-    sharedNode({ hasPage: true, flags: ["--types", counterStore] }),
-    sharedNode({ hasPage: true }),
-  ];
+  const ann = sharedNode({ hasPage: true, flags: ["--types", counterStore] });
+  const ben = sharedNode({ hasPage: true });
   const ids = { notes: "", diary: "" };
   const onAnn = (...words: string[]): Promise<string> => ann.answer(...words, "--store", ids.notes);
   const onBen = (...words: string[]): Promise<string> => ben.answer(...words, "--store", ids.notes);

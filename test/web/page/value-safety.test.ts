@@ -11,7 +11,8 @@ const MENU = "More actions for this key";
 
 describeInBrowser("the value of a key", () => {
   const screen = new Screen(false);
-  const [ann, ben] = [sharedNode({ hasPage: true }), sharedNode({ hasPage: true })];
+  const ann = sharedNode({ hasPage: true });
+  const ben = sharedNode({ hasPage: true });
   const key = new KeyPage(screen, ben);
   const changed = () => key.detail.getByRole("status").filter({ hasText: "Somebody changed this key" });
 

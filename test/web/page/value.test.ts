@@ -11,7 +11,8 @@ const PHOTO = picture(640, 0);
 const MENU = "More actions for this key";
 
 describeOnScreens("a key", (screen) => {
-  const [ann, ben] = [sharedNode({ hasPage: true }), sharedNode({ hasPage: true })];
+  const ann = sharedNode({ hasPage: true });
+  const ben = sharedNode({ hasPage: true });
   const key = new KeyPage(screen, ann);
   const undo = (): Promise<void> => screen.use(screen.page.getByRole("button", { name: "Undo" }));
 

@@ -15,10 +15,13 @@ const ROOT = join(import.meta.dirname, "../../..");
 /** Below this package, the starter finds its dependencies. */
 const CREATE = join(ROOT, "apps/create");
 
-let [folder, address] = ["", ""];
+let folder = "";
+let address = "";
 let stopVite: () => Promise<unknown>;
 let browser: BrowserContext;
-let [app, ben, inspector] = [] as Page[] as [Page, Page, Page];
+let app: Page;
+let ben: Page;
+let inspector: Page;
 const errors: string[] = [];
 
 beforeAll(async () => {
@@ -27,7 +30,8 @@ beforeAll(async () => {
   await startVite("0");
   browser = await launchChromium(join(folder, "browser"), { isLean: true });
   browser.on("weberror", (event) => errors.push(event.error().message));
-  [app, inspector] = [await browser.newPage(), await browser.newPage()];
+  app = await browser.newPage();
+  inspector = await browser.newPage();
 });
 afterAll(async () => {
   await stopVite();

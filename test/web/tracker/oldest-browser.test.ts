@@ -55,7 +55,8 @@ function startingWith(code: string, files: PageFiles): PageFiles {
 
 describeInBrowser("the oldest browser", () => {
   const aged = (): PageFiles => startingWith(AGE, builtExample("tracker"));
-  const [annSite, benSite] = [new Site(aged), new Site(aged)];
+  const annSite = new Site(aged);
+  const benSite = new Site(aged);
   const plainSite = new Site(async () => startingWith(AGE, await memberPage()));
   const olderSite = new Site(() =>
     startingWith("delete String.prototype.isWellFormed", builtExample("tracker")),

@@ -36,8 +36,10 @@ describeInBrowser("the screens of the starter", () => {
   };
   const keeper = new KeeperForPages();
   const browser = new Browser({ reducedMotion: "reduce" });
-  let [ann, ben] = [] as User[] as [User, User];
-  let [invite, words] = ["", ""];
+  let ann: User;
+  let ben: User;
+  let invite = "";
+  let words = "";
 
   beforeAll(() => {
     for (const site of Object.values(sites)) {

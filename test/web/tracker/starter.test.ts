@@ -42,8 +42,12 @@ describeInEngines("the starter", ({ open }) => {
     address = await (proxy = new Line(port)).listen();
     return { announce: [address] };
   });
-  let [ann, ben, cara, phone] = [] as StarterUser[] as [StarterUser, StarterUser, StarterUser, StarterUser];
-  let [eve, desk] = [] as StarterUser[] as [StarterUser, StarterUser];
+  let ann: StarterUser;
+  let ben: StarterUser;
+  let cara: StarterUser;
+  let phone: StarterUser;
+  let eve: StarterUser;
+  let desk: StarterUser;
   let phrase = "";
 
   beforeAll(() => {
@@ -82,7 +86,8 @@ describeInEngines("the starter", ({ open }) => {
     await ann.createTeam("Flat", "Ann");
     await ann.addTask("Buy milk");
     const link = await ann.invite();
-    [ben, cara] = [await visit(sites.ben, link), await visit(sites.cara, link)];
+    ben = await visit(sites.ben, link);
+    cara = await visit(sites.cara, link);
     for (const [name, person] of Object.entries({ Ben: ben, Cara: cara })) {
       await person.join(name);
       await person.hasTasks("Buy milk");
@@ -171,7 +176,8 @@ describeInEngines("the starter", ({ open }) => {
     await eve.join("Eve");
     desk = await visit(sites.desk);
     await desk.createTeam("Choir", "Eve");
-    const [words, oldWords] = [await eve.saveWords(), await desk.saveWords()];
+    const words = await eve.saveWords();
+    const oldWords = await desk.saveWords();
     await run(desk.tab, `location.hash = "${new URL(await eve.deviceLink()).hash}"`);
     await desk.click("Add this device", "Both accounts are mine", "Add this device");
     await desk.submit("Phrase of the account that you join", words);

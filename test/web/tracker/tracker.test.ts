@@ -35,7 +35,9 @@ const ATTACH = `const canvas = Object.assign(document.createElement("canvas"), {
 
 describeInEngines("the tracker", ({ engine, open }) => {
   // Each origin is a member of its own.
-  const [annSite, benSite, phoneSite] = [new Site(build), new Site(build), new Site(build)];
+  const annSite = new Site(build);
+  const benSite = new Site(build);
+  const phoneSite = new Site(build);
   let benLine: Line;
   let ann: Person;
   let ben: Person;
@@ -236,7 +238,8 @@ describeInEngines("the tracker", ({ engine, open }) => {
       await page.setViewportSize({ width: 390, height: 844 });
       const session = await page.context().newCDPSession(page);
       for (const title of ["Tidy up", "Ship"]) {
-        const [from, to] = [await cornerOf(`Move ${title}`), await cornerOf("New issue in To do")];
+        const from = await cornerOf(`Move ${title}`);
+        const to = await cornerOf("New issue in To do");
         await session.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [from] });
         await session.send("Input.dispatchTouchEvent", { type: "touchMove", touchPoints: [to] });
         await session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });

@@ -13,7 +13,8 @@ import { Site } from "../site.ts";
 
 describeInBrowser("a built app", () => {
   const root = mkdtempSync(join(tmpdir(), "lattice-updates-"));
-  const [site, profile] = [new Site(() => new Map()), new Profile()];
+  const site = new Site(() => new Map());
+  const profile = new Profile();
   afterAll(() => rmSync(root, { recursive: true }));
 
   async function deploy(version: string): Promise<void> {

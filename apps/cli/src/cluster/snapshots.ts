@@ -66,7 +66,8 @@ export async function restore(context: Context, args: CommandArguments): Promise
   const { name, dataDirectory } = options;
   const { restoreSnapshot } = await import("@lattice/cluster");
   const { clusterId, memberId, revision } = await restoreSnapshot(options);
-  const [cluster, member] = [clusterId.toString(16), memberId.toString(16)];
+  const cluster = clusterId.toString(16);
+  const member = memberId.toString(16);
   if (context.output.json) context.output.document({ cluster, member, name, data: dataDirectory, revision });
   else
     context.output.line(

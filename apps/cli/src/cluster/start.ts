@@ -114,7 +114,8 @@ function announce(
   { client, moreClients = [], peer, dataDirectory }: ClusterMemberOptions,
 ): void {
   const { name, ports } = member;
-  const [id, cluster] = [member.id.toString(16), member.clusterId.toString(16)];
+  const id = member.id.toString(16);
+  const cluster = member.clusterId.toString(16);
   const clients = [{ ...client, port: ports.client }, ...moreClients].map(addressText);
   const peers = [{ ...peer, port: ports.peer }, ...(peer.listen ?? []).slice(1)].map(addressText);
   if (output.json)

@@ -33,7 +33,8 @@ async function showFiles(context: Context, args: CommandArguments): Promise<void
   const { output, signal } = context;
   const store = storeKey(await context.store());
   const { store: service } = await context.client();
-  const [fetch, prefix] = [args.value("fetch"), args.value("prefix")];
+  const fetch = args.value("fetch");
+  const prefix = args.value("prefix");
   if (prefix !== undefined && !args.has("drop")) throw new UsageError("--prefix needs --drop");
   if (fetch !== undefined) await service.setFileFetching({ store, fetch }, { signal });
   if (args.has("free"))

@@ -102,7 +102,8 @@ async function leave(context: Context, args: CommandArguments): Promise<void> {
   const phrase =
     wantsPhrase(args) && (await (await import("../people/read-phrase.ts")).readPhrase(context, args));
   context.progress("telling the other members");
-  const [client, request] = [await context.client(), { store: storeKey(store) }];
+  const client = await context.client();
+  const request = { store: storeKey(store) };
   const leaving = isPerson
     ? client.store.leaveAsPerson(
         { ...request, force: args.has("force"), ...(phrase && { phrase }) },
@@ -126,7 +127,8 @@ async function setStatus(
       effect: (name) => `no member will be able to read or write ${name} again, and this cannot be undone`,
     });
   await writeToRoot(context, { store, args }, async () => {
-    const [client, request] = [await context.client(), { store: storeKey(store) }];
+    const client = await context.client();
+    const request = { store: storeKey(store) };
     const to = verb === "archive" ? args.value("moved-to") : undefined;
     const changing =
       to === undefined

@@ -142,7 +142,8 @@ export async function changeRole(
   const { output } = context;
   const since = args.value("since");
   const sinceMs = since === undefined ? 0 : parseMomentMs(since, Date.now());
-  const [client, store] = [await context.client(), await context.store()];
+  const client = await context.client();
+  const store = await context.store();
   const keepAdmitted = args.has("keep-admitted");
   const cut = {
     store: storeKey(store),
@@ -205,7 +206,8 @@ async function assertReversible(
 
 async function readmit(context: Context, args: CommandArguments): Promise<void> {
   const { output, signal } = context;
-  const [client, store] = [await context.client(), await context.store()];
+  const client = await context.client();
+  const store = await context.store();
   const request = { store: storeKey(store), member: args.text("member"), role: args.maybeText("role") ?? "" };
   await writeToRoot(context, { store, args }, async () => {
     const reply = await client.store.readmit(request, { signal }).catch(explainOldNode);
@@ -219,8 +221,10 @@ async function readmit(context: Context, args: CommandArguments): Promise<void> 
 
 async function handOver(context: Context, args: CommandArguments): Promise<void> {
   const { output, signal } = context;
-  const [client, store] = [await context.client(), await context.store()];
-  const [member, dryRun] = [args.text("member"), args.has("dry-run")];
+  const client = await context.client();
+  const store = await context.store();
+  const member = args.text("member");
+  const dryRun = args.has("dry-run");
   // This comes first, so that nobody types the phrase in vain.
   if (!dryRun && !args.has("yes"))
     throw new LatticeError(

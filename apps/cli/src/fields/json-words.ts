@@ -58,7 +58,8 @@ export class Pairs {
   setPath(path: string, word: string): void {
     const at = path.lastIndexOf(".");
     if (at < 0) return this.set(path, word);
-    const [name, inner] = [path.slice(0, at), path.slice(at + 1)];
+    const name = path.slice(0, at);
+    const inner = path.slice(at + 1);
     const values = this.#values.has(name) ? this.#values.get(name) : new Map<string, Json>();
     if (!(values instanceof Map) || values.has(inner)) throw new UsageError(`${name} is given twice`);
     this.#values.set(name, values.set(inner, valueOfWord(word)));

@@ -10,7 +10,8 @@ import type { Context } from "../line/context.ts";
 export function enginesOf({ session }: Context, args: CommandArguments): KeeperEngines | undefined {
   const { env } = session.options;
   const database = args.value("database") ?? (env["LATTICE_KEEPER_DATABASE"] || undefined);
-  const [bucket, file] = [args.value("bucket"), args.value("bucket-keys")];
+  const bucket = args.value("bucket");
+  const file = args.value("bucket-keys");
   if ((database ?? bucket ?? file) === undefined) return undefined;
   if (database === undefined)
     throw new UsageError("a bucket needs a database: add --database postgres://USER:PASSWORD@HOST/NAME");

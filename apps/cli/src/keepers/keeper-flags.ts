@@ -15,7 +15,8 @@ export function keeperDirectory({ session }: Context, args: CommandArguments): s
 }
 
 export function accountLimits(args: CommandArguments): { quotaBytes?: number; teamCountMax?: number } {
-  const [quota, teams] = [args.value("quota"), args.value("teams")];
+  const quota = args.value("quota");
+  const teams = args.value("teams");
   return {
     ...(quota !== undefined && { quotaBytes: parseQuota(quota) }),
     ...(teams !== undefined && { teamCountMax: parseTeamCount(teams) }),

@@ -38,7 +38,9 @@ export function resume(context: Context, args: CommandArguments): Promise<void> 
 }
 
 export async function deleteTeams(context: Context, args: CommandArguments): Promise<void> {
-  const [keeper, account, team] = [keeperOf(context, args), args.text("account"), args.value("team")];
+  const keeper = keeperOf(context, args);
+  const account = args.text("account");
+  const team = args.value("team");
   if (!args.has("yes")) {
     const what = team === undefined ? "all teams of the account" : "the team";
     throw new LatticeError(
@@ -56,7 +58,8 @@ export async function deleteTeams(context: Context, args: CommandArguments): Pro
 
 export async function revoke(context: Context, args: CommandArguments): Promise<void> {
   const given = args.text("token");
-  const [keeper, { output }] = [keeperOf(context, args), context];
+  const keeper = keeperOf(context, args);
+  const { output } = context;
   const account = await keeper.revoke(given);
   if (account === given && !(await keeper.accounts()).some((each) => each.account === account))
     output.warn("no team belongs to that account: check its name");
@@ -99,7 +102,8 @@ async function change(
   args: CommandArguments,
   call: (keeper: KeeperOperations, account: string) => Promise<void>,
 ): Promise<void> {
-  const [keeper, name] = [keeperOf(context, args), args.text("account")];
+  const keeper = keeperOf(context, args);
+  const name = args.text("account");
   await call(keeper, name);
   printAccounts(
     context,

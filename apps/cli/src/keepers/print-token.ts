@@ -7,7 +7,8 @@ import { accountLimits, keeperDirectory } from "./keeper-flags.ts";
 
 export function printToken(context: Context, args: CommandArguments): void {
   const { output } = context;
-  const [account, expires] = [args.text("account"), args.value("expires")];
+  const account = args.text("account");
+  const expires = args.value("expires");
   const token = keeperToken({
     dataDirectory: keeperDirectory(context, args),
     account,

@@ -29,7 +29,9 @@ export async function runKeeper(context: Context, args: CommandArguments): Promi
 
 function optionsOf(context: Context, args: CommandArguments): OpenKeeperOptions {
   const { env } = context.session.options;
-  const [backup, metrics, allow] = [args.value("backup"), args.value("metrics"), args.values("allow")];
+  const backup = args.value("backup");
+  const metrics = args.value("metrics");
+  const allow = args.values("allow");
   const limits = accountLimits(args);
   if (allow.length === 0 && Object.keys(limits).length > 0)
     throw new UsageError('--quota and --teams need --allow; a token gets its limits from "keeper token"');
@@ -40,7 +42,8 @@ function optionsOf(context: Context, args: CommandArguments): OpenKeeperOptions 
     );
   if (args.has("no-browsers") && args.value("browser-port") !== undefined)
     throw new UsageError("use either --browser-port or --no-browsers, not both");
-  const [engines, peer] = [enginesOf(context, args), args.value("peer")];
+  const engines = enginesOf(context, args);
+  const peer = args.value("peer");
   if (engines === undefined && peer !== undefined)
     throw new UsageError("--peer needs --database and --bucket");
   return {

@@ -15,7 +15,8 @@ export async function keepWrites(context: Context, args: CommandArguments): Prom
   const { output, signal } = context;
   const until = args.value("until");
   const untilMs = BigInt(until === undefined ? 0 : parseMomentMs(until, Date.now()));
-  const [client, store] = [await context.client(), await context.store()];
+  const client = await context.client();
+  const store = await context.store();
   const request = { store: storeKey(store), member: args.text("member"), untilMs };
   const send = (dryRun: boolean): Promise<daemon.KeepWritesReply> =>
     client.store.keepWrites({ ...request, dryRun }, { signal }).catch(explainOldNode);

@@ -4,7 +4,8 @@ import { oneLine } from "../print/text.ts";
 
 /** Asks a user at a terminal for a name, with the login name as the default. Others read how to set one. */
 export async function offerName(context: Context, { mayAsk }: { mayAsk: boolean }): Promise<void> {
-  const [{ node }, { ask, output, session, signal }] = [await context.client(), context];
+  const { node } = await context.client();
+  const { ask, output, session, signal } = context;
   const status = await node.getStatus({}, { signal });
   if (status.person?.name) return;
   if (mayAsk && ask !== undefined && session.options.console.isTerminal && !output.json) {

@@ -51,7 +51,8 @@ function drawNode(node: GraphNode, lanes: Lanes): GraphRow {
   }
   if (joined >= 0) {
     // Two lanes lead to the same parent, so the right one joins the left one.
-    const [left, right] = [Math.min(own, joined), Math.max(own, joined)];
+    const left = Math.min(own, joined);
+    const right = Math.max(own, joined);
     lanes[right] = undefined;
     below.push(drawEdge(lanes, { from: right, to: left, isNew: false, closes: true }));
   }
@@ -79,7 +80,8 @@ interface Edge {
 }
 
 function drawEdge(lanes: Lanes, edge: Edge): string {
-  const [low, high] = [Math.min(edge.from, edge.to), Math.max(edge.from, edge.to)];
+  const low = Math.min(edge.from, edge.to);
+  const high = Math.max(edge.from, edge.to);
   let line = "";
   for (let lane = 0; lane < Math.max(lanes.length, high + 1); lane++) {
     const isInside = lane > low && lane < high;

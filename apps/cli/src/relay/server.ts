@@ -58,10 +58,8 @@ function serve(socket: Socket, { hello, node }: { hello: Buffer; node: NodeAcces
   };
   const run = async ({ argv, env, isTerminal, columns }: Request): Promise<void> => {
     if (simpleCommand(argv) === undefined) return void socket.destroy();
-    const [output, errors] = [
-      streamOf(Kind.output, isTerminal.output),
-      streamOf(Kind.errors, isTerminal.errors, columns),
-    ];
+    const output = streamOf(Kind.output, isTerminal.output);
+    const errors = streamOf(Kind.errors, isTerminal.errors, columns);
     const world: World = {
       ...{ argv, env, output, errors, node, unread: unread.signal },
       input: Object.assign(Readable.from([]), { isTTY: isTerminal.input }),

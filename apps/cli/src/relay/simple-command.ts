@@ -16,9 +16,11 @@ export interface SimpleCommand {
 
 export function simpleCommand(words: readonly string[]): SimpleCommand | undefined {
   const argv: string[] = [];
-  let [data, method]: (string | undefined)[] = [];
+  let data: string | undefined;
+  let method: string | undefined;
   for (let at = 0; at < words.length; at++) {
-    const [word, next = "@"] = [words[at]!, words[at + 1]];
+    const word = words[at]!;
+    const next = words[at + 1] ?? "@";
     if (word === "--data" && data === undefined && !LOCAL.test(next)) data = words[++at];
     else if (WITH_VALUE.test(word) && !LOCAL.test(next.replace(/^-(?=\$?\w)/, "")))
       argv.push(word, words[++at]!);

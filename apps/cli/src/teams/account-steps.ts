@@ -26,7 +26,8 @@ export async function showStatus(context: Context): Promise<void> {
 }
 
 export async function savePhrase(context: Context, args: CommandArguments): Promise<void> {
-  const [{ node }, { output, signal }] = [await context.client(), context];
+  const { node } = await context.client();
+  const { output, signal } = context;
   if (wantsPhrase(args))
     await node.confirmPhrase({ phrase: await readPhrase(context, args) }, { signal }).catch(explainOldNode);
   else if (!(await takePhraseOff(context, args)))
@@ -42,7 +43,8 @@ export async function savePhrase(context: Context, args: CommandArguments): Prom
 
 /** Returns false if the user has saved it before. */
 async function takePhraseOff(context: Context, args: CommandArguments): Promise<boolean> {
-  const [{ node }, { signal }] = [await context.client(), context];
+  const { node } = await context.client();
+  const { signal } = context;
   const { phrase } = await node.showPhrase({}, { signal }).catch(explainOldNode);
   if (phrase === "") return false;
   const { keepers } = await node.getAccount({}, { signal });
@@ -52,7 +54,8 @@ async function takePhraseOff(context: Context, args: CommandArguments): Promise<
 }
 
 export async function linkDevice(context: Context, args: CommandArguments): Promise<void> {
-  const [{ node }, { output, session, signal }] = [await context.client(), context];
+  const { node } = await context.client();
+  const { output, session, signal } = context;
   const page = args.value(PAGE_FLAG.name);
   const before = page === undefined ? "" : `${pageUrl(page)}#`;
   await takePhraseOff(context, args);
@@ -74,7 +77,8 @@ export async function linkDevice(context: Context, args: CommandArguments): Prom
 
 export async function joinAccount(context: Context, args: CommandArguments): Promise<void> {
   rejectStraySecret("account join", args.text("link"));
-  const [{ node }, { ask, output, signal }] = [await context.client(), context];
+  const { node } = await context.client();
+  const { ask, output, signal } = context;
   if (args.has("bring-teams")) await confirmMove(context, args);
   else if (args.has("yes") || ask === undefined)
     assertConfirmed(args, "the maker of this link gets all teams that this device creates or joins");
@@ -108,7 +112,8 @@ function reportLink({ output }: Context, { name, done, account }: daemon.LinkedD
 }
 
 export async function recover(context: Context, args: CommandArguments): Promise<void> {
-  const [{ node }, { output, signal }] = [await context.client(), context];
+  const { node } = await context.client();
+  const { output, signal } = context;
   if (args.has("bring-teams")) await confirmMove(context, args);
   const request = {
     keeper: args.maybeText("keeper") ?? "",
@@ -138,7 +143,8 @@ export async function recover(context: Context, args: CommandArguments): Promise
 }
 
 export async function save(context: Context, args: CommandArguments): Promise<void> {
-  const [{ node }, { signal, session }] = [await context.client(), context];
+  const { node } = await context.client();
+  const { signal, session } = context;
   const request = { force: args.has("force"), keeper: args.value("keeper") ?? "" };
   const account = await withPhrase(context, args, (given) =>
     node.saveAccount({ ...request, ...given }, { signal }),
@@ -151,7 +157,8 @@ export async function save(context: Context, args: CommandArguments): Promise<vo
 }
 
 export async function newPhrase(context: Context, args: CommandArguments): Promise<void> {
-  const [{ node }, { signal }] = [await context.client(), context];
+  const { node } = await context.client();
+  const { signal } = context;
   // This throws if the words could not be shown.
   deliveryOf(context, args.value("save-phrase"));
   const account = await node.renewAccount({ force: args.has("force") }, { signal }).catch(explainOldNode);
@@ -164,7 +171,8 @@ async function showWithPhrase(
   args: CommandArguments,
   account: daemon.Account,
 ): Promise<void> {
-  const [{ node }, { signal }] = [await context.client(), context];
+  const { node } = await context.client();
+  const { signal } = context;
   const before = (await node.getAccount({}, { signal })).warnings;
   await takePhraseOff(context, args);
   const now = await node.getAccount({ refresh: true }, { signal });
@@ -175,7 +183,8 @@ async function showWithPhrase(
 }
 
 export async function deleteAccount(context: Context, args: CommandArguments): Promise<void> {
-  const [{ node }, { output, signal }] = [await context.client(), context];
+  const { node } = await context.client();
+  const { output, signal } = context;
   const isEnded = (await node.getAccount({}, { signal }).catch(explainOldNode)).state === "ended";
   assertConfirmed(
     args,

@@ -12,7 +12,9 @@ import { accountOfFile, backupFileOf, backupFilesIn } from "./backup-files.ts";
 import { succeeds } from "./succeeds.ts";
 
 export async function backUpAccount(context: Context, args: CommandArguments): Promise<void> {
-  const [client, { output, signal }, directory] = [await context.client(), context, args.text("dir")];
+  const client = await context.client();
+  const { output, signal } = context;
+  const directory = args.text("dir");
   const account = await client.node.getAccount({}, { signal }).catch(explainOldNode);
   if (account.state === "none")
     throw new LatticeError("failed-precondition", 'this device has no account: run "account save" first');

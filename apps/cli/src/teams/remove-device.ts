@@ -11,7 +11,8 @@ import { oneLine } from "../print/text.ts";
 import { withPhrase } from "./with-phrase.ts";
 
 export async function removeDevice(context: Context, args: CommandArguments): Promise<void> {
-  const [{ node }, { output, session, signal }] = [await context.client(), context];
+  const { node } = await context.client();
+  const { output, session, signal } = context;
   const since = args.value("since");
   const sinceMs = since === undefined ? 0 : parseMomentMs(since, Date.now());
   const keepAdmitted = args.has("keep-admitted");

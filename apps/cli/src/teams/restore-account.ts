@@ -28,7 +28,8 @@ export async function restoreAccount(context: Context, args: CommandArguments): 
       `${directory} has no backup: name the directory that "account backup" has written`,
     );
   const request = { phrase: await readPhrase(context, args), force: args.has("force") };
-  const [files, intact]: [InputFile[], Verified[]] = [[], []];
+  const files: InputFile[] = [];
+  const intact: Verified[] = [];
   const verify = async (path: string): Promise<void> => {
     files.push(await InputFile.open(context, path));
     intact.push(...(await verifyAll(context, files.slice(-1), verifyExport)));

@@ -34,7 +34,8 @@ export async function copyTeam(context: Context, args: CommandArguments): Promis
     acceptIncomplete: args.has("accept-incomplete"),
     ...(keeper !== undefined && { keeper }),
   };
-  const [{ node }, { signal }] = [await context.client(), context];
+  const { node } = await context.client();
+  const { signal } = context;
   context.progress("copying the team");
   await showNewTeam(context, await node.copyTeam(request, { signal }).catch(explainOldNode));
   context.output.note('you are its only member; invite the others with "peer invite"');
@@ -69,7 +70,8 @@ export async function listTeams({ client, output, signal }: Context): Promise<vo
 }
 
 export async function leaveTeam(context: Context, args: CommandArguments): Promise<void> {
-  const [{ node }, { signal }] = [await context.client(), context];
+  const { node } = await context.client();
+  const { signal } = context;
   const request = { team: args.text("team"), force: args.has("force") };
   assertConfirmed(args, "all your devices leave the team, and only an admin can let you back in");
   const reply = await withPhrase(context, args, (given) =>

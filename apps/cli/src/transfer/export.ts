@@ -143,7 +143,8 @@ async function earlierHeader(
   context: Context,
   args: CommandArguments,
 ): Promise<daemon.ExportHeader | undefined> {
-  const [path, since] = [args.text("file"), args.value("since")];
+  const path = args.text("file");
+  const since = args.value("since");
   if (since === undefined) return undefined;
   if (existsSync(path) && existsSync(since) && realpathSync(path) === realpathSync(since))
     throw new UsageError(`the new export needs ${since} and cannot replace it: choose another file`);

@@ -52,7 +52,8 @@ async function formatOf(file: InputFile, args: CommandArguments): Promise<Format
 
 /** Neither the prompt nor the shells of Windows expand a star in a file's name. */
 function expandPattern(path: string): string[] {
-  const [folder, parts] = [dirname(path), basename(path).split("*")];
+  const folder = dirname(path);
+  const parts = basename(path).split("*");
   if (parts.length === 1 || existsSync(path) || !existsSync(folder)) return [path];
   const pattern = new RegExp(`^(?!\\.)${parts.map((part) => part.replace(/\W/g, "\\$&")).join(".*")}$`);
   const names = readdirSync(folder).filter((name) => pattern.test(name));

@@ -25,7 +25,8 @@ export class KeyValueStore {
 
   /** Throws if the store has no such methods. */
   constructor(calls: StoreCalls) {
-    const [list, batch] = [calls.find(listsEntries), calls.find(writesEntries)];
+    const list = calls.find(listsEntries);
+    const batch = calls.find(writesEntries);
     if (list === undefined || batch === undefined)
       throw new LatticeError(
         "failed-precondition",

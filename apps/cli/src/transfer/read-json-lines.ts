@@ -28,7 +28,8 @@ interface Line extends JsonLine {
 type Parsed = Line | Problem;
 
 export async function readJsonLines(file: TextFile, args: CommandArguments): Promise<RowSource> {
-  const [value, prefix] = [args.value("value"), args.value("prefix") ?? ""];
+  const value = args.value("value");
+  const prefix = args.value("prefix") ?? "";
   // One line with further fields makes objects of all values, so that they have one shape.
   const makesObjects = value === undefined && (await hasFurtherFields(linesOf(file, args, "reading")));
   const rowOf = ({ line, fields, key }: Line): Row =>

@@ -53,7 +53,8 @@ export async function importRoots(
 ): Promise<{ counts: Map<Verified, number>; roots: Map<string, daemon.Store> }> {
   const { signal } = context;
   const waiting = all.filter(({ header }) => header.stores[0]!.window === undefined);
-  const [counts, roots] = [new Map<Verified, number>(), new Map<string, daemon.Store>()];
+  const counts = new Map<Verified, number>();
+  const roots = new Map<string, daemon.Store>();
   while (waiting.length > 0) {
     const client = await context.client();
     const next = await takeImportable(waiting, (header) =>
@@ -75,7 +76,8 @@ async function recoverRoots(
   roots: ReadonlyMap<string, daemon.Store>,
   phrase: string,
 ): Promise<void> {
-  const [{ node }, { output, signal }] = [await context.client(), context];
+  const { node } = await context.client();
+  const { output, signal } = context;
   const account = await node.getAccount({}, { signal }).catch((error: unknown) => {
     // An older node has no accounts.
     if (LatticeError.from(error).code !== "unimplemented") throw error;
@@ -90,7 +92,8 @@ export async function adoptAccount(
   context: Context,
   request: { phrase: string; force?: boolean },
 ): Promise<daemon.RecoverAccountReply | undefined> {
-  const [{ node }, { output, signal }] = [await context.client(), context];
+  const { node } = await context.client();
+  const { output, signal } = context;
   context.progress("recovering with the phrase");
   try {
     const reply = await node.recoverAccount(request, { signal });
@@ -105,7 +108,8 @@ export async function recoverRoot(
   context: Context,
   { store, phrase }: { store: string; phrase: string },
 ): Promise<void> {
-  const [client, { signal, output }] = [await context.client(), context];
+  const client = await context.client();
+  const { signal, output } = context;
   if ((await client.store.listPeers({ store }, { signal })).peers.some(({ self }) => self)) return;
   context.progress("recovering with the phrase");
   const { link: token } = await client.store.link({ store }, { signal });
@@ -164,7 +168,8 @@ async function assertWantedStore(context: Context, { stores }: daemon.ExportHead
     wanted ? idOf(each) === storeKey(wanted) : each.name === query || idOf(each).startsWith(query);
   if (stores.some(isWanted)) return;
   // The export of an encrypted store has no name.
-  const [name, id] = [stores[0]!.name, idOf(stores[0]!)];
+  const name = stores[0]!.name;
+  const id = idOf(stores[0]!);
   throw new LatticeError(
     "invalid-argument",
     `it is an export of ${name === "" ? `the store ${id}` : `another store, "${name}" (${id})`}: leave out --store to import that store`,

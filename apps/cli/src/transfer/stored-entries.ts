@@ -40,7 +40,8 @@ export class StoredEntries {
 
   #has(entry: Entry): boolean {
     const hash = hashOf(entry);
-    let [low, high] = [0, this.#sortedHashes.length];
+    let low = 0;
+    let high = this.#sortedHashes.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (this.#sortedHashes[middle]! < hash) low = middle + 1;

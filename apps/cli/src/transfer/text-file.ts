@@ -68,7 +68,8 @@ async function scan(
   encoding: string,
 ): Promise<{ digest: string; isValid: boolean; hasWideText: boolean }> {
   const hash = createHash("sha256");
-  const [strict, lenient] = [new TextDecoder(encoding, { fatal: true }), new TextDecoder(encoding)];
+  const strict = new TextDecoder(encoding, { fatal: true });
+  const lenient = new TextDecoder(encoding);
   let isValid = true;
   let hasWideText = false;
   for await (const chunk of file.chunks("reading")) {

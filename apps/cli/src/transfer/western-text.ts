@@ -21,7 +21,8 @@ const MOJIBAKE_SHARE_MAX = 0.2;
 
 /** Takes text that was decoded as Windows-1252. Returns a sample of it if another encoding is likely. */
 export async function findMojibake(parts: AsyncIterable<string>): Promise<string | undefined> {
-  let [foreignCount, mojibakeCount] = [0, 0];
+  let foreignCount = 0;
+  let mojibakeCount = 0;
   let sample: string | undefined;
   for await (const part of parts) {
     foreignCount += part.match(FOREIGN)?.length ?? 0;

@@ -119,7 +119,8 @@ describe("in etcd's way", () => {
     ["member", false],
     ["a.example,::1", false],
   ])("--client-cert-allowed-hostname %s admits a certificate for localhost: %s", async (hosts, expected) => {
-    const [cert, key] = [`${CERTIFICATES}/member.crt`, `${CERTIFICATES}/member.key`];
+    const cert = `${CERTIFICATES}/member.crt`;
+    const key = `${CERTIFICATES}/member.key`;
     const tls = `--cert-file ${cert} --key-file ${key} --trusted-ca-file ${cert}`;
     const { client } = await read(
       `--listen-client-urls https://[::1]:1 ${tls} --client-cert-allowed-hostname ${hosts}`,
@@ -264,7 +265,8 @@ test.each([
   ["--like-etcd --client-cert-auth", true],
   ["--name a --data d --join a:1", true],
 ])("with a CA for clients and %s, common names are users: %s", async (line, isCommonNameUser) => {
-  const [cert, key] = [`${CERTIFICATES}/member.crt`, `${CERTIFICATES}/member.key`];
+  const cert = `${CERTIFICATES}/member.crt`;
+  const key = `${CERTIFICATES}/member.key`;
   const tls = `--cert-file ${cert} --key-file ${key} --trusted-ca-file ${cert}`;
   expect(await read(`${line} ${tls}`)).toMatchObject({ isCommonNameUser });
 });

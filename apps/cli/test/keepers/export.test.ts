@@ -11,7 +11,8 @@ const OWNER_SEED = new Uint8Array(32).fill(9);
 
 test("a signed export has no key, value, name or content, and its identity opens it", async () => {
   const directory = temporaryDirectory();
-  const [file, backup] = [join(directory, "photo"), join(directory, "backup.lattice")];
+  const file = join(directory, "photo");
+  const backup = join(directory, "backup.lattice");
   const content = "secret-content ".repeat(40_000);
   writeFileSync(file, content);
   const ann = await RealNode.serving("secret-node", { seed: OWNER_SEED });

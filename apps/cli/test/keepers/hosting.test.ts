@@ -90,13 +90,15 @@ test.each([
 });
 
 test("an operator changes, checks and backs up a keeper while it runs", async () => {
-  const [env, backup] = [{ LATTICE_KEEPER_DATA: temporaryDirectory() }, temporaryDirectory()];
+  const env = { LATTICE_KEEPER_DATA: temporaryDirectory() };
+  const backup = temporaryDirectory();
   const operator = (line: string) => run(["keeper", ...line.split(" ")], { env });
   expect((await operator("accounts")).err).toMatch(/^error: no keeper runs in .*: start it first\n$/);
   const keeper = start(["keeper", ...LOCAL, "--backup", backup], { env });
   try {
     await Promise.race([keeper.exit, keeper.output.until((text) => text.includes("make a token"))]);
-    const [token, ann] = [(await operator("token acme")).out.trim(), await RealNode.serving("ann")];
+    const token = (await operator("token acme")).out.trim();
+    const ann = await RealNode.serving("ann");
     await ann.answer("store create team --root --encrypt");
     await ann.answer(`keeper add ${token}`);
     expect((await operator("accounts")).out).toMatch(

@@ -20,7 +20,8 @@ async function startNamed(name: string): Promise<SharedStore> {
 }
 
 it("the last copy of a child needs --force", async () => {
-  const [ann, ben] = [await startNamed("ann"), await startNamed("ben")];
+  const ann = await startNamed("ann");
+  const ben = await startNamed("ben");
   await ann.create();
   await ann.admit(ben);
   await ann.answer("store wait all");

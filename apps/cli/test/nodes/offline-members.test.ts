@@ -213,11 +213,9 @@ async function createTeam(
   nodes: Readonly<Record<keyof Team, Daemon>>,
   { store: name, annJoinsAs }: Case,
 ): Promise<Team> {
-  const [ann, ben, cara] = [
-    new SharedStore(nodes.ann, name),
-    new SharedStore(nodes.ben, name),
-    new SharedStore(nodes.cara, name),
-  ];
+  const ann = new SharedStore(nodes.ann, name);
+  const ben = new SharedStore(nodes.ben, name);
+  const cara = new SharedStore(nodes.cara, name);
   const owner = annJoinsAs === undefined ? ann : ben;
   await owner.create();
   await owner.admit(owner === ann ? ben : ann, annJoinsAs);

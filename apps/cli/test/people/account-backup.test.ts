@@ -17,8 +17,11 @@ async function started(name: string) {
 type Machine = Awaited<ReturnType<typeof started>>;
 
 async function household(privateStore = "diary") {
-  const [laptop, folder] = [await started("laptop"), temporaryDirectory()];
-  const [photo, paper, backup] = [join(folder, "photo"), join(folder, "paper"), join(folder, "backup")];
+  const laptop = await started("laptop");
+  const folder = temporaryDirectory();
+  const photo = join(folder, "photo");
+  const paper = join(folder, "paper");
+  const backup = join(folder, "backup");
   writeFileSync(photo, PHOTO);
   await laptop.answer("team", "create", "shop", "--type", "rows");
   await laptop.answer("insert", "orders", "--new", "id=1", "item=tea");
@@ -71,7 +74,8 @@ it.each(["account restore", "store import"])(
   async (command) => {
     const { laptop, backup, files, phrase } = await household();
     await laptop.stop();
-    const [next, phone] = [await started("next"), await started("phone")];
+    const next = await started("next");
+    const phone = await started("phone");
     const words = [...command.split(" "), ...(command === "store import" ? files : [backup]), ...phrase];
     await next.answer(...words);
     await next.answer(...words);
@@ -110,7 +114,8 @@ it("restores on a device that has another account", async () => {
 
 it("meets a device that is younger than the backup", async () => {
   const { laptop, backup, files, phrase } = await household();
-  const [desktop, next] = [await started("desktop"), await started("next")];
+  const desktop = await started("desktop");
+  const next = await started("next");
   await desktop.answer("account", "recover", await addressOf(laptop), ...phrase);
   await expectAll(desktop);
   await laptop.stop();

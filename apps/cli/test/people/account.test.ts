@@ -48,11 +48,9 @@ it("knows a team and its data by one name and one id", async () => {
 });
 
 it("shows the keeper's address beside the phrase and in the status, and recovers with it", async () => {
-  const [ann, next, paper] = [
-    await started("ann"),
-    await started("next"),
-    join(temporaryDirectory(), "paper"),
-  ];
+  const ann = await started("ann");
+  const next = await started("next");
+  const paper = join(temporaryDirectory(), "paper");
   await ann.answer("team", "create", "flat", "--keeper", await newToken());
   const { err } = await ann.run(["account", "phrase", "--save-phrase", paper]);
   const address = /keep it with the phrase: (127\.0\.0\.1:\d+)$/m.exec(err)![1]!;
@@ -102,9 +100,11 @@ it.each([
 });
 
 it("names the right command for a secret that is given to another", async () => {
-  const [ann, ben] = [await started("ann"), await started("ben")];
+  const ann = await started("ann");
+  const ben = await started("ben");
   await ann.answer("team", "create", "flat");
-  const [invite, file] = [await ann.answer("peer", "invite"), join(temporaryDirectory(), "phrase")];
+  const invite = await ann.answer("peer", "invite");
+  const file = join(temporaryDirectory(), "phrase");
   const link = await ann.answer("account", "link", "--save-phrase", file, "--no-wait");
   const said = async (...words: string[]) => (await ben.run(words)).err;
   expect(await said("account", "join", invite)).toBe(
@@ -119,12 +119,10 @@ it("names the right command for a secret that is given to another", async () => 
 });
 
 it("takes the commands in another order, and confirms what cannot be undone", async () => {
-  const [laptop, phone, token, file] = [
-    await started("laptop"),
-    await started("phone"),
-    await newToken(),
-    join(temporaryDirectory(), "phrase"),
-  ];
+  const laptop = await started("laptop");
+  const phone = await started("phone");
+  const token = await newToken();
+  const file = join(temporaryDirectory(), "phrase");
   expect((await laptop.run(["account", "link"])).err).toContain("use --save-phrase FILE");
   const link = await laptop.answer("account", "link", "--save-phrase", file, "--no-wait");
   expect((await phone.run(["account", "join", link])).err).toContain(
@@ -149,7 +147,8 @@ it("takes the commands in another order, and confirms what cannot be undone", as
 });
 
 it("removes a stolen device, and says what that does in each team", async () => {
-  const [laptop, phone] = [await started("laptop"), await started("phone")];
+  const laptop = await started("laptop");
+  const phone = await started("phone");
   await laptop.answer("team", "create", "flat", "--keeper", await newToken());
   const file = join(temporaryDirectory(), "phrase");
   const link = await laptop.answer("account", "link", "--save-phrase", file, "--no-wait");
@@ -163,7 +162,9 @@ it("removes a stolen device, and says what that does in each team", async () => 
 });
 
 it("tells a user of the released commands that a recovery needs a link, until the account is saved", async () => {
-  const [ann, token, file] = [await started("ann"), await newToken(), join(temporaryDirectory(), "phrase")];
+  const ann = await started("ann");
+  const token = await newToken();
+  const file = join(temporaryDirectory(), "phrase");
   await ann.answer("person", "create", "--save-phrase", file);
   await ann.answer("store", "create", "notes", "--root", "--encrypt");
   const reminder =
@@ -176,7 +177,8 @@ it("tells a user of the released commands that a recovery needs a link, until th
 });
 
 it("recovers the account of the fixture from its export", async () => {
-  const [ann, file] = [await started("new"), join(import.meta.dirname, "../exports/account.phrase")];
+  const ann = await started("new");
+  const file = join(import.meta.dirname, "../exports/account.phrase");
   expect(readFileSync(file, "utf8").trim()).toBe(PHRASE);
   for (const name of ["account", "account-team"])
     await ann.answer("store", "import", join(import.meta.dirname, `../exports/${name}.lattice`));
@@ -185,7 +187,8 @@ it("recovers the account of the fixture from its export", async () => {
 });
 
 it("warns only of the new team", async () => {
-  const [ann, ben] = [await started("ann"), await started("ben")];
+  const ann = await started("ann");
+  const ben = await started("ben");
   for (const each of [ann, ben]) await each.answer("team", "create", "flat");
   const created = await ann.run(["team", "create", "shop"]);
   const joined = await ben.run(["team", "join", await ann.answer("peer", "invite", "--team", "shop")]);
@@ -193,7 +196,9 @@ it("warns only of the new team", async () => {
 });
 
 it("leads a device back that a removal has taken along", async () => {
-  const [old, desk, phone] = [await started("old"), await started("desk"), await started("phone")];
+  const old = await started("old");
+  const desk = await started("desk");
+  const phone = await started("phone");
   const paper = join(temporaryDirectory(), "paper");
   await old.answer("team", "create", "flat", "--keeper", await newToken());
   const link = await old.answer("account", "link", "--no-wait", "--save-phrase", paper);

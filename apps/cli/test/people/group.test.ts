@@ -6,11 +6,9 @@ import { temporaryDirectory } from "../harness.ts";
 import { RealNode } from "../real-node.ts";
 
 async function group(): Promise<[RealNode, RealNode, RealNode]> {
-  const [ann, ben, cara] = [
-    await RealNode.serving("ann"),
-    await RealNode.serving("ben"),
-    await RealNode.serving("cara"),
-  ];
+  const ann = await RealNode.serving("ann");
+  const ben = await RealNode.serving("ben");
+  const cara = await RealNode.serving("cara");
   await ann.answer("store create team --root --encrypt");
   const invite = await ann.run("peer invite --uses 3");
   expect(invite.err).toContain("it admits 3 people");

@@ -9,7 +9,8 @@ import { PHRASE, RealNode } from "../real-node.ts";
 const wrap = (token: string, gap = " > "): string => token.match(/.{1,72}/g)!.join(gap);
 
 async function invited() {
-  const [ann, ben] = [await RealNode.serving("ann"), await RealNode.serving("ben")];
+  const ann = await RealNode.serving("ann");
+  const ben = await RealNode.serving("ben");
   const id = await ann.answer("team create home");
   return { ann, ben, id, invite: await ann.answer("peer invite") };
 }
@@ -55,7 +56,8 @@ test("a flag takes a wrapped token up to its end, and an address may have quotes
   });
   const ann = await RealNode.serving("ann");
   const token = keeperToken({ dataDirectory, account: "acme" });
-  const [name, address] = [`keeper ${keeper.identity.slice(0, 8)}`, `“${keeper.addresses[0]}”.`];
+  const name = `keeper ${keeper.identity.slice(0, 8)}`;
+  const address = `“${keeper.addresses[0]}”.`;
   expect((await ann.run(`team create home --keeper ${wrap(token.slice(0, -3))}`)).err).toContain(
     "incomplete",
   );

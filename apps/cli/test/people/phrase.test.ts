@@ -62,7 +62,8 @@ describe("a new phrase", () => {
   });
 
   test("needs --save-phrase without a terminal, which never overwrites a file", async () => {
-    const [node, file] = [new FakeNode(), join(temporaryDirectory(), "words")];
+    const node = new FakeNode();
+    const file = join(temporaryDirectory(), "words");
     expect((await run(["person", "create"], { node })).err).toContain("--save-phrase FILE");
     const saved = await run(["person", "create", "--save-phrase", file], { node });
     expect([saved.code, saved.out, readFileSync(file, "utf8")]).toEqual([0, "", `${PHRASE}\n`]);
@@ -85,7 +86,8 @@ describe("a new phrase", () => {
 
 describe("an existing phrase", () => {
   test("comes from a file, standard input or the environment, and only if it is asked for", async () => {
-    const [node, file] = [nodeWithStore(), join(temporaryDirectory(), "words")];
+    const node = nodeWithStore();
+    const file = join(temporaryDirectory(), "words");
     writeFileSync(file, `${WORDS.join("\r\n")}\r\n`);
     const env = { LATTICE_PHRASE: PHRASE };
     await run([...REMOVE, "--phrase-file", file], { node });
@@ -115,7 +117,8 @@ describe("an existing phrase", () => {
     async (terminal) => {
       const started = start([], { node: nodeWithStore(), terminal, merge: true });
       const user = new User(started);
-      const [prompt, line] = [/lattice:a1b2>/, `${REMOVE.join(" ")} --phrase`];
+      const prompt = /lattice:a1b2>/;
+      const line = `${REMOVE.join(" ")} --phrase`;
       await user.answer(prompt, "count\r");
       await user.answer(/0\n[^]*lattice:a1b2>/, `${line}\r`);
       await user.answer(/Recovery phrase/, CTRL_C);

@@ -5,7 +5,8 @@ import { expect, it } from "vitest";
 import { RealNode } from "../real-node.ts";
 
 it("tells two teams of one name apart after a move", async () => {
-  const [laptop, desk] = [await RealNode.serving("laptop"), await RealNode.serving("desk")];
+  const laptop = await RealNode.serving("laptop");
+  const desk = await RealNode.serving("desk");
   const paper = join(laptop.runtime.dataDirectory, "paper");
   await laptop.answer("team create kk");
   const id = await desk.answer("team create kk");

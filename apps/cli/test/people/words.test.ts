@@ -13,13 +13,12 @@ async function started(name: string) {
 }
 
 it("speaks of teams and of the account to a user who has them", async () => {
-  const [laptop, desktop, spare, other] = [
-    await started("laptop"),
-    await started("desktop"),
-    await started("spare"),
-    await started("other"),
-  ];
-  const [paper, backup] = [join(temporaryDirectory(), "paper"), join(temporaryDirectory(), "flat.lattice")];
+  const laptop = await started("laptop");
+  const desktop = await started("desktop");
+  const spare = await started("spare");
+  const other = await started("other");
+  const paper = join(temporaryDirectory(), "paper");
+  const backup = join(temporaryDirectory(), "flat.lattice");
   await laptop.answer("team", "create", "flat", "--type", "rows");
   expect(await laptop.answer("store", "activity")).toMatch(/^\S+ +laptop created the team$/);
   const link = await laptop.run(["account", "link", "--save-phrase", paper, "--no-wait"]);
@@ -49,7 +48,8 @@ it.each([
   ["Cara\r", { USER: "login" }],
   ["\r", { USER: "Cara" }],
 ])("asks at a terminal for the person's name before it links a second device: %j, %j", async (typed, env) => {
-  const [laptop, desktop] = [await RealNode.serving("laptop"), await RealNode.serving("desktop")];
+  const laptop = await RealNode.serving("laptop");
+  const desktop = await RealNode.serving("desktop");
   await laptop.answer("team create flat");
   await laptop.answer("account phrase --save-phrase -", { env: { LATTICE_PHRASE: "" } });
   const { input, output, exit } = laptop.start(["account", "link"], { terminal: "full", merge: true, env });
@@ -78,7 +78,8 @@ it("asks no name of a script that runs at a terminal", async () => {
 });
 
 it("tells devices of one name apart, and lets the last one delete", async () => {
-  const [first, second] = [await started("host"), await started("host")];
+  const first = await started("host");
+  const second = await started("host");
   const paper = join(temporaryDirectory(), "paper");
   const link = (): Promise<string> => first.answer("account", "link", "--save-phrase", paper, "--no-wait");
   await first.answer("team", "create", "flat");

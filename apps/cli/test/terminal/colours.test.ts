@@ -23,8 +23,11 @@ async function told(
 ): Promise<Told> {
   const node = new FakeNode();
   node.create({ name: "notes" });
-  const [input, output, errors] = [new Input(), new Sink(), new Sink()];
-  [output.isTTY, errors.isTTY] = [isTerminal, isTerminal];
+  const input = new Input();
+  const output = new Sink();
+  const errors = new Sink();
+  output.isTTY = isTerminal;
+  errors.isTTY = isTerminal;
   await main({
     argv,
     env: { LATTICE_DATA: temporaryDirectory(), TERM: "xterm", ...env },
@@ -138,7 +141,8 @@ describe("progress", () => {
   test("leaves a question on the screen, and returns after the answer", async () => {
     vi.useFakeTimers({ toFake: ["setTimeout", "setInterval", "clearInterval"] });
     onTestFinished(() => void vi.useRealTimers());
-    const [called, reply] = [Promise.withResolvers<void>(), Promise.withResolvers<never>()];
+    const called = Promise.withResolvers<void>();
+    const reply = Promise.withResolvers<never>();
     const joinAccount = () => {
       called.resolve();
       return reply.promise;

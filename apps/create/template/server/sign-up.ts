@@ -22,7 +22,8 @@ export interface SignUpOptions {
 }
 
 export function signUp({ keeperDirectory, perVisitor = 10, inAll = 500 }: SignUpOptions) {
-  const [ofVisitor, ofAll] = [new RateLimit(perVisitor, HOUR_MS), new RateLimit(inAll, HOUR_MS)];
+  const ofVisitor = new RateLimit(perVisitor, HOUR_MS);
+  const ofAll = new RateLimit(inAll, HOUR_MS);
 
   function token(request: IncomingMessage, response: ServerResponse): [status: number, text: string] {
     // Otherwise another site could spend the tokens of its visitors.
@@ -42,7 +43,8 @@ export function signUp({ keeperDirectory, perVisitor = 10, inAll = 500 }: SignUp
   return (request: IncomingMessage, response: ServerResponse, next: () => void): void => {
     const route = `${request.method} ${request.url}`;
     if (route !== "POST /api/token" && route !== "GET /api/keeper") return next();
-    let [status, text] = [503, "the keeper is not ready"];
+    let status = 503;
+    let text = "the keeper is not ready";
     try {
       [status, text] =
         request.method === "GET" ? [200, keeperAddress(keeperDirectory)] : token(request, response);

@@ -11,7 +11,8 @@ export async function* joinSteps(
   request: { readonly token: string; readonly phrase: string | undefined },
   options: { readonly signal: AbortSignal },
 ): AsyncIterable<daemon.JoinProgress> {
-  const [{ node }, { token, phrase }] = [lattice, request];
+  const { node } = lattice;
+  const { token, phrase } = request;
   const kind = tokenKind(token);
   if (phrase !== undefined && kind !== "invite" && kind !== "link") {
     const { failures, account } = await node.recoverAccount({ phrase, keeper: token }, options);

@@ -43,7 +43,8 @@ function OpenActivity({ store, route: { store: id, view, item } }: ActivityTabPr
   const filterText = JSON.stringify(filter);
   const [paging, setPaging] = useState({ filterText, count: 1 });
   const pageCount = paging.filterText === filterText ? paging.count : 1;
-  const [activity, methods] = [useActivity(id, filter, pageCount), useStoreMethods(id)];
+  const activity = useActivity(id, filter, pageCount);
+  const methods = useStoreMethods(id);
   const { data, error, isPlaceholderData, refetch } = activity;
   const changes = data?.changes ?? [];
   const restoreButton = useRestoreButtons(id, store.type, changes);

@@ -24,15 +24,21 @@ export function mergeLines(common: string, versions: readonly string[]): MergedL
   const linesOf = (text: string): string[] => (text === "" ? [] : (text + lineEnd).split(/(?<=\n)/));
   const base = linesOf(common);
   const edits = versions.flatMap((text, side) => editsOf(base, linesOf(text), side));
-  let [text, done, hasClash] = ["", 0, false];
+  let text = "";
+  let done = 0;
+  let hasClash = false;
   for (const group of overlapping(edits)) {
-    const [from, to] = [group[0]!.from, group.reduce((end, edit) => Math.max(end, edit.to), 0)];
+    const from = group[0]!.from;
+    const to = group.reduce((end, edit) => Math.max(end, edit.to), 0);
     const results = new Set<string>();
     for (const side of versions.keys()) {
-      let [result, at] = ["", from];
+      let result = "";
+      let at = from;
       const own = group.filter((edit) => edit.side === side);
-      for (const edit of own)
-        [result, at] = [result + base.slice(at, edit.from).join("") + edit.lines.join(""), edit.to];
+      for (const edit of own) {
+        result = result + base.slice(at, edit.from).join("") + edit.lines.join("");
+        at = edit.to;
+      }
       if (own.length > 0) results.add(result + base.slice(at, to).join(""));
     }
     hasClash ||= results.size > 1;

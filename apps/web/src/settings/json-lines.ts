@@ -20,7 +20,8 @@ interface Batch {
 /** Throws at the first invalid line. */
 export async function* entryBatches(file: AsyncIterable<Uint8Array>): AsyncGenerator<Batch> {
   let batch: Batch = { firstLine: 1, entries: [] };
-  let [line, bytes] = [0, 0];
+  let line = 0;
+  let bytes = 0;
   for await (const lines of linesOf(file)) {
     for (const text of lines) {
       line++;
@@ -31,7 +32,8 @@ export async function* entryBatches(file: AsyncIterable<Uint8Array>): AsyncGener
       bytes += entry.key.length + entry.value.length;
       if (batch.entries.length < BATCH_COUNT_MAX && bytes < BATCH_BYTES_MAX) continue;
       yield batch;
-      [batch, bytes] = [{ firstLine: line + 1, entries: [] }, 0];
+      batch = { firstLine: line + 1, entries: [] };
+      bytes = 0;
     }
   }
   if (batch.entries.length > 0) yield batch;
@@ -67,14 +69,16 @@ function entryOf(text: string): Entry | string {
   }
   if (!text.trimStart().startsWith("{")) return "is not a JSON object";
   if (Object.keys(fields).some((name) => !FIELDS.has(name))) return 'has other fields than "key" and "value"';
-  const [key, value] = [bytesOf(fields, "key"), bytesOf(fields, "value")];
+  const key = bytesOf(fields, "key");
+  const value = bytesOf(fields, "value");
   if (typeof key === "string") return key;
   if (typeof value === "string") return value;
   return key.length === 0 ? "has an empty key" : { key, value };
 }
 
 function bytesOf(fields: Readonly<Record<string, unknown>>, name: string): Uint8Array | string {
-  const [plain, encoded] = [fields[name], fields[`${name}_base64`]];
+  const plain = fields[name];
+  const encoded = fields[`${name}_base64`];
   if (encoded === undefined)
     return typeof plain === "string" && plain.isWellFormed()
       ? new TextEncoder().encode(plain)

@@ -33,7 +33,8 @@ function StatusDialog({
   onClose,
 }: DialogProps & { readonly action: Exclude<StoreAction, "delete"> }): ReactNode {
   const noun = useOpenNoun();
-  const [id, title] = [toHex(store.id), storeTitle(store)];
+  const id = toHex(store.id);
+  const title = storeTitle(store);
   const { verb, effect } = ACTION_TEXTS[action];
   const [typed, setTyped] = useState("");
   const outdated = (usePeers(id).data ?? []).filter((peer) => peer.outdated === true);

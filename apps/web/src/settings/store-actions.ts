@@ -26,7 +26,8 @@ export const ACTION_TEXTS: Readonly<Record<StoreAction, { readonly verb: string;
   };
 
 export function useStoreActions(store: daemon.Store): Readonly<Record<StoreAction, boolean>> {
-  const [id, parentId] = [toHex(store.id), toHex(store.parentId)];
+  const id = toHex(store.id);
+  const parentId = toHex(store.parentId);
   const { data: status } = useStoreStatus(id);
   const { role, isAdmin } = accessOf(status);
   const parent = useStores().data?.find((each) => toHex(each.id) === parentId);

@@ -37,7 +37,8 @@ export function Sidebar({ onMove }: { readonly onMove: () => void }): ReactNode 
   const { data: status, error } = useNodeStatus();
   const route = useRoute();
   const { data: stores = [] } = useStores();
-  const [title, noun] = [listTitle(stores), usualNoun(stores)];
+  const title = listTitle(stores);
+  const noun = usualNoun(stores);
   const openDialog = useOpenDialog();
   return (
     <div className="sidebar-inner">

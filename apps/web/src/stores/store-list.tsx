@@ -54,10 +54,8 @@ type State = { readonly tone: "good" | "warn" | "bad" | "plain"; readonly text: 
 function statesOf({ attention, state }: FreshAttention): (branch: StoreBranch, root: string) => State {
   const idsOf = (test: (concern: daemon.Concern) => boolean): Set<string> =>
     new Set(attention?.concerns.filter(test).map(({ storeId }) => toHex(storeId)));
-  const [alone, syncing] = [
-    idsOf(({ kind }) => kind === "alone"),
-    idsOf(({ verdict }) => verdict === "syncing"),
-  ];
+  const alone = idsOf(({ kind }) => kind === "alone");
+  const syncing = idsOf(({ verdict }) => verdict === "syncing");
   const inSync = new Set(attention?.inSyncRoots.map(toHex));
   return ({ store: { status }, id }, root) => {
     const needs = attention?.needsByStore.get(id);

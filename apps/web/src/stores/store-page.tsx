@@ -90,7 +90,8 @@ interface OpenStoreProps {
 function OpenStore({ store, route }: OpenStoreProps): ReactNode {
   const status = useStoreStatus(route.store);
   // The role decides which buttons a view has, and names decide how long its lines are.
-  const [peers, node] = [usePeers(route.store), useNodeStatus()];
+  const peers = usePeers(route.store);
+  const node = useNodeStatus();
   const [action, setAction] = useState<StoreAction>();
   const tabs = TABS.map(({ label, views }) => ({
     label,

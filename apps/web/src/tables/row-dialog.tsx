@@ -78,7 +78,8 @@ function RowForm({
   const values = valuesOf(row);
   const fields = Array.from(kindsOf(table), ([name, usual]) => {
     const kind = kindIn(values.get(name), usual);
-    const [saved, edit] = [textOfValue(values.get(name), kind), edits.get(name)];
+    const saved = textOfValue(values.get(name), kind);
+    const edit = edits.get(name);
     return { name, kind, saved, edit, ...(edit && valueOfText(edit.text, kind)) };
   });
   const edited = fields.filter(({ edit, saved }) => edit !== undefined && edit.text !== saved);

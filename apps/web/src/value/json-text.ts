@@ -23,7 +23,8 @@ export function layOut(tokens: readonly string[], indent = "  "): readonly strin
   let depth = 0;
   for (const [at, token] of tokens.entries()) {
     const before = tokens[at - 1];
-    const [isFirst, isEnd] = [depthStep(before) > 0, depthStep(token) < 0];
+    const isFirst = depthStep(before) > 0;
+    const isEnd = depthStep(token) < 0;
     if (isEnd) depth--;
     if (before === "," || isFirst !== isEnd) parts.push(`\n${indent.repeat(depth)}`);
     else if (before === ":") parts.push(" ");

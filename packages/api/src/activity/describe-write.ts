@@ -76,7 +76,9 @@ export function isPartOfCreation(node: Node, store: Store, intention: Intention)
   }
   const isEncrypted = cipherOf(store) !== undefined;
   if (seq > (isEncrypted ? ENCRYPTED_CREATION_SEQ_MAX : 2) || store.parent !== undefined) return false;
-  const [{ system }, creator, kind] = [store, store.history.genesis.intention.author, kindOf(intention)];
+  const { system } = store;
+  const creator = store.history.genesis.intention.author;
+  const kind = kindOf(intention);
   // A phrase creates a team, and admits the device that does the rest.
   const isByPhrase =
     isEncrypted && system.kindOf(creator) === KeyKind.RECOVERY && dataOf(node, store) !== undefined;

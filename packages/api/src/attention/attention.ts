@@ -108,9 +108,11 @@ export class Attention {
     const isShared = members.length > 1;
     const report = isMember ? await node.custody.report(root, { pause: () => pacer?.pause() }) : undefined;
     const parts = new Map(report?.parts.map((part) => [bytesKey(part.store.id), part]));
-    const [found, data] = [[] as Placed[], node.dataChildOf(family[0]!)];
+    const found = [] as Placed[];
+    const data = node.dataChildOf(family[0]!);
     const absent = report?.absent.map(({ path }) => path) ?? [];
-    let [rootPeers, unconfirmedCount] = [[] as PeerFacts[], 0];
+    let rootPeers = [] as PeerFacts[];
+    let unconfirmedCount = 0;
     for (const entry of family) {
       await pacer?.pause();
       if (node.lifecycle.isDestroyed(entry)) continue;

@@ -23,7 +23,8 @@ export async function conflictsOf(store: Store, signal: AbortSignal): Promise<Fi
 
 async function countConflicts(store: Store, signal: AbortSignal): Promise<Finding[]> {
   const pacer = store.pacer(signal);
-  let [count, cursor] = [0, new Uint8Array(0) as Uint8Array];
+  let count = 0;
+  let cursor = new Uint8Array(0) as Uint8Array;
   for (let page = 0; page < CONFLICT_PAGES_MAX && count < CONFLICT_COUNT_MAX; page++) {
     if (page > 0) await pacer.pause();
     const request = { limit: CONFLICT_COUNT_MAX - count, cursor };

@@ -32,12 +32,13 @@ export async function* readFile(
   signal: AbortSignal,
 ): AsyncIterable<daemon.FilePart> {
   await node.whenSwitched(text);
-  const [store, file] = [node.open(text), checkedFile(given)];
+  const store = node.open(text);
+  const file = checkedFile(given);
   store.gate.assert("use");
   if (offset > file.size)
     throw new LatticeError("invalid-argument", `the offset is beyond the file's ${file.size} bytes`);
   const end = length === 0n || offset + length > file.size ? file.size : offset + length;
-  for (let [opened, start] = [store, Number(offset)]; ;) {
+  for (let opened = store, start = Number(offset); ;) {
     try {
       const { fetcher } = await filesOf(node, opened);
       for await (const data of fetcher.read(file, { start, end: Number(end), signal })) {

@@ -51,7 +51,8 @@ export function findPerson(
   system: SystemState,
   { purpose, account }: { purpose: string; account?: SystemState | undefined },
 ): PubKey {
-  const [present, former] = [namedIn(system, system.members()), namedIn(system, system.formerMembers())];
+  const present = namedIn(system, system.members());
+  const former = namedIn(system, system.formerMembers());
   const [first, second] = purpose === "readmit" ? [former, present] : [present, former];
   const hasName = ({ name, personName, fullName }: Named): boolean =>
     [name, personName, fullName].includes(member);

@@ -9,7 +9,8 @@ import { roleName } from "@lattice/systemstore";
 export function personOf(node: NodeCore, store: Store, key: PubKey): daemon.PeerPerson | undefined {
   const system = node.membersOf(store);
   if (!system.hasPeople()) return undefined;
-  const [id, phrases] = [system.personOf(key), system.recoveryKeysOf(key)];
+  const id = system.personOf(key);
+  const phrases = system.recoveryKeysOf(key);
   const outranksPhrase =
     system.isMember(key) && phrases.length > 0 && !phrases.some((each) => store.roster.mayRevoke(each, key));
   return {

@@ -112,7 +112,8 @@ function onlyHereText(parts: readonly PartReport[]): string {
 function filesTexts({ parts, standings }: Pick<CustodyReport, "parts" | "standings">): Reason[] {
   const sum = (field: "onlyHereFileCount" | "lostFileCount"): number =>
     parts.reduce((total, part) => total + part[field], 0);
-  const [onlyHere, lost] = [standings.length === 0 ? 0 : sum("onlyHereFileCount"), sum("lostFileCount")];
+  const onlyHere = standings.length === 0 ? 0 : sum("onlyHereFileCount");
+  const lost = sum("lostFileCount");
   const problem = parts.find(({ filesProblem }) => filesProblem !== "")?.filesProblem;
   return [
     ...(onlyHere === 0 ? [] : [`${counted(onlyHere, "file")} may exist only on this node`]),

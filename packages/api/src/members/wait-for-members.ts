@@ -91,7 +91,8 @@ async function failureOf(
   { quorum, isTop, oneWrite }: { quorum: Quorum; isTop: boolean; oneWrite: boolean },
 ): Promise<LatticeError> {
   const { store, path, short, holders, full } = part;
-  const [held, wanted] = [String(heldCount(quorum, holders)), String(quorum.count)];
+  const held = String(heldCount(quorum, holders));
+  const wanted = String(quorum.count);
   const details = { written: "true", held, wanted };
   const place = isTop ? "" : ` in "${path}"`;
   const departure = node.departures.stateOf(store);

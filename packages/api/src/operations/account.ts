@@ -139,7 +139,8 @@ export const account: Operations<"account"> = {
   joinAccount: {
     ...OF_LINK,
     async run(node, { link, name, bringTeams, phrase, ...choices }, caller) {
-      const [own, { signal }] = [await namedAccount(node, caller), caller];
+      const own = await namedAccount(node, caller);
+      const { signal } = caller;
       const join = (): Promise<{ isDone: boolean }> => own.join(link, { name, signal });
       const { result, warnings } = bringTeams
         ? await own.move({ ...choices, phrase: own.phraseOfLink(link, phrase), signal }, join)
@@ -166,7 +167,8 @@ export const account: Operations<"account"> = {
     defaults: { device: "", dryRun: false, sinceMs: 0n, force: false, keep: [] },
     optional: { phrase: "", keepAdmitted: false, evictAdmitted: false },
     async run(node, request, { signal }) {
-      const [own, wanted] = [await node.account(), await removalOf(node, request)];
+      const own = await node.account();
+      const wanted = await removalOf(node, request);
       const { devices, teams, failures, warnings } = await own.removeDevice({ ...wanted, signal });
       const codes = failures.map(({ error }) => codeIn(reasonOf(error))?.code);
       const outrankedCount = codes.filter((code) => code === "outranked").length;

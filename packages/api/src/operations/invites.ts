@@ -15,7 +15,8 @@ export const invites: Operations<"invites"> = {
     defaults: { store: "", role: "", expiresInMs: 0n },
     optional: { uses: 1 },
     async run(node, { uses = 1, ...request }, caller) {
-      const [role, store] = [parseRole(request.role || "writer"), node.open(request.store)];
+      const role = parseRole(request.role || "writer");
+      const store = node.open(request.store);
       // Others get the node's own error, which says more.
       if (store.roster.can(node.self, "admin")) await assertOnline(node, store, caller);
       const made = await node.invite(store, { role, expiresInMs: Number(request.expiresInMs), uses });
@@ -73,7 +74,8 @@ export const invites: Operations<"invites"> = {
     kind: "read",
     defaults: { store: "" },
     async run(node, { store }) {
-      const [root, reminders] = [node.rootOf(node.open(store)), node.service(LinkReminders)];
+      const root = node.rootOf(node.open(store));
+      const reminders = node.service(LinkReminders);
       // The note only saves a reminder, and a full disk must not refuse the link.
       await reminders.noteLink(root).catch(() => undefined);
       return { link: node.link(root) };

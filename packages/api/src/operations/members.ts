@@ -24,7 +24,8 @@ export const members: Operations<"members"> = {
     defaults: { ...CUT, member: "", role: "" },
     optional: { phrase: "", evictAdmitted: false, force: false },
     async run(node, request, { signal }) {
-      const [role, root] = [parseRole(request.role), rootOf(node, request)];
+      const role = parseRole(request.role);
+      const root = rootOf(node, request);
       const member = findPerson(request.member, root.system, {
         purpose: "change the role of",
         account: accountOf(node),
@@ -54,7 +55,8 @@ export const members: Operations<"members"> = {
     defaults: { ...CUT, device: "", force: false, keep: [] },
     optional: { phrase: "", evictAdmitted: false },
     async run(node, request, { signal }) {
-      const [root, { self }] = [rootOf(node, request), node];
+      const root = rootOf(node, request);
+      const { self } = node;
       const member = findDevice(request.device, root.system, { self, purpose: "remove the device" });
       const keeping = { self, beside: member, purpose: "keep the device" };
       const device = { keep: request.keep.map((word) => findDevice(word, root.system, keeping)) };

@@ -61,10 +61,12 @@ async function run(
     answer,
   }: { bytes: Uint8Array | null; signal: AbortSignal; answer: (value: unknown) => void },
 ): Promise<unknown> {
-  let [owner, found]: unknown[] = [undefined, objects.get(call.object)];
+  let owner: unknown = undefined;
+  let found: unknown = objects.get(call.object);
   if (found === undefined) throw new LatticeError("closed", "that is closed: open it again");
   for (const name of call.path) {
-    [owner, found] = [found, Reflect.get(found as object, name)];
+    owner = found;
+    found = Reflect.get(found as object, name);
     if (found === undefined) throw new LatticeError("not-found", `there is no ${call.path.join(".")}`);
   }
   const given = [...(bytes ? [bytes] : []), ...call.arguments.map(withoutNull)];

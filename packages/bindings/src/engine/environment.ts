@@ -30,10 +30,15 @@ function wakeAt(atMs: number): void {
 
 /** Runs one timer, so that its promises settle before the next. */
 function wake(): void {
-  let [first, firstMs, nextMs] = [0, Infinity, Infinity];
+  let first = 0;
+  let firstMs = Infinity;
+  let nextMs = Infinity;
   for (const [id, { atMs }] of timers) {
-    if (atMs < firstMs) [first, firstMs, nextMs] = [id, atMs, firstMs];
-    else if (atMs < nextMs) nextMs = atMs;
+    if (atMs < firstMs) {
+      nextMs = firstMs;
+      first = id;
+      firstMs = atMs;
+    } else if (atMs < nextMs) nextMs = atMs;
   }
   if (firstMs > now()) return wakeAt(firstMs);
   const { run } = timers.get(first)!;

@@ -68,7 +68,7 @@ export class SavedRows implements MemoryRows {
   *range(whole: KeyBounds): Generator<[key: string, value: Uint8Array]> {
     const { changeCount } = this;
     const order = ([a]: Entry, [b]: Entry): number => (a === b ? 0 : a < b !== whole.reverse ? -1 : 1);
-    for (let [bounds, count] = [whole, FIRST_READ_COUNT]; ; count = Math.min(8 * count, READ_COUNT_MAX)) {
+    for (let bounds = whole, count = FIRST_READ_COUNT; ; count = Math.min(8 * count, READ_COUNT_MAX)) {
       const saved = this.#select(bounds, count);
       const unsaved = this.isSaved ? [] : this.#unsaved.range(bounds).take(count).toArray();
       // Beyond this entry, one of the two may have more.
@@ -105,7 +105,8 @@ export class SavedRows implements MemoryRows {
   }
 
   forget(): void {
-    [this.#unsaved, this.#found] = [new SortedMap(), undefined];
+    this.#unsaved = new SortedMap();
+    this.#found = undefined;
   }
 
   #read(key: string): Entry[1] {

@@ -24,7 +24,8 @@ export class StoreFiles {
 
   /** Creates the file if it is missing. */
   open(role: string, tables: readonly string[], durability: "durable" | "lazy" = "durable"): Storage {
-    const [database, file] = [this.#database, this.#create(role)];
+    const database = this.#database;
+    const file = this.#create(role);
     const rows = new Map(tables.map((name) => [name, new SavedRows(database, file, name)]));
     const disk = async (): Promise<void> => {
       const changed = [...rows.values()].filter(({ isSaved }) => !isSaved);

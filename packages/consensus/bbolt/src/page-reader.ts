@@ -16,7 +16,8 @@ export class PageReader {
     this.#descriptor = descriptor;
     this.#path = path;
     this.meta = this.#latestMeta();
-    const [has, needs] = [fstatSync(descriptor).size, this.meta.pageCount * this.meta.pageBytes];
+    const has = fstatSync(descriptor).size;
+    const needs = this.meta.pageCount * this.meta.pageBytes;
     if (has < needs) throw this.damaged(`it has only ${has} of its ${needs} bytes`);
   }
 

@@ -46,7 +46,8 @@ export class TreeWalk {
   }
 
   #enter(branch: OpenBranch): void {
-    const [reader, path] = [this.#reader, this.#path];
+    const reader = this.#reader;
+    const path = this.#path;
     if (path.some(({ id }) => id === branch.id))
       throw reader.damaged(`page ${branch.id} leads back to itself`);
     if (branch.count === 0) throw reader.damaged(`page ${branch.id} is a branch without children`);

@@ -29,7 +29,8 @@ export function* dumpTables(
   { reusesPiece = false }: DumpOptions = {},
 ): Generator<Uint8Array> {
   const cutter = new PieceCutter(reusesPiece);
-  const [header, into] = [Buffer.alloc(ROW_HEADER_BYTES, NEXT), new Uint8Array(REUSED_BLOCK_BYTES)];
+  const header = Buffer.alloc(ROW_HEADER_BYTES, NEXT);
+  const into = new Uint8Array(REUSED_BLOCK_BYTES);
   yield* cutter.add(Uint8Array.of(FORMAT));
   for (const name of names) {
     const nameBytes = utf8(name);

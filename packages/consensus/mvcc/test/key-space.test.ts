@@ -39,7 +39,8 @@ describe("a repeated read", () => {
   });
 
   it("sees a replaced storage, even one with as many changes", () => {
-    const [first, second] = [new World(), new World()];
+    const first = new World();
+    const second = new World();
     first.put("a", "1");
     second.put("a", "2");
     let { storage } = first;
@@ -63,7 +64,8 @@ describe("a put", () => {
   });
 
   it("leaves nothing in the history if its transaction fails", () => {
-    const [world, twin] = [new World(), new World()];
+    const world = new World();
+    const twin = new World();
     for (const each of [world, twin]) each.put("a", "1");
     const failing = () =>
       world.write((writer) => {
@@ -203,7 +205,8 @@ describe("a read in steps", () => {
 
   it("restarts if that revision is compacted, but is refused if it was requested explicitly", () => {
     const world = filled(2 * KEYS_PER_STEP);
-    const [any, one] = [stepsOf(world, {}), stepsOf(world, { revision: 5n })];
+    const any = stepsOf(world, {});
+    const one = stepsOf(world, { revision: 5n });
     any.next();
     one.next();
     world.put(keyAt(0), "changed");

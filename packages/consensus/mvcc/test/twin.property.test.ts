@@ -163,7 +163,8 @@ it("the stored rows do not depend on how requests are split into transactions, o
     }
     expect(bits.dump()).toEqual(once.dump());
 
-    const [before, after] = [commands.slice(0, at), commands.slice(at)];
+    const before = commands.slice(0, at);
+    const after = commands.slice(at);
     const first = new World();
     first.run(before);
     const second = restored(first.dump());

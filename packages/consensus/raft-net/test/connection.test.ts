@@ -7,7 +7,8 @@ import { ARRIVING_MS_MAX, FRAME_BYTES_MAX } from "../src/limits.ts";
 it("a packet that only trickles stops being a sign of life", () => {
   vi.useFakeTimers({ toFake: ["performance"] });
   onTestFinished(() => void vi.useRealTimers());
-  const [sending, receiving] = [new Socket(), new Socket()];
+  const sending = new Socket();
+  const receiving = new Socket();
   const arriving = vi.fn<() => void>();
   const options = {
     between: () => ({ from: memberId(1), to: memberId(2) }),

@@ -19,7 +19,9 @@ import { QUEUED_BYTES_MAX, STRANGERS_MAX } from "../src/limits.ts";
 import { writePacket, type Packet } from "../src/packet.ts";
 import { CLUSTER, TcpNetwork } from "./tcp-network.ts";
 
-const [ANN, BOB, CAT] = [memberId(1), memberId(2), memberId(3)];
+const ANN = memberId(1);
+const BOB = memberId(2);
+const CAT = memberId(3);
 const NOW = () => ({ signal: new AbortController().signal });
 const HEARTBEAT = { type: "heartbeat", term: term(1), commit: logIndex(0), round: 1 } as const;
 const FREE: PeerAddress = { host: "127.0.0.1", port: 0, tls: false };
@@ -368,7 +370,8 @@ function inbox(): Inbox {
 async function pair(
   network: TcpNetwork,
 ): Promise<{ ann: TcpPeers; anns: Inbox; bob: TcpPeers; bobs: Inbox }> {
-  const [anns, bobs] = [inbox(), inbox()];
+  const anns = inbox();
+  const bobs = inbox();
   const ann = await network.join(ANN, anns);
   const bob = await network.join(BOB, bobs);
   await until(() => ann.connected.includes(BOB) && bob.connected.includes(ANN));

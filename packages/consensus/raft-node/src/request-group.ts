@@ -46,7 +46,10 @@ export function encodeGroup({ member, session, first, requests }: RequestGroup):
 /** Small groups share a buffer, because each buffer prolongs a garbage collection. The log drops them in their order. */
 function kept(bytes: Uint8Array): Uint8Array {
   if (bytes.length > SLAB_BYTES / 16) return new Uint8Array(bytes);
-  if (slabUsed + bytes.length > slab.byteLength) [slab, slabUsed] = [new ArrayBuffer(SLAB_BYTES), 0];
+  if (slabUsed + bytes.length > slab.byteLength) {
+    slab = new ArrayBuffer(SLAB_BYTES);
+    slabUsed = 0;
+  }
   const copy = new Uint8Array(slab, slabUsed, bytes.length);
   copy.set(bytes);
   slabUsed += bytes.length;

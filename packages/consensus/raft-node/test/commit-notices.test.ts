@@ -4,7 +4,8 @@ import { beforeEach, expect, it } from "vitest";
 import { CommitNotices } from "../src/commit-notices.ts";
 import { COMMIT_DELAY_MS } from "../src/limits.ts";
 
-const [A, B] = [memberId(2), memberId(3)];
+const A = memberId(2);
+const B = memberId(3);
 let clock: FakeClock;
 let sent: string[];
 let news: CommitNotices;

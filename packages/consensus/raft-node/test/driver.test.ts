@@ -5,7 +5,9 @@ import { FakeClock } from "@lattice/testkit";
 import { expect, it } from "vitest";
 import { Driver } from "../src/driver.ts";
 
-const [ONE, TWO, LEADER] = [memberId(1), memberId(2), memberId(3)];
+const ONE = memberId(1);
+const TWO = memberId(2);
+const LEADER = memberId(3);
 const TICK_MS = 50;
 
 /** A follower whose writes end when the test says so. */

@@ -35,7 +35,8 @@ describe("two timelines of a member", () => {
     ["a2 b9 c20 30", "a2 d9 500", "forked"],
     [`a2 ${"b9 ".repeat(40)}10`, "z2 500", "forked"],
   ])("%s and %s are %s", (first, second, relation) => {
-    const [a, b] = [timeline(first), timeline(second)];
+    const a = timeline(first);
+    const b = timeline(second);
     expect([areForked(a, b), areForked(b, a)]).toEqual([relation === "forked", relation === "forked"]);
     if (relation === "ahead") expect([isAhead(a, b), isAhead(b, a)]).toEqual([true, false]);
   });
@@ -94,7 +95,8 @@ describe("without timelines", () => {
     await using cluster = await RaftCluster.start(3);
     const { id } = (await cluster.follower()).node;
     const place = cluster.places.get(id)!;
-    const [persisted, kept] = [place.log.durable, place.state.kept];
+    const persisted = place.log.durable;
+    const kept = place.state.kept;
     await (await cluster.leader()).node.propose(Buffer.from("a=1"));
     await cluster.members.get(id)!.node.propose(Buffer.from("a=2"));
     await cluster.kill(id);
@@ -135,14 +137,19 @@ it("a member that is restored from a copy of its running self fails at another f
   const files = new Map([A, B, C].map((id) => [id, new MemoryTimelineFile()]));
   for (const [id, timelineFile] of files) await cluster.start(id, {}, { timelineFile });
   await (await cluster.leader()).node.propose(Buffer.from("a=1"));
-  const [place, file] = [cluster.places.get(B)!, files.get(B)!];
+  const place = cluster.places.get(B)!;
+  const file = files.get(B)!;
   await until(() => file.incarnationCount(B) > 0);
-  const [persisted, kept, { bytes }] = [place.log.durable, place.state.kept, file];
+  const persisted = place.log.durable;
+  const kept = place.state.kept;
+  const { bytes } = file;
   for (const text of ["a=2", "a=3"]) await cluster.member(B).node.propose(Buffer.from(text));
   const index = logIndex(persisted.entries.length);
   await until(() => files.get(C)!.isAheadOf(B, { bytes, index }));
   for (const id of [A, B, C]) await cluster.kill(id);
-  [place.log, place.state.kept, file.bytes] = [new MemoryRaftStorage({ persisted }), kept, bytes];
+  place.log = new MemoryRaftStorage({ persisted });
+  place.state.kept = kept;
+  file.bytes = bytes;
   const failed = Promise.withResolvers<LatticeError>();
   await cluster.start(C, {}, { timelineFile: files.get(C) });
   await cluster.start(B, { failed: failed.resolve }, { timelineFile: file });
@@ -165,12 +172,15 @@ it("a leader that a restored member has elected never overwrites a write that lo
   await (await cluster.leader()).node.propose(Buffer.from("a=old"));
   const witness = (await cluster.leader()).node.id;
   const [restored, stale] = [A, B, C].filter((id) => id !== witness) as [MemberId, MemberId];
-  const [place, file] = [cluster.places.get(restored)!, files.get(restored)!];
+  const place = cluster.places.get(restored)!;
+  const file = files.get(restored)!;
   await until(
     () => file.incarnationCount(restored) === 1 && cluster.member(stale).machine.get("a") === "old",
   );
   for (const id of [stale, restored]) await cluster.kill(id);
-  const [persisted, kept, { bytes }] = [place.log.durable, place.state.kept, file];
+  const persisted = place.log.durable;
+  const kept = place.state.kept;
+  const { bytes } = file;
   await start(restored);
   const { state } = cluster.places.get(witness)!;
   const stateBefore = state.kept;
@@ -181,7 +191,9 @@ it("a leader that a restored member has elected never overwrites a write that lo
   const before = cluster.places.get(witness)!.log.durable;
   expect(before.hardState.commit).toBeLessThan(before.entries.length);
 
-  [place.log, place.state.kept, file.bytes] = [new MemoryRaftStorage({ persisted }), kept, bytes];
+  place.log = new MemoryRaftStorage({ persisted });
+  place.state.kept = kept;
+  file.bytes = bytes;
   const savedWhenElected = new Promise<number>((resolve) => {
     onAppend = () => resolve(file.incarnationCount(restored));
   });

@@ -6,7 +6,8 @@ import { ENTRY_BYTES_MAX } from "../src/limits.ts";
 import { Proposals } from "../src/proposals.ts";
 import { decodeGroups, encodeGroup, type RequestGroup } from "../src/request-group.ts";
 
-const [SELF, OTHER] = [memberId(1), memberId(2)];
+const SELF = memberId(1);
+const OTHER = memberId(2);
 const SESSION = 7;
 
 /** Tests `Proposals` with a scripted Raft instance. */

@@ -4,14 +4,17 @@ import { beforeEach, expect, it } from "vitest";
 import { SPARE_BATCH_MS, WANTED_MS } from "../src/limits.ts";
 import { isSpare, SpareAppends } from "../src/spare-appends.ts";
 
-const [A, B] = [memberId(2), memberId(3)];
+const A = memberId(2);
+const B = memberId(3);
 let clock: FakeClock;
 let sent: string[];
 let spare: MemberId;
 let appends: SpareAppends;
 
 beforeEach(() => {
-  [clock, sent, spare] = [new FakeClock(), [], B];
+  clock = new FakeClock();
+  sent = [];
+  spare = B;
   appends = new SpareAppends({
     clock: { nowMs: () => clock.now(), after: (ms, callback) => clock.after(ms, callback) },
     isSpare: (member) => member === spare,

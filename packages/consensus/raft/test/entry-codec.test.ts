@@ -216,7 +216,8 @@ function decoder<T>(read: (from: PackReader) => T) {
   };
 }
 
-const [encodeEntry, decodeEntry] = [encoder(writeEntry), decoder(readEntry)];
+const encodeEntry = encoder(writeEntry);
+const decodeEntry = decoder(readEntry);
 
 const codecs: Readonly<Record<string, Codec<never>>> = {
   "an entry": { any: anyEntry, encode: encodeEntry, decode: decodeEntry } as Codec<Entry> as never,

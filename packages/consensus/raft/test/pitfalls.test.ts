@@ -935,7 +935,8 @@ describe("flow control", () => {
 
 describe("a message that takes longer than an election timeout to arrive", () => {
   it("keeps the follower from campaigning, and the leader from stepping down", () => {
-    const [leader, follower] = [alone({ id: 2 }), alone()];
+    const leader = alone({ id: 2 });
+    const follower = alone();
     leader.campaign();
     const exchange = (from: Raft, to: Raft): void => {
       for (const message of settled(from).messages) if (message.to === to.status().id) to.step(message);

@@ -12,9 +12,11 @@ const SET_ASIDE = /damaged-\d+$/;
 /** `onRemove` frees the store's files. */
 export function recordedPlace(store: string, recording: Recording, onRemove: () => void): StorePlace {
   const { databases } = recording;
-  const [directory, folder] = [join(databases.directory, "stores", store), `stores/${store}/intentions/`];
+  const directory = join(databases.directory, "stores", store);
+  const folder = `stores/${store}/intentions/`;
   const local = directoryPlace(directory);
-  const [log, fresh] = [`${folder}log.db`, `${folder}log.db.new.db`];
+  const log = `${folder}log.db`;
+  const fresh = `${folder}log.db.new.db`;
   const archive = (name: number): string => `${folder}archive-${name}.db`;
   const paths = (pattern = /./): string[] =>
     [...databases.paths].filter((path) => path.startsWith(folder) && pattern.test(path));

@@ -75,7 +75,8 @@ export class StoredTeam {
     try {
       await queues.snapshots(() => this.#inTurn(() => this.#compact()));
     } catch (error) {
-      [this.#roomBytes, this.#notBeforeMs] = [0, clock.now() + SNAPSHOT_RETRY_MS];
+      this.#roomBytes = 0;
+      this.#notBeforeMs = clock.now() + SNAPSHOT_RETRY_MS;
       if (!this.#fence.signal.aborted)
         log?.("warn", "cannot make a snapshot, so the database keeps the writes", {
           team: this.#fence.team,
@@ -90,7 +91,8 @@ export class StoredTeam {
     await withScratch(directory, (into) =>
       this.#inTurn(async () => await this.#load(await readHead(database, this.#fence.team), into)),
     );
-    const [lost, found] = [[], []] as [string[], string[]];
+    const lost: string[] = [];
+    const found: string[] = [];
     for (const { key, name, isLost } of await chunksOf(database, this.#fence.team)) {
       this.#fence.signal.throwIfAborted();
       const bytes = await bucket.get(key);
@@ -115,7 +117,9 @@ export class StoredTeam {
 
   /** If the engines have lost a part of the logs, a sound cache replaces them. The team must be closed. Returns one line for a new loss. */
   async repairLogs(cache: TeamDatabases | undefined): Promise<string[]> {
-    const [{ database, bucket, clock }, fence, loss] = [this.#options, this.#fence, this.#loss];
+    const { database, bucket, clock } = this.#options;
+    const fence = this.#fence;
+    const loss = this.#loss;
     if (loss === undefined || loss.isNoted) return [];
     if (cache !== undefined)
       await this.#inTurn(async () =>
@@ -173,7 +177,8 @@ export class StoredTeam {
   }
 
   async #compact(): Promise<void> {
-    const [{ database, bucket, directory, clock }, fence] = [this.#options, this.#fence];
+    const { database, bucket, directory, clock } = this.#options;
+    const fence = this.#fence;
     fence.signal.throwIfAborted();
     const head = await readHead(database, fence.team);
     const write = async (into: TeamDatabases): Promise<number> => {

@@ -47,7 +47,8 @@ export class TeamCache {
 
   async load(): Promise<void> {
     if (this.#recording !== undefined) return;
-    const [fence, databases] = [this.#fence, new TeamDatabases(this.#directory)];
+    const fence = this.#fence;
+    const databases = new TeamDatabases(this.#directory);
     await this.discard();
     this.#bars = (await raceSignal(getJson<Bar[]>(this.#options.bucket, barsKeyOf(fence.team)), fence)) ?? [];
     const { seq, folders } = await this.#stored.load(databases);

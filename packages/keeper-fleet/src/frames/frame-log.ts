@@ -46,7 +46,8 @@ export class FrameLog {
   }
 
   async #commit(): Promise<void> {
-    const [{ changes, isErasing }, { signal }] = [this.#pending, this.#fence];
+    const { changes, isErasing } = this.#pending;
+    const { signal } = this.#fence;
     this.#pending = { changes: [], isErasing: false, isQueued: false };
     const frame = encodeFrame(changes);
     await raceSignal(this.#fence.run(COMMIT, [this.#seq++, frame, isErasing]), { signal });

@@ -46,7 +46,8 @@ export function encodeFrame(changes: readonly Uint8Array[]): Uint8Array {
 
 /** Throws `corrupt` before it yields anything. */
 export function* decodeFrame({ buffer, byteOffset, length }: Uint8Array): Iterable<Change> {
-  const [frame, end] = [Buffer.from(buffer, byteOffset, length), length - NUMBER_BYTES];
+  const frame = Buffer.from(buffer, byteOffset, length);
+  const end = length - NUMBER_BYTES;
   if (end < 0 || frame.readUInt32BE(end) !== crc32(frame.subarray(0, end)))
     throw new LatticeError("corrupt", "a checksum is wrong");
   for (let at = 0; at < end;) {

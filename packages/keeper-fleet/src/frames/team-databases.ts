@@ -80,7 +80,8 @@ export class TeamDatabases {
 
   /** Yields frames from which `replay` makes the same databases. Those must be closed. */
   async *dump(): AsyncIterable<Uint8Array> {
-    let [changes, bytes] = [[] as Uint8Array[], 0];
+    let changes = [] as Uint8Array[];
+    let bytes = 0;
     for (const path of this.paths) {
       await using storage = this.open(path);
       changes.push(encodeChange(["open", path]));
@@ -90,7 +91,8 @@ export class TeamDatabases {
           bytes += changes.at(-1)!.length;
           if (bytes < PART_BYTES) continue;
           yield encodeFrame(changes);
-          [changes, bytes] = [[encodeChange(["open", path])], 0];
+          changes = [encodeChange(["open", path])];
+          bytes = 0;
         }
     }
     yield encodeFrame(changes);

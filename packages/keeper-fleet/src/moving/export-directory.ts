@@ -47,7 +47,8 @@ export async function exportDirectory(
 }
 
 async function exportDatabases(directory: string, record: TeamRecord, ports: MovePorts): Promise<void> {
-  const [head, into] = [await readHead(ports.database, record.id), new TeamDatabases(directory)];
+  const head = await readHead(ports.database, record.id);
+  const into = new TeamDatabases(directory);
   try {
     await loadTeam(ports, head, { into });
   } catch (error) {

@@ -62,7 +62,8 @@ export async function importDirectory(
 
 /** The record comes last, so that the next import repeats one that was interrupted. Resolves with whether the data has changed. */
 async function importTeam(source: string, record: TeamRecord, ports: MovePorts): Promise<boolean> {
-  const [{ database, bucket, clock }, { id: team }] = [ports, record];
+  const { database, bucket, clock } = ports;
+  const { id: team } = record;
   const known = await recordOf(database, team);
   if (!record.isOpen && isDeepStrictEqual(known, record)) return false;
   const fence = new Fence(database, { team, epoch: randomUUID() });
@@ -112,7 +113,8 @@ async function copyDatabases(source: string, databases: TeamDatabases): Promise<
 }
 
 async function importFiles(folder: string, blobs: BucketBlobs): Promise<void> {
-  const [known, names] = [await blobs.open(), new Set(namesIn(folder).filter((name) => CHUNK.test(name)))];
+  const known = await blobs.open();
+  const names = new Set(namesIn(folder).filter((name) => CHUNK.test(name)));
   await pLimit(TRANSFERS_AT_ONCE_MAX).map(names.difference(known), async (name) => {
     const bytes = await readFile(join(folder, name));
     if (toHex(sha256(bytes)) !== name)

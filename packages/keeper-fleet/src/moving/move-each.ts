@@ -24,7 +24,8 @@ export async function moveEach(
   move: (record: TeamRecord) => Promise<boolean>,
 ): Promise<MoveReport> {
   const problems: TeamProblem[] = [];
-  let [teamCount, unchangedCount] = [0, 0];
+  let teamCount = 0;
+  let unchangedCount = 0;
   for await (const record of records) {
     signal?.throwIfAborted();
     try {

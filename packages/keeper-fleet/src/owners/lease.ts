@@ -70,7 +70,8 @@ export class Lease {
 
   async #renew(): Promise<void> {
     const { database, clock, address, load } = this.#options;
-    const [id, sentMs] = [this.#id, steadyNow(clock)];
+    const id = this.#id;
+    const sentMs = steadyNow(clock);
     this.#others = await database.query<Process>(
       `with renewed as (
          insert into lattice.processes values ($1, $2, $3, now() + $4 * interval '1 ms')
@@ -83,7 +84,8 @@ export class Lease {
     if (id !== this.#id || this.#hasEnded || leftMs <= 0) return;
     this.#cancelLapse?.();
     this.#cancelLapse = clock.after(leftMs, () => {
-      [this.#id, this.#cancelLapse] = [randomUUID(), undefined];
+      this.#id = randomUUID();
+      this.#cancelLapse = undefined;
       this.#options.onLapse();
     });
   }

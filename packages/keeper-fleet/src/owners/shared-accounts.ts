@@ -66,7 +66,8 @@ export class SharedAccounts {
   }
 
   async #read(): Promise<void> {
-    const [{ database, registry, lease, clock }, accounts] = [this.#options, [...this.#wanted!]];
+    const { database, registry, lease, clock } = this.#options;
+    const accounts = [...this.#wanted!];
     this.#wanted = undefined;
     const rows = await database.query<Row>(
       `select latest_grant as grant, terms,

@@ -86,7 +86,8 @@ export class Tenures {
 
   async #take(id: string, creates: boolean): Promise<Tenure | undefined> {
     const { database, lease, accounts, teams } = this.#options;
-    const [self, seen] = [lease.id, await this.locate("team", id)];
+    const self = lease.id;
+    const seen = await this.locate("team", id);
     const isFree = seen === undefined ? creates : (seen.owner?.id ?? self) === self;
     if (!isFree || self === undefined || teams.signal.aborted) return undefined;
     const fence = new Fence(database, { team: id, epoch: randomUUID() });
@@ -131,7 +132,8 @@ export class Tenures {
 
   /** The new epoch stops a statement that is still on its way. Only then is it certain that a team has no record. */
   async #release({ team, epoch }: Fence): Promise<void> {
-    const [{ database }, next] = [this.#options, randomUUID()];
+    const { database } = this.#options;
+    const next = randomUUID();
     await database.query("update lattice.teams set owner = null, epoch = $3 where id = $1 and epoch = $2", [
       team,
       epoch,

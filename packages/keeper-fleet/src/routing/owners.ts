@@ -96,19 +96,15 @@ export class Owners {
   async #attempt<Result>(
     errand: Errand<Result>,
   ): Promise<{ done: Awaited<Attempt<Result>>; freeMs?: number }> {
-    const [{ registry, tenures, peers, lease, load, clock }, { by, hash, passes, creates }] = [
-      this.#options,
-      errand,
-    ];
+    const { registry, tenures, peers, lease, load, clock } = this.#options;
+    const { by, hash, passes, creates } = errand;
     const own = tenures.held(by === "team" ? hash : (registry.ofStore(hash)?.id ?? ""));
     if (own !== undefined) return { done: await errand.here(own) };
     const { id = hash, record, owner } = (await tenures.locate(by, hash)) ?? {};
     if (!creates && (!record || (passes && !mayOpen(record, passes))))
       return { done: await errand.here(undefined) };
-    const [other, freeMs] = [
-      owner ?? (load() >= 1 ? peers.roomiest : undefined),
-      steadyNow(clock) + (owner?.leftMs ?? 0),
-    ];
+    const other = owner ?? (load() >= 1 ? peers.roomiest : undefined);
+    const freeMs = steadyNow(clock) + (owner?.leftMs ?? 0);
     if (other !== undefined && other.id !== lease.id) return { done: await errand.there(other, id), freeMs };
     const taken = await tenures.take(id, { creates });
     return { done: taken && (await errand.here(taken)) };

@@ -42,7 +42,8 @@ export class StreamLink implements Channel {
   }
 
   async send(frame: Uint8Array): Promise<void> {
-    const [stream, bytes] = [this.#stream, encodeFrame(frame)];
+    const stream = this.#stream;
+    const bytes = encodeFrame(frame);
     if (this.closed) throw new LatticeError("closed", "the channel is closed");
     stream.write(bytes);
     while (stream.writableLength >= SEND_QUEUE_BYTES_MAX && !stream.destroyed) await this.#room.wait();

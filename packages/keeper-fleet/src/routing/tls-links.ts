@@ -29,7 +29,8 @@ export async function openTlsLinks(
 ): Promise<Links> {
   const psk = Buffer.from(hkdfSync("sha256", seed, "", "lattice/keeper-link/1", 32));
   const peer = signerFromSeed(seed).publicKey;
-  const [sessions, sockets] = [new Map<string, ClientHttp2Session>(), new Set<Socket>()];
+  const sessions = new Map<string, ClientHttp2Session>();
+  const sockets = new Set<Socket>();
   const note = <Each extends Socket>(socket: Each): Each => {
     sockets.add(socket);
     return socket.on("close", () => sockets.delete(socket));

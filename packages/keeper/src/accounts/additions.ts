@@ -56,7 +56,8 @@ export class Additions {
     await this.#teams.close(id);
     // A team whose record is unusable still has its data.
     const isNew = !disk.has(id);
-    const [registrant, activeMs] = [toHex(peer), clock.now()];
+    const registrant = toHex(peer);
+    const activeMs = clock.now();
     const known = this.#registry.get(id);
     this.#registry.put({
       id,

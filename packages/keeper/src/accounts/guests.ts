@@ -10,7 +10,8 @@ import type { Registry } from "./registry.ts";
 export function hostCalls(registry: Registry, teams: Teams): Pick<TeamCalls, "hosts" | "seat"> {
   return {
     async hosts({ id, peer }) {
-      const [known, key] = [registry.get(id), fromHex(peer) as PubKey];
+      const known = registry.get(id);
+      const key = fromHex(peer) as PubKey;
       const team =
         known && known.isGuest !== true && mayOpen(known, [key]) ? await teams.reach(id) : undefined;
       return team?.hosts(key) === true ? registry.get(id)!.grant : undefined;

@@ -70,7 +70,8 @@ export async function prepareRepair(
 
 /** A file without its row would be freed, so those of the backup count too. */
 async function salvageInventory(path: string, fetch: (to: string) => Promise<void>): Promise<void> {
-  const [fresh, backup] = [`${path}.new.db`, `${path}.earlier.new.db`];
+  const fresh = `${path}.new.db`;
+  const backup = `${path}.earlier.new.db`;
   await fetch(backup);
   removeLmdbStorage(fresh);
   {

@@ -70,7 +70,8 @@ export class DirectoryBackup implements BackupFolder {
 
   async copy(id: string, { sharesNothing }: { sharesNothing: boolean }): Promise<void> {
     const target = join(teamsIn(this.#to), id);
-    const [fresh, old] = [`${target}.new`, `${target}.old`];
+    const fresh = `${target}.new`;
+    const old = `${target}.old`;
     try {
       await rm(old, { recursive: true, force: true });
       await copyTree(
@@ -155,7 +156,8 @@ export class DirectoryBackup implements BackupFolder {
     const name = new Date(Math.max(nowMs, (await this.generationMs()) + 1))
       .toISOString()
       .replaceAll(":", "-");
-    const [fresh, old] = [join(folder, "new"), join(folder, "old")];
+    const fresh = join(folder, "new");
+    const old = join(folder, "old");
     await rm(fresh, { recursive: true, force: true });
     await linkTree(this.#to, fresh);
     await system.renameInBackground(fresh, join(folder, name));
@@ -185,7 +187,8 @@ function generationsIn(directory: string): string[] {
 }
 
 async function copySealed(from: string, to: string): Promise<void> {
-  const [{ value }, copy] = [readSealed(from), readSealed(to)];
+  const { value } = readSealed(from);
+  const copy = readSealed(to);
   if (value !== undefined && (copy.isDamaged || JSON.stringify(copy.value) !== JSON.stringify(value)))
     await writeSealed(to, value);
 }
@@ -240,7 +243,8 @@ async function copyDatabase(paths: Paths, copyStorage: CopyStorage): Promise<voi
 /** Returns false if it may have changed. */
 async function shareDatabase(paths: Paths): Promise<boolean> {
   const isSame = ({ from, earlier }: Paths): boolean => {
-    const [own, copy] = [statSync(from), statSync(earlier, { throwIfNoEntry: false })];
+    const own = statSync(from);
+    const copy = statSync(earlier, { throwIfNoEntry: false });
     return copy?.size === own.size && Math.abs(copy.mtimeMs - own.mtimeMs) < 1;
   };
   if (isInUse(paths.from) || !partsOf(paths).every(isSame)) return false;

@@ -36,7 +36,8 @@ export async function findMissing(directory: string): Promise<string[]> {
 /** The team must be closed. It frees the parts of files that it does not need. */
 export async function refill(backup: string, directory: string): Promise<void> {
   for (const name of missingDatabases(directory)) {
-    const [copy, path] = [join(backup, name), join(directory, name)];
+    const copy = join(backup, name);
+    const path = join(directory, name);
     if (!existsSync(copy) || (await damageIn(copy)) !== undefined) continue;
     const fresh = `${path}.new.db`;
     await mkdir(dirname(path), { recursive: true, mode: 0o700 });
@@ -53,7 +54,8 @@ export async function refill(backup: string, directory: string): Promise<void> {
 
 async function refillChunks(from: string, to: string): Promise<void> {
   for (const name of await readdir(from).catch(ifGone([]))) {
-    const [copy, path] = [join(from, name), join(to, name)];
+    const copy = join(from, name);
+    const path = join(to, name);
     if (!CHUNK.test(name) || existsSync(path) || (await damageIn(copy)) !== undefined) continue;
     await mkdir(to, { recursive: true, mode: 0o700 });
     await copyFile(copy, `${path}.partial`);

@@ -9,7 +9,8 @@ import { BACKUP_FILE, RECORD_FILE, RESTORED_FILE, TEAM_NAME, teamsIn } from "./l
 import { readSealed, sealedText } from "./sealed-file.ts";
 
 export function noticeRestore(directory: string, nowMs: number, log: Log | undefined): Restored | undefined {
-  const [mark, note] = [join(directory, BACKUP_FILE), join(directory, RESTORED_FILE)];
+  const mark = join(directory, BACKUP_FILE);
+  const note = join(directory, RESTORED_FILE);
   const restored = findRestore(directory, nowMs);
   if (restored === undefined) return notedRestore(directory);
   log?.("info", `the keeper ${lossText({ restoredFromMs: restored.fromMs })}`);

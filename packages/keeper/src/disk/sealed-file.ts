@@ -11,7 +11,8 @@ export interface Sealed {
 }
 
 export function readSealed(path: string): Sealed {
-  const [first, spare] = [readOne(path), readOne(spareOf(path))];
+  const first = readOne(path);
+  const spare = readOne(spareOf(path));
   const isOlder = first?.value !== undefined && !first.hasSum && spare === undefined;
   const sound = [first, spare].find((each) => each?.isSound);
   return {

@@ -58,7 +58,8 @@ export class Bouncer implements NodeFeature {
 
   #save(): Promise<void> {
     const save = async (): Promise<void> => {
-      const [bars, text] = [this.#bars, JSON.stringify(this.#bars)];
+      const bars = this.#bars;
+      const text = JSON.stringify(this.#bars);
       if (text !== this.#saved) await this.#file.write(bars);
       this.#saved = text;
     };

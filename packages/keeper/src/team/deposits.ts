@@ -108,7 +108,8 @@ export class Deposits implements NodeFeature {
 
   /** A file counts from the request on, so that no transfer can exceed the quota. */
   async #take(store: Store, peer: PubKey, { hash, size }: FileRef): Promise<boolean> {
-    const [shelf, file] = [this.#shelfOf(store.id), { hash: hash.slice(), size }];
+    const shelf = this.#shelfOf(store.id);
+    const file = { hash: hash.slice(), size };
     const known = shelf.files.get(fileKeyOf(file));
     if (!store.roster.can(peer, "write")) return known !== undefined;
     if (known === undefined && bytesOf(file) > this.#quota.roomBytes) {

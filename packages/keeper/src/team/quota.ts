@@ -75,7 +75,8 @@ export class Quota implements NodeFeature {
    * count, so that a checkpoint frees space at once.
    */
   measure(id: StoreId, place: StorePlace, { isOpen = false } = {}): void {
-    const [usage, { archives }] = [this.#usageOf(id), place];
+    const usage = this.#usageOf(id);
+    const { archives } = place;
     usage.logBytes = Math.max(isOpen ? usage.logBytes : 0, place.fileSizes?.().logBytes ?? place.bytes());
     usage.archiveBytes =
       archives
@@ -230,7 +231,8 @@ export class Quota implements NodeFeature {
   }
 
   #tell(session: SessionPort): void {
-    const [before, quota] = [this.#told.get(session), this.#frameFor(session)];
+    const before = this.#told.get(session);
+    const quota = this.#frameFor(session);
     this.#told.set(session, quota);
     session.send({ oneofKind: "quota", quota });
     // If the session ends first, the next one brings what was dropped.

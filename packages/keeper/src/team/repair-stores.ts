@@ -39,7 +39,8 @@ export async function repairStores(
 /** Begins those again whose parents have their geneses now, and takes them out of the set. */
 export async function beginOrphans(parts: NodeParts, orphans: Set<StoreRow>): Promise<void> {
   for (const row of orphans) {
-    const [entry, genesis] = [parts.catalog.get(row.id), listedGenesis(parts, row)];
+    const entry = parts.catalog.get(row.id);
+    const genesis = listedGenesis(parts, row);
     if (genesis === undefined) continue;
     orphans.delete(row);
     if (entry?.isDamaged === true) await beginAgain(parts, entry.row, genesis);

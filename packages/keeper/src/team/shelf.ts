@@ -92,15 +92,20 @@ export class Shelf {
 
   #note(deposit: Deposit): void {
     const key = fileKeyOf(deposit.file);
-    if (!this.#files.has(key)) [this.#view, this.#bytes] = [undefined, this.#bytes + bytesOf(deposit.file)];
+    if (!this.#files.has(key)) {
+      this.#view = undefined;
+      this.#bytes = this.#bytes + bytesOf(deposit.file);
+    }
     this.#unlistedBytes += unlistedBytesOf(deposit) - unlistedBytesOf(this.#files.get(key));
     this.#files.set(key, deposit);
   }
 
   #forget(file: FileRef): void {
     this.#unlistedBytes -= unlistedBytesOf(this.#files.get(fileKeyOf(file)));
-    if (this.#files.delete(fileKeyOf(file)))
-      [this.#view, this.#bytes] = [undefined, this.#bytes - bytesOf(file)];
+    if (this.#files.delete(fileKeyOf(file))) {
+      this.#view = undefined;
+      this.#bytes = this.#bytes - bytesOf(file);
+    }
   }
 
   #keyOf(file: FileRef): Uint8Array {

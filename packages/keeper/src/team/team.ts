@@ -217,7 +217,8 @@ export class Team {
     // Nothing may arrive between the reading of the members and the end.
     await this.#parts.connector.close();
     this.#transport.stopDelivering();
-    const [root, ids] = [this.#root, this.#node.entries().map(({ row }) => row.id)];
+    const root = this.#root;
+    const ids = this.#node.entries().map(({ row }) => row.id);
     // A root that lacks a part of its log lacks members too.
     const isPartial = this.isRootLost || this.#rootEntry?.row.isRecovering === true;
     const hasLeftovers =

@@ -17,7 +17,8 @@ async function problemOf(work: Promise<unknown>) {
 describe("a restored keeper", () => {
   async function restored(mesh: Mesh, { isMarked = true } = {}) {
     const { laptop, phrase } = await founder(mesh);
-    const [host, backupDirectory] = [mesh.keeper(), mesh.directoryOf("backup")];
+    const host = mesh.keeper();
+    const backupDirectory = mesh.directoryOf("backup");
     await host.stop();
     const keeper = host.start({ backupDirectory });
     const { generation } = await keeper.backUp();
@@ -104,7 +105,8 @@ describe("a good invite and a good phrase", () => {
     const { token } = await laptop.client.store.invite({ store: "flat", role: "writer" });
     await Promise.all([laptop.stop(), mesh.keeper().stop()]);
     fill("**/log.db")(mesh.keeper().directory);
-    const [keeper, ben] = [mesh.keeper().start(), await mesh.node("ben")];
+    const keeper = mesh.keeper().start();
+    const ben = await mesh.node("ben");
     await expect(allOf(ben.join(token))).rejects.toThrow("damaged");
     await laptop.start();
     await mesh.until(() => keeper.figures().damagedTeamCount === 0, IDLE_WAIT_MS);

@@ -107,10 +107,8 @@ it("does not call a link done while its maker is off, and finishes at its next s
 it("keeps links and invites apart, and lets no account merge or get a second person", async () => {
   await using mesh = new Mesh();
   const { laptop } = await founder(mesh);
-  const [{ token: link }, { token }] = [
-    await laptop.client.node.linkDevice({}),
-    await laptop.client.store.invite({ store: "flat", role: "writer" }),
-  ];
+  const { token: link } = await laptop.client.node.linkDevice({});
+  const { token } = await laptop.client.store.invite({ store: "flat", role: "writer" });
   const ben = await started(mesh, "ben");
   for (const join of [ben.client.node.join, ben.client.node.joinTeam])
     await expect(allOf(join({ token: link }))).rejects.toThrow("adds a device to somebody's account");

@@ -176,7 +176,8 @@ it("removes what a stolen device has linked, also after that device has signed o
 it("leaves a teammate alone whom a thief has written into the account", async () => {
   await using mesh = new Mesh();
   const { laptop } = await founder(mesh);
-  const [phone, ben] = [await linked(mesh, laptop, "phone"), await invited(mesh, laptop, "flat", "ben")];
+  const phone = await linked(mesh, laptop, "phone");
+  const ben = await invited(mesh, laptop, "flat", "ben");
   const sinceMs = await moment(mesh);
   await admitToAccount(mesh, phone, ben);
   await laptop.client.node.removeFromAccount({ device: "phone", sinceMs, force: true });
@@ -186,7 +187,8 @@ it("leaves a teammate alone whom a thief has written into the account", async ()
 it("takes a stranger out of the account, but not out of its teams", async () => {
   await using mesh = new Mesh();
   const { laptop } = await founder(mesh);
-  const [phone, ben] = [await linked(mesh, laptop, "phone"), await invited(mesh, laptop, "flat", "ben")];
+  const phone = await linked(mesh, laptop, "phone");
+  const ben = await invited(mesh, laptop, "flat", "ben");
   await admitToAccount(mesh, phone, ben);
   expect(findingsOf(laptop)).toContain("is not a device of its person");
   await laptop.client.node.removeFromAccount({ device: toHex(ben.self), force: true });
@@ -196,7 +198,8 @@ it("takes a stranger out of the account, but not out of its teams", async () => 
 it("leaves alone what a teammate has linked from a device that a thief writes into the account", async () => {
   await using mesh = new Mesh();
   const { laptop } = await founder(mesh);
-  const [phone, ben] = [await linked(mesh, laptop, "phone"), await invited(mesh, laptop, "flat", "ben")];
+  const phone = await linked(mesh, laptop, "phone");
+  const ben = await invited(mesh, laptop, "flat", "ben");
   await savePhrase(ben);
   const old = await linked(mesh, ben, "old");
   const fresh = await linked(mesh, old, "new");

@@ -54,7 +54,8 @@ async function expectTeams(device: Device, ...teams: string[]): Promise<void> {
 
 it.each(["link", "phrase"])("a new device knows at once that the first has the team, by %s", async (way) => {
   await using mesh = new Mesh();
-  const [laptop, desktop] = [await started(mesh, "laptop"), await started(mesh, "desktop")];
+  const laptop = await started(mesh, "laptop");
+  const desktop = await started(mesh, "desktop");
   await createTeam(laptop, "flat");
   const phrase = await savePhrase(laptop);
   const { token: link } = await laptop.client.node.linkDevice({});

@@ -12,11 +12,9 @@ import { Registry } from "../../src/accounts/registry.ts";
 import { keptTypeOf } from "../../src/team/kept-type.ts";
 import { GRANT, recordOf } from "./records.ts";
 
-const [identity, tokenKey, other] = [
-  signerNamed("keeper").publicKey,
-  signerNamed("tokens"),
-  signerNamed("other"),
-];
+const identity = signerNamed("keeper").publicKey;
+const tokenKey = signerNamed("tokens");
+const other = signerNamed("other");
 const failure = (code: string) => expect.objectContaining({ code });
 
 describe("a request", () => {
@@ -80,7 +78,8 @@ describe("an account", () => {
   });
 
   it("sums its teams as they change, move and go", () => {
-    const [registry, second] = [new Registry(), { ...GRANT, account: "second" }];
+    const registry = new Registry();
+    const second = { ...GRANT, account: "second" };
     const sums = () =>
       registry.accounts().map(({ grant, teamCount, usedBytes }) => [grant.account, teamCount, usedBytes]);
     for (const [id, bytes] of [

@@ -25,7 +25,9 @@ import { Quota } from "../../src/team/quota.ts";
 import { Shelf } from "../../src/team/shelf.ts";
 import { GRANT, recordOf } from "./records.ts";
 
-const [WRITER, READER, ID] = [utf8("writer") as PubKey, utf8("reader") as PubKey, utf8("store") as StoreId];
+const WRITER = utf8("writer") as PubKey;
+const READER = utf8("reader") as PubKey;
+const ID = utf8("store") as StoreId;
 const fileOf = (size: number): FileRef => ({ hash: sha256(utf8(String(size))), size: BigInt(size) });
 const FILE = fileOf(1_000);
 
@@ -37,7 +39,8 @@ interface List {
 }
 
 function newKeeper(storage = new MemoryStorage({ tables: TEAM_TABLES })) {
-  const [registry, clock] = [new Registry(), new FakeClock()];
+  const registry = new Registry();
+  const clock = new FakeClock();
   registry.put(recordOf("team"));
   const disk = { delivered: [FILE], archives: [] as number[], freeCount: 0, isInDoubt: false };
   const damage: string[] = [];

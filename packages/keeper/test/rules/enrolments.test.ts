@@ -13,7 +13,8 @@ import { recordOf } from "./records.ts";
 const keyOf = (name: string) => sha256(utf8(name)) as Uint8Array as PubKey;
 
 it("takes so many of a person and of a team in a day, and a recovery in spite of them", () => {
-  const [registry, clock] = [new Registry(), new FakeClock()];
+  const registry = new Registry();
+  const clock = new FakeClock();
   registry.put(recordOf("team"));
   const allowances = new Allowances("team", { registry, clock });
   const root = partOf<Store>({

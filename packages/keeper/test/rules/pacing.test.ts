@@ -11,16 +11,15 @@ import { Pacing } from "../../src/pacing.ts";
 const BATCH = { bodies: [], signatures: [] };
 
 function twoTeams() {
-  const [clock, slowMs] = [new FakeClock(), [] as number[]];
+  const clock = new FakeClock();
+  const slowMs = [] as number[];
   const pacing = new Pacing(clock);
   const [large, small] = ["busy", "quiet"].map((team) => pacing.pacerOf(team, (ms) => slowMs.push(ms)));
   const sessionOf = (isAdmin: boolean) =>
     partOf<SessionPort>({ store: { isOpen: false, roster: { can: () => isAdmin } } });
-  const [busy, admin, quiet] = [
-    large!.extend(sessionOf(false)),
-    large!.extend(sessionOf(true)),
-    small!.extend(sessionOf(false)),
-  ];
+  const busy = large!.extend(sessionOf(false));
+  const admin = large!.extend(sessionOf(true));
+  const quiet = small!.extend(sessionOf(false));
   const work = (ms: number, gate = busy) => {
     expect(gate.screen!(BATCH)).toBe(true);
     clock.advance(ms);

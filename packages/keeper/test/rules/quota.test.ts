@@ -19,7 +19,8 @@ import { Quota } from "../../src/team/quota.ts";
 import { GRANT, recordOf } from "./records.ts";
 
 const { quotaBytes } = GRANT;
-const [ROOT, CHILD] = [utf8("root") as StoreId, utf8("child") as StoreId];
+const ROOT = utf8("root") as StoreId;
+const CHILD = utf8("child") as StoreId;
 
 /** An archive has as many bytes as its name says. */
 function placeOf(logBytes: number, archives?: number[]): StorePlace {
@@ -28,7 +29,8 @@ function placeOf(logBytes: number, archives?: number[]): StorePlace {
 }
 
 function newTeam() {
-  const [registry, clock] = [new Registry(), new FakeClock()];
+  const registry = new Registry();
+  const clock = new FakeClock();
   registry.put(recordOf("team"));
   const world = { diskRoomBytes: Infinity };
   const quota = new Quota("team", { registry, clock, diskRoomBytes: () => world.diskRoomBytes });
@@ -123,7 +125,8 @@ it.each([
   (_, person, usedBytes, bytes) => {
     const { connect, fill } = newTeam();
     fill(usedBytes);
-    const [own, stolen] = [connect(`${person} laptop`), connect(`${person} phone`)];
+    const own = connect(`${person} laptop`);
+    const stolen = connect(`${person} phone`);
     expect(own.isTaken()).toBe(false);
     own.announceRemoval();
     let sentBytes = 0;
@@ -152,7 +155,8 @@ it("on a full disk, all devices share one allowance of each kind, and a large ba
 
 it("gives each person of a full team an allowance for each day, which outlasts the closing of the team", () => {
   const { registry, clock, connect } = newTeam();
-  const [thief, ann] = [connect("thief"), connect("ann")];
+  const thief = connect("thief");
+  const ann = connect("ann");
   thief.write(quotaBytes);
   thief.write(ROOT_ALLOWANCE_BYTES - 1);
   expect(thief.isTaken()).toBe(true);

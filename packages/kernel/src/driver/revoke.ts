@@ -60,7 +60,8 @@ export async function revoke(
 /** Throws `permission-denied` unless this node may take a role from the member. */
 export function assertOutranks(store: Store, member: PubKey): void {
   const { system, roster, author: self } = store;
-  const [own, other] = [roster.roleOf(self), roster.roleOf(member)];
+  const own = roster.roleOf(self);
+  const other = roster.roleOf(member);
   const refuse = (message: string): LatticeError => new LatticeError("permission-denied", message);
   assertAdmin(store, "change the role of others");
   if (equalBytes(member, self))

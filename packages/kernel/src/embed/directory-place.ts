@@ -60,7 +60,8 @@ export function directoryPlace(
   { onFlush, onLogDamage, onRepair, backup, fetchBackup }: DirectoryPlaceOptions = {},
 ): StorePlace {
   const paths = storePaths(directory);
-  const [fresh, salvaged] = [`${paths.log}.new.db`, `${paths.log}.salvaged.db`];
+  const fresh = `${paths.log}.new.db`;
+  const salvaged = `${paths.log}.salvaged.db`;
   const openLog = (path: string, { isMovedAfterClose = false } = {}): Storage => {
     for (const name of ["intentions", "state"]) {
       makeDirectory(join(directory, name));

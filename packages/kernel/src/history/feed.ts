@@ -63,7 +63,8 @@ export class Feed {
 
   greet(): Greeting {
     const { offered } = this.#ports.replica;
-    const [wseq, unsentSeq] = [this.#ports.commits.durableWseq, offered.unoffered?.seq];
+    const wseq = this.#ports.commits.durableWseq;
+    const unsentSeq = offered.unoffered?.seq;
     return {
       fingerprint: offered.setSum.encode(),
       frontierDigest: offered.frontierDigest(),

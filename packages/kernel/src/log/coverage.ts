@@ -183,7 +183,8 @@ export class Coverage {
 
 /** The span must have the write's sequence number. */
 function contains({ firstTime, last }: Span, { seq, id }: Tip): boolean {
-  const [time, lastTime] = [idTimestamp(id), idTimestamp(last.id)];
+  const time = idTimestamp(id);
+  const lastTime = idTimestamp(last.id);
   if (seq === last.seq && time === lastTime) return equalBytes(id, last.id);
   return firstTime <= time && time <= lastTime;
 }

@@ -25,7 +25,10 @@ export function durableTips(log: WitnessLog, tips: readonly Tip[], durableWseq: 
       }
       if (wseq === undefined) break;
       if (wseq <= durableWseq) durable.push({ author, seq, id });
-      else [id, seq] = [log.at(wseq).intention.storePrev, seq - 1];
+      else {
+        id = log.at(wseq).intention.storePrev;
+        seq = seq - 1;
+      }
     }
   }
   return durable.sort(compareTips);

@@ -91,7 +91,8 @@ export class Lineage implements Ancestry {
 
   /** The greatest sequence number whose first intention passes the test; 0 if none does. Those that pass must come first, and none of the author's writes may be covered. */
   lastSeqWhere(author: PubKey, test: (wseq: number) => boolean): number {
-    let [low, high] = [0, this.#log.tipsOf(author).reduce((top, { seq }) => Math.max(top, seq), 0)];
+    let low = 0;
+    let high = this.#log.tipsOf(author).reduce((top, { seq }) => Math.max(top, seq), 0);
     while (low < high) {
       const middle = Math.ceil((low + high) / 2);
       if (test(this.positionsAt(author, middle)[0]!)) low = middle;
@@ -120,7 +121,8 @@ export class Lineage implements Ancestry {
     const at = (seq: number): Witnessed =>
       this.#log.at(this.#predecessor(this.#branchOf(tip.intention.id), seq)!);
     const bottom = this.lastCovered(tip.intention)?.seq ?? 0;
-    let [low, high] = [bottom, top];
+    let low = bottom;
+    let high = top;
     while (low < high) {
       const middle = Math.ceil((low + high) / 2);
       if (compareBytes(at(middle).intention.id, before) < 0) low = middle;

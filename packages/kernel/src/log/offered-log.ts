@@ -230,7 +230,8 @@ export function putUnoffered(meta: Table, unoffered: Unoffered | undefined): voi
 /** Returns undefined if the row is damaged, so that everything counts as offered. */
 function decodeUnoffered(row: Uint8Array): Unoffered | undefined {
   const sumBefore = SetSum.decode(row.subarray(16));
-  const [wseq, seq] = [readSeqBe(row, 0), readSeqBe(row, 8)];
+  const wseq = readSeqBe(row, 0);
+  const seq = readSeqBe(row, 8);
   const isSound =
     row.length === 16 + SET_SUM_BYTES && Number.isSafeInteger(wseq) && Number.isSafeInteger(seq);
   return isSound && sumBefore !== undefined ? { wseq, seq, sumBefore } : undefined;

@@ -70,7 +70,9 @@ export function replaceInLog(
 
 function rename(table: (name: string) => Table, record: Witnessed, newId: IntentionId): void {
   const { id, author } = record.intention;
-  const [index, heads, tips] = [table("index"), table("heads"), table("tips")];
+  const index = table("index");
+  const heads = table("heads");
+  const tips = table("tips");
   index.put(newId, u64be(record.wseq));
   index.delete(id);
   if (heads.delete(id)) heads.put(newId, new Uint8Array(0));

@@ -28,11 +28,9 @@ export async function withArchivedState<T>(
   use: (state: ArchivedState) => Promise<T>,
 ): Promise<T> {
   const { type, outerRoles: roles, place } = store;
-  const [log, tables, until] = [
-    new WitnessLog(archive),
-    stateTables(type),
-    (hlcFromMs(atMs + 1) - 1n) as Hlc,
-  ];
+  const log = new WitnessLog(archive);
+  const tables = stateTables(type);
+  const until = (hlcFromMs(atMs + 1) - 1n) as Hlc;
   const draft = place?.openDraftState?.(tables);
   try {
     const storage = draft?.storage ?? new MemoryStorage({ tables });

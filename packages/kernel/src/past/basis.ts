@@ -38,7 +38,8 @@ export class Basis {
   /** Throws `Outdated` unless a new replay would give the same state. Reads each new record only once. */
   async confirm(pacer: Pacer): Promise<void> {
     this.#assertIntact();
-    const [known, { head }] = [this.#head, this.store.log];
+    const known = this.#head;
+    const { head } = this.store.log;
     const last = await this.#lastThatMatters({ after: known.wseq, upTo: head.wseq }, pacer, head);
     if (last > known.wseq) throw new Outdated();
     if (head.wseq > this.#head.wseq) this.#head = head;

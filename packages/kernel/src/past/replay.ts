@@ -39,7 +39,8 @@ export async function replay(basis: Basis, pacer: Pacer): Promise<Scratch> {
 }
 
 async function isSmall(basis: Basis, lastWseq: number, pacer: Pacer): Promise<boolean> {
-  let [wseq, bytes] = [0, 0];
+  let wseq = 0;
+  let bytes = 0;
   const isOpen = (): boolean => wseq < lastWseq && bytes <= PAST_IN_MEMORY_BYTES_MAX;
   const addSome = (): void => {
     for (const budget = new StepBudget(); isOpen() && !budget.isSpent;) {

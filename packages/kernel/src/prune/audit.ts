@@ -30,7 +30,9 @@ export async function auditSnapshot(
   signal?: AbortSignal,
 ): Promise<AuditVerdict> {
   const { type, outerRoles: roles, place } = store;
-  const [snapshot, log, pacer] = [store.log.snapshot!, new WitnessLog(archive), store.pacer(signal)];
+  const snapshot = store.log.snapshot!;
+  const log = new WitnessLog(archive);
+  const pacer = store.pacer(signal);
   if (type instanceof MissingType || !(await hasExactly(log, snapshot, pacer))) return "unknown";
   const tables = stateTables(type);
   const draft = place?.openDraftState?.(tables);

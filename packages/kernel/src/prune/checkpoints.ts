@@ -47,7 +47,8 @@ export class Checkpoints {
     const name = checkpointName(op.author, given);
     if (this.get(name) !== undefined) return;
     const { isErasure, repeats, replaces, isReturn } = given;
-    const [basis, position] = [this.get(given.basis), this.#byName.size + 1];
+    const basis = this.get(given.basis);
+    const position = this.#byName.size + 1;
     const erasure = isErasure && op.counts ? position : (basis?.erasure ?? 0);
     const snapshot = given.snapshot as Hash;
     this.#byName.set(bytesKey(name), {

@@ -36,7 +36,8 @@ export async function coveredEnd(
   if (untilMs === Infinity && hasLocked) throw blockError(store.gate.find("locked")!);
   if (untilMs === Infinity) return { lastWseq, bytes: Infinity };
   const disputed = store.system.firstCuts().filter(({ id }) => (log.get(id)?.wallMs ?? 0) > untilMs);
-  let [wseq, bytes] = [1, 0];
+  let wseq = 1;
+  let bytes = 0;
   for (let budget = new StepBudget(); wseq < lastWseq && bytes < bytesMax; wseq++) {
     if (budget.isSpent) {
       await pacer.pause();

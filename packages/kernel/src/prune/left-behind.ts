@@ -102,7 +102,8 @@ function writeBefore(span: Span, log: WitnessLog): Tip | undefined {
 /** Returns the claims that this log cannot prove. It must know `last` by its id, because its own spans may hide that write. */
 export function unprovenBy(log: WitnessLog, claims: readonly Claim[]): Claim[] {
   const isHere = (tip: Tip, needsId: boolean): boolean => {
-    const [found, span] = [log.get(tip.id)?.intention, log.coverage!.branchOf(tip)];
+    const found = log.get(tip.id)?.intention;
+    const span = log.coverage!.branchOf(tip);
     if (span !== undefined) return !needsId || equalBytes(span.last.id, tip.id);
     return !log.coverage!.covers(tip) && found?.seq === tip.seq && equalBytes(found.author, tip.author);
   };

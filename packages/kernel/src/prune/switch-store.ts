@@ -122,7 +122,8 @@ class Switch implements RebuildPlan {
   /** Marks the old log unless every covered write of this node is known to precede the last id of its span. */
   async end(old: Storage, copy: NewLog["copy"]): Promise<void> {
     const { self } = this.#options;
-    const [present, fresh] = [new WitnessLog(old), copy.log];
+    const present = new WitnessLog(old);
+    const fresh = copy.log;
     // A write before a peer has sent them back would fork this node's log.
     if (present.tipsOf(self).some((tip) => !fresh.holds(tip)))
       copy.noteLost("writes of this node were only in the old snapshot");

@@ -190,7 +190,8 @@ class Rebuild {
   }
 
   async discard(): Promise<void> {
-    const [target, draft] = [this.#target, this.#draft];
+    const target = this.#target;
+    const draft = this.#draft;
     this.#target = this.#draft = this.#copy = this.#records = this.#projection = undefined;
     if (target === undefined) return;
     // The file is removed, so writes that fail do not matter.
@@ -206,7 +207,8 @@ class Rebuild {
       // The store may have closed meanwhile.
       return true;
     }
-    const [copy, records] = [this.#copy, this.#records!];
+    const copy = this.#copy;
+    const records = this.#records!;
     if (!records.isPrefixOf(old)) {
       await this.discard();
       return true;
@@ -233,7 +235,8 @@ class Rebuild {
     const pause = (): Promise<void> => this.#pacer.pause();
     await this.#options.plan.begin({ copy, old, take, pause, project: () => this.#project(copy) });
     await this.#project(copy);
-    [this.#copy, this.#records] = [copy, copy.reader()];
+    this.#copy = copy;
+    this.#records = copy.reader();
   }
 
   async #write(copy: LogCopy, records: SoundRecords): Promise<void> {

@@ -116,7 +116,8 @@ export class AppliedStandings {
     const { current, lineage, log } = this.#options;
     const after = log.tipsOf(author).length === 0 ? undefined : current(author);
     if (after === undefined) return;
-    const [key, next] = [concatBytes(STANDING, author), weaver.Standing.toBinary(after)];
+    const key = concatBytes(STANDING, author);
+    const next = weaver.Standing.toBinary(after);
     const row = meta.get(key)?.slice();
     if ((row !== undefined && equalBytes(row, next)) || meta.has(concatBytes(REAPPLY, author))) return;
     meta.put(key, next);
@@ -140,7 +141,8 @@ export class AppliedStandings {
       const [job] = meta.range(REAPPLY_RANGE);
       this.#isReapplying = job !== undefined;
       if (job === undefined) return;
-      const [key, row] = [job[0].slice(), job[1].slice()];
+      const key = job[0].slice();
+      const row = job[1].slice();
       if (row.length < 24) throw damagedState("the position of the writes to reapply is invalid");
       const author = key.subarray(REAPPLY.length) as PubKey;
       const before = decodeStanding(row.subarray(24));
@@ -183,7 +185,8 @@ export class AppliedStandings {
   }
 
   #differs(record: Witnessed, before: Standing, after: Standing): boolean {
-    const [a, b] = [this.#rightsUnder(before, record), this.#rightsUnder(after, record)];
+    const a = this.#rightsUnder(before, record);
+    const b = this.#rightsUnder(after, record);
     const isWithin = ({ people }: Rights, other: Rights): boolean =>
       people.every((person) => other.people.some((each) => equalBytes(each, person)));
     return a.role !== b.role || !isWithin(a, b) || !isWithin(b, a);

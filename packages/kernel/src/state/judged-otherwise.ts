@@ -36,7 +36,8 @@ export function isJudgedOtherwise(before: Raises, after: Raises, projected: Proj
 function firstDifference(before: Raises, after: Raises): IntentionId | undefined {
   const length = Math.max(before.length, after.length);
   for (let at = 0; at < length; at++) {
-    const [one, other] = [before[at], after[at]];
+    const one = before[at];
+    const other = after[at];
     if (one !== undefined && other !== undefined) {
       if (one.schema === other.schema && compareBytes(one.id, other.id) === 0) continue;
       return (compareBytes(one.id, other.id) < 0 ? one.id : other.id) as IntentionId;

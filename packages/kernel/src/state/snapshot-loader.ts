@@ -23,7 +23,8 @@ const NEXT_KEY = utf8("loading");
 /** Throws `failed-precondition` unless this code can read the rows. */
 export function assertReadable({ manifest }: Snapshot, type: StoreType): void {
   if (type instanceof MissingType) return;
-  const [schema, layout] = [type.schema, newestLayout(type)];
+  const schema = type.schema;
+  const layout = newestLayout(type);
   if (manifest.schema > schema || manifest.layout > layout)
     throw new LatticeError(
       "failed-precondition",

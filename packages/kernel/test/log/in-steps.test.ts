@@ -15,11 +15,13 @@ it.each<StateRange>([
   { gt: u64be(1), lte: u64be(7), reverse: true },
   { limit: 5, reverse: true },
 ])("reads range %# in several scans, and has none open between two rows", (range) => {
-  let [openCount, scanCount] = [0, 0];
+  let openCount = 0;
+  let scanCount = 0;
   const watched: StateTableReader = {
     ...table,
     *range(given) {
-      [openCount, scanCount] = [openCount + 1, scanCount + 1];
+      openCount = openCount + 1;
+      scanCount = scanCount + 1;
       try {
         yield* table.range(given);
       } finally {

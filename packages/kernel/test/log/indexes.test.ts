@@ -12,7 +12,8 @@ import { Projection } from "../../src/state/projection.ts";
 
 const world = new World();
 const { first } = world;
-const [alice, bob] = [signerNamed("alice"), signerNamed("bob")];
+const alice = signerNamed("alice");
+const bob = signerNamed("bob");
 const admissions = [world.admit(alice), world.admit(bob)];
 const indexes = kvstore.indexes!;
 

@@ -95,7 +95,8 @@ describe("a local write", () => {
 describe("a store with one member", () => {
   it("has offered none of its writes, whichever version made them", () => {
     const world = new World();
-    const [clock, log] = [new FakeClock(), memoryLog(world)];
+    const clock = new FakeClock();
+    const log = memoryLog(world);
     const replica = world.replica({ log, signer: world.owner, clock });
     const submit = () => replica.submit(weaver.Ops.fromBinary(putOps("k", "v")), { sign: true });
     for (let count = 0; count < 3; count++) submit();

@@ -81,7 +81,8 @@ describe("a scratch state", () => {
 
   it("is removed when its only call is cancelled, but not while another one waits", async () => {
     const { drafts, countAt, files } = await filled();
-    const [first, second] = [new AbortController(), new AbortController()];
+    const first = new AbortController();
+    const second = new AbortController();
     drafts.onOpen = () => first.abort(new Error("cancelled"));
     await expect(countAt(9, first.signal)).rejects.toThrow("cancelled");
     await until(() => expect(files()).toEqual([]));

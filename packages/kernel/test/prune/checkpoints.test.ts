@@ -26,11 +26,9 @@ const givenOf = (nonce: string, rest: Partial<checkpoint.Checkpoint> = {}) =>
 describe("among checkpoints", () => {
   /** "b<a" builds on a, "!" marks an erasure, "?" one that is cut, "=e" one that repeats e, and "-r" one that replaces r. */
   function checkpointsOf(text: string) {
-    const [all, author, names] = [
-      new Checkpoints(),
-      new Uint8Array(32) as PubKey,
-      new Map<string, Uint8Array>(),
-    ];
+    const all = new Checkpoints();
+    const author = new Uint8Array(32) as PubKey;
+    const names = new Map<string, Uint8Array>();
     for (const word of text.split(" ")) {
       const named = (mark: string) =>
         word.includes(mark) ? [names.get(word[word.indexOf(mark) + 1]!)!] : [];
@@ -77,7 +75,8 @@ describe("among checkpoints", () => {
 
 it("a root has the checkpoints of its admins, of which those beyond a cut do not count", async () => {
   const ann = await Device.found("ann");
-  const [ben, cy] = [await ann.admit("ben", Role.ADMIN), await ann.admit("cy")];
+  const ben = await ann.admit("ben", Role.ADMIN);
+  const cy = await ann.admit("cy");
   for (const device of [ann, cy, ben]) await device.root.submitNote(checkpointOp(givenOf(device.name)));
   await ann.root.submitNote(checkpointOp(givenOf("other", { store: utf8("other child") })));
   await ann.remove(ben);
@@ -136,10 +135,8 @@ describe("a checkpoint covers", () => {
 
   it("as many bytes as it was asked to find, unless it is cancelled", async () => {
     const { store, device } = await (await Copy.create("")).put("abc", new Uint8Array(STEP_BYTES));
-    const [untilMs, bytes] = [
-      device.clock.now(),
-      store.log.at(2).intention.body.length + store.log.at(3).intention.body.length,
-    ];
+    const untilMs = device.clock.now();
+    const bytes = store.log.at(2).intention.body.length + store.log.at(3).intention.body.length;
     expect(await coveredEnd(store, { untilMs, bytesMax: bytes })).toEqual({ lastWseq: 3, bytes });
     await expect(coveredEnd(store, { untilMs, signal: AbortSignal.abort() })).rejects.toThrow("aborted");
   });
@@ -151,7 +148,8 @@ describe("a checkpoint covers", () => {
     "no write that a cut from within the window has judged (the cut names its member: %s)",
     async (isNamed, lastWseq) => {
       const ann = await Copy.create("a");
-      const [ben, cy] = [await ann.copyFor("ben"), await ann.copyFor("cy")];
+      const ben = await ann.copyFor("ben");
+      const cy = await ann.copyFor("cy");
       await (await ann.put("b")).pull(await cy.put("c"));
       await ann.pull(await ben.put("d"));
       await ann.cut(cy);

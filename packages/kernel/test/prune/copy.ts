@@ -24,7 +24,10 @@ export class Copy {
   lost: readonly string[] = [];
 
   private constructor(device: Device, type: Type, store: Store<KvStoreClient>) {
-    [this.device, this.#type, this.store, this.#genesis] = [device, type, store, logOf(store)[0]!];
+    this.device = device;
+    this.#type = type;
+    this.store = store;
+    this.#genesis = logOf(store)[0]!;
   }
 
   /** Ann's copy of a new child, with a write for each letter. */
@@ -104,7 +107,8 @@ export class Copy {
       source,
       ...options,
     });
-    [this.store, this.lost] = [await device.openChild(this.#type, this.#genesis), lost];
+    this.store = await device.openChild(this.#type, this.#genesis);
+    this.lost = lost;
     return this;
   }
 

@@ -73,7 +73,8 @@ describe("a snapshot", () => {
 
   it("joins no spans over a fork that stays in the log", async () => {
     const ann = await Copy.create("a");
-    const [early, late] = [await ann.copyFor("ann"), await ann.copyFor("ann")];
+    const early = await ann.copyFor("ann");
+    const late = await ann.copyFor("ann");
     await ann.put("b");
     await early.put("xy");
     await ann.put("cd");
@@ -141,10 +142,8 @@ describe("a snapshot", () => {
 
   it("and its audit leave no draft and no archive open", async () => {
     const ann = await Copy.create("a");
-    const [drafts, archives] = [
-      vi.spyOn(ann.store.place as Required<StorePlace>, "openDraftState"),
-      vi.spyOn(ann.archives, "open"),
-    ];
+    const drafts = vi.spyOn(ann.store.place as Required<StorePlace>, "openDraftState");
+    const archives = vi.spyOn(ann.archives, "open");
     await audit(await ann.prune());
     const [written, , audited] = drafts.mock.results.map(({ value }) => (value as DraftState).storage);
     for (const storage of [written, audited, archives.mock.results[0]!.value as Storage])
@@ -206,7 +205,8 @@ describe("the copy of a snapshot", () => {
   const refOf = (manifest: Uint8Array) => ({ name: sha256(utf8("name")), snapshot: sha256(manifest) });
 
   it("hands over each part in order, and asks for eight ahead", async () => {
-    const [asked, got]: [number[], unknown[]] = [[], []];
+    const asked: number[] = [];
+    const got: unknown[] = [];
     const source = copiedSnapshot(refOf(parts[0]!), (index) => parts[asked.push(index) - 1]!);
     expect(await source(async (index, part) => void got.push([index, part, asked.at(-1)]))).toEqual(
       refOf(parts[0]!),
@@ -300,7 +300,8 @@ describe("the audit", () => {
 
   it("has no verdict unless the archive has exactly the newly covered writes, in this layout", async () => {
     const ann = await Copy.create("a");
-    const [behind, forked] = [await ann.copyFor("ben"), await (await ann.copyFor("ann")).put("x")];
+    const behind = await ann.copyFor("ben");
+    const forked = await (await ann.copyFor("ann")).put("x");
     const newer = await ann.copyFor("cy", {
       ...kvstore,
       layout: 2,

@@ -47,7 +47,8 @@ describe("a switch", () => {
       );
       return parts;
     };
-    const [empty, earlier] = [await copied(start!), await copied(first!)];
+    const empty = await copied(start!);
+    const earlier = await copied(first!);
     expect(empty).toEqual(await (await Copy.create("", { type })).snapshot());
     ann.archives.remove(start!);
     await expect(ann.switchTo(empty)).rejects.toMatchObject({
@@ -66,7 +67,8 @@ describe("a switch", () => {
     const ann = await Copy.create("a");
     const first = await ann.snapshot();
     const second = await (await ann.put("b")).snapshot();
-    const [other, own] = [sha256(first[0]!), sha256(second[0]!)];
+    const other = sha256(first[0]!);
+    const own = sha256(second[0]!);
     await (await ann.switchTo(second)).switchTo(first, { replaces: [own] });
     expect([await ann.keys(), ann.lost]).toEqual(["ab", []]);
     await ann.switchTo(second);
@@ -124,7 +126,8 @@ describe("an archive", () => {
   it("tells where it begins and ends, and whether it has all that has replaced it", async () => {
     const ann = await Copy.create("a");
     const ben = await ann.copyFor("ben");
-    const [first, { author, seq, id, timestamp }] = [await ann.snapshot(), ann.store.log.at(2).intention];
+    const first = await ann.snapshot();
+    const { author, seq, id, timestamp } = ann.store.log.at(2).intention;
     await (await ben.switchTo(first)).put("b");
     expect(await review(ben)).toMatchObject({
       checkpoint: undefined,

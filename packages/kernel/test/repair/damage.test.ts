@@ -379,7 +379,8 @@ describe("state.db", () => {
   });
 
   describe("with a changed value", () => {
-    const [key, value] = [utf8("colour"), utf8("a very particular blue")];
+    const key = utf8("colour");
+    const value = utf8("a very particular blue");
 
     /** A large state is not checked at opening. */
     async function changed({ isLarge }: { isLarge: boolean }): Promise<string> {
@@ -395,7 +396,8 @@ describe("state.db", () => {
     }
 
     it("is rebuilt at opening if it is small, or if the process has crashed", async () => {
-      const [small, large] = [await changed({ isLarge: false }), await changed({ isLarge: true })];
+      const small = await changed({ isLarge: false });
+      const large = await changed({ isLarge: true });
       const boot = system.bootId()!;
       await editLog(large, (table) => table("meta").put(utf8("opened-on-boot"), utf8(boot)));
       for (const directory of [small, large]) {
@@ -459,7 +461,8 @@ describe("state.db", () => {
   });
 
   it("is rebuilt if it belongs to another log", async () => {
-    const [one, two] = [await written(), temporaryDirectory()];
+    const one = await written();
+    const two = temporaryDirectory();
     const other = await open(two);
     await other.ingest(history.slice(0, 10));
     await other.close();

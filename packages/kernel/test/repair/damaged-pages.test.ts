@@ -17,7 +17,8 @@ it.each([
   "a wrong length in %s is an error, and a rebuild keeps the records before its page",
   async (_, valueBytes, hasCrashed) => {
     const directory = temporaryDirectory();
-    const [place, path] = [directoryPlace(directory), storePaths(directory).log];
+    const place = directoryPlace(directory);
+    const path = storePaths(directory).log;
     const open = () => openStoreAt({ place, type: kvstore, signer: signerNamed("ann") });
     const store = await open();
     for (let at = 0; at < 200; at++)

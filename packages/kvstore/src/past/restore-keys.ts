@@ -46,11 +46,15 @@ export async function* restoreKeys(context: Context, task: RestoreTask): AsyncIt
 
 function planStep(context: Context, { past, prefix }: RestoreTask, after: Uint8Array): Step {
   const planned: Planned[] = [];
-  let [cursor, count, bytes] = [after, 0, 0];
+  let cursor = after;
+  let count = 0;
+  let bytes = 0;
   const range = stateRange(prefixRange(prefix, after));
-  const [earlier, today] = [readRegisters(past, KEYS), readRegisters(context.read, KEYS)];
+  const earlier = readRegisters(past, KEYS);
+  const today = readRegisters(context.read, KEYS);
   for (const key of range ? keysOfBoth(earlier, today, range) : []) {
-    const [before, now] = [readRegister(earlier, key), readRegister(today, key)];
+    const before = readRegister(earlier, key);
+    const now = readRegister(today, key);
     const content = before?.shown ?? REMOVAL;
     const isSame =
       isSameContent(content, now?.shown ?? REMOVAL) &&
@@ -58,7 +62,8 @@ function planStep(context: Context, { past, prefix }: RestoreTask, after: Uint8A
     bytes += writeBytes(replace(key, isSame ? [] : headsOf(context, key), content));
     if (count === RESTORE_STEP_COUNT_MAX || (count > 0 && bytes > RESTORE_STEP_BYTES_MAX))
       return { planned, cursor };
-    [cursor, count] = [key, count + 1];
+    cursor = key;
+    count = count + 1;
     if (isSame && content.value === undefined) continue;
     const action = isSame ? "unchanged" : actionOf(content, now);
     planned.push({ subject: key, action, content, hadConflict: isConflicted(before) });

@@ -107,7 +107,9 @@ export class OpenRegister {
   }
 
   save(): RegisterChange {
-    const [registers, key, before] = [this.#registers, this.#key, this.#before];
+    const registers = this.#registers;
+    const key = this.#key;
+    const before = this.#before;
     this.#promoteLoser();
     const row = this.#winner && { winner: this.#winner, loserCount: this.#loserCount };
     if (row === undefined) registers.rows.delete(key);

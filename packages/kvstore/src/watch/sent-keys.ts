@@ -73,7 +73,8 @@ export class SentKeys {
     for (const { bytes, starts } of this.#pages) {
       const compare = (at: number): number =>
         compareBytes(key, bytes.subarray(starts[at]! + KEY_AT, starts[at + 1]));
-      let [low, high] = [0, starts.length - 2];
+      let low = 0;
+      let high = starts.length - 2;
       if (compare(low) < 0 || compare(high) > 0) continue;
       while (low <= high) {
         const middle = (low + high) >> 1;

@@ -179,7 +179,8 @@ class Watcher {
   *#catchUp(start: Uint8Array): Pages<Uint8Array> {
     let since = start;
     for (let round = 0; round < CATCH_UP_ROUND_COUNT_MAX; round++) {
-      const [position, touched] = [this.#context.position(), this.#keysSince(since)];
+      const position = this.#context.position();
+      const touched = this.#keysSince(since);
       if (touched === undefined) break;
       const pageCount = yield* this.#keyPages(touched);
       since = position;
@@ -230,13 +231,15 @@ class Watcher {
 }
 
 function* pagesOf(rows: Iterable<KeyRow>): Iterable<KeyRow[]> {
-  let [page, bytes]: [KeyRow[], number] = [[], 0];
+  let page: KeyRow[] = [];
+  let bytes: number = 0;
   for (const row of rows) {
     page.push(row);
     bytes += row[0].length + (row[1].shown.value?.length ?? 0);
     if (page.length < PAGE_COUNT_DEFAULT && bytes < PAGE_BYTES_MAX) continue;
     yield page;
-    [page, bytes] = [[], 0];
+    page = [];
+    bytes = 0;
   }
   if (page.length > 0) yield page;
 }

@@ -57,6 +57,7 @@ function isCanonical(signature: Uint8Array): boolean {
   if (signature.length !== SIGNATURE_BYTES) return false;
   let both = 0n;
   for (let at = SIGNATURE_BYTES - 8; at >= 0; at -= 8) both = (both << 64n) | readU64le(signature, at);
-  const [y, s] = [both % SIGN_BIT, both >> 256n];
+  const y = both % SIGN_BIT;
+  const s = both >> 256n;
   return y > 1n && y < P - 1n && s < L;
 }

@@ -79,14 +79,16 @@ export function say(said: Reason, wording?: Wording): string {
 
 /** The result still has its advice, so another edge can reword it again. */
 export function reword(said: Reason, wording: Wording): Reason {
-  let [done, rest] = ["", say(said)];
+  let done = "";
+  let rest = say(said);
   const all = adviceIn(said).flatMap((each) => {
     const at = rest.indexOf(each.text);
     // The line was shortened on its way, or it does not quote its cause.
     if (at < 0) return [];
     const words = Object.hasOwn(wording, each.kind) ? wording[each.kind]! : each.text;
     const text = typeof words === "string" ? words : words(each.subject ?? "");
-    [done, rest] = [done + rest.slice(0, at) + text, rest.slice(at + each.text.length)];
+    done = done + rest.slice(0, at) + text;
+    rest = rest.slice(at + each.text.length);
     return { ...each, text };
   });
   const problem = codeIn(said);

@@ -48,7 +48,8 @@ export function checksumOf(message: Uint8Array): Uint8Array {
 
 function fromBase32(text: string): Uint8Array | undefined {
   const bytes: number[] = [];
-  let [bits, bitCount] = [0, 0];
+  let bits = 0;
+  let bitCount = 0;
   for (const character of text) {
     const digit = ALPHABET.indexOf(character);
     if (digit < 0) return undefined;

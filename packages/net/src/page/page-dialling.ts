@@ -76,7 +76,8 @@ export class PageDialling implements Dialling {
   }
 
   async #open(address: string, endpoint: BrowserEndpoint, signal: AbortSignal): Promise<MessageStream> {
-    const [borrow, log] = [this.#borrowWebRtc, this.#host.logger.forComponent("")];
+    const borrow = this.#borrowWebRtc;
+    const log = this.#host.logger.forComponent("");
     if (endpoint.carrier === "websocket") return await openWebSocket(webSocketUrl(endpoint), { log, signal });
     if (endpoint.carrier === "webrtc" && borrow !== undefined)
       return await openPortStream((port) => borrow(address, port), { log, signal });

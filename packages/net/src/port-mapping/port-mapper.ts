@@ -100,7 +100,8 @@ export class PortMapper {
 
   /** Also removes what the same router still forwards to an earlier address or from an earlier port. */
   async #replace(fresh: readonly Mapping[]): Promise<void> {
-    const [stale, kept]: [Mapping[], Mapping[]] = [[], []];
+    const stale: Mapping[] = [];
+    const kept: Mapping[] = [];
     for (const old of this.#mappings) {
       const successor = fresh.find(({ inside }) => inside.carrier === old.inside.carrier);
       if (successor === undefined || !replaces(successor, old)) {

@@ -123,7 +123,8 @@ export class MockRouter {
 
   async #listen(): Promise<void> {
     const { answersFrom, hasUrlBase } = this.#quirks;
-    const [udp, unicast] = [await this.#bind(HOST), await this.#bind(HOST)];
+    const udp = await this.#bind(HOST);
+    const unicast = await this.#bind(HOST);
     const multicast = await this.#bind(GROUP, unicast.address().port);
     const sender = answersFrom === undefined ? unicast : await this.#bind(answersFrom);
     const description = await this.#serve();
@@ -211,13 +212,12 @@ export class MockRouter {
   /** Returns the fields of the answer, or an error code. */
   #act(service: Service, name: string, body: string): Record<string, string | number> | number {
     const field = (key: string): string => new RegExp(`<New${key}>([^<]*)`).exec(body)?.[1] ?? "";
-    const [protocol, insidePort, seconds] = [
-      field("Protocol"),
-      Number(field("InternalPort")),
-      Number(field("LeaseDuration")),
-    ];
+    const protocol = field("Protocol");
+    const insidePort = Number(field("InternalPort"));
+    const seconds = Number(field("LeaseDuration"));
     const port = name === "AddAnyPortMapping" ? 7777 : Number(field("ExternalPort"));
-    const [key, to] = [`${protocol} ${port}`, `${field("InternalClient")}:${insidePort}`];
+    const key = `${protocol} ${port}`;
+    const to = `${field("InternalClient")}:${insidePort}`;
     const existing = this.table.get(key);
     const code = this.#quirks.refuse?.({ name, port, insidePort, seconds, protocol, existing }) ?? false;
     if (code !== false) return code;
@@ -255,11 +255,9 @@ export class MockRouter {
   #answerNatPmp(packet: Buffer, client: string): Buffer {
     const start = (code: number): number[] => [0, 128 + packet[1]!, 0, code, 0, 0, 0, 9];
     if (packet[1] === 0) return Buffer.of(...start(0), ...bytesOf(this.#outside));
-    const [insidePort, port, seconds] = [
-      packet.readUInt16BE(4),
-      packet.readUInt16BE(6),
-      packet.readUInt32BE(8),
-    ];
+    const insidePort = packet.readUInt16BE(4);
+    const port = packet.readUInt16BE(6);
+    const seconds = packet.readUInt32BE(8);
     const result = this.#map(
       { name: "NAT-PMP", protocol: packet[1] === 1 ? "UDP" : "TCP", insidePort, port, seconds },
       { client, label: "" },
@@ -274,11 +272,9 @@ export class MockRouter {
     answer[1]! += 128;
     if (packet.subarray(20, 24).join(".") !== client) return answer.fill(12, 3, 4);
     if (packet[1] === 0) return answer;
-    const [insidePort, port, seconds] = [
-      packet.readUInt16BE(40),
-      packet.readUInt16BE(42),
-      packet.readUInt32BE(4),
-    ];
+    const insidePort = packet.readUInt16BE(40);
+    const port = packet.readUInt16BE(42);
+    const seconds = packet.readUInt32BE(4);
     const label = packet.toString("hex", 24, 36);
     const result = this.#map(
       { name: "PCP", protocol: packet[36] === 17 ? "UDP" : "TCP", insidePort, port, seconds },

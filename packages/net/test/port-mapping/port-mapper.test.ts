@@ -7,13 +7,15 @@ import type { NotForwarded } from "../../src/port-mapping/outcome.ts";
 import { PortMapper } from "../../src/port-mapping/port-mapper.ts";
 import { freePort } from "../free-port.ts";
 
-const [host, router] = ["127.0.0.1", "127.0.0.2"];
+const host = "127.0.0.1";
+const router = "127.0.0.2";
 const SILENT: NotForwarded = { state: "silent", router };
 
 /** `answer` gets the number of requests so far. */
 function setUp(answer: (gateway: Gateway, count: number) => Gateway | NotForwarded) {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date"] });
-  const [asked, states] = [[] as number[], [] as string[]];
+  const asked = [] as number[];
+  const states = [] as string[];
   const news = { announce: (_sender: string) => {} };
   const gateway: Gateway = {
     router,
@@ -100,12 +102,10 @@ it("an announcement is news if the router's epoch or address has changed", async
   const port = await freePort(host);
   vi.useFakeTimers({ toFake: ["Date"] });
   onTestFinished(() => void vi.useRealTimers());
-  const [first, restarted, moved, pcp] = [
-    "0080000000001000cb007107",
-    "0080000000000000cb007107",
-    "0080000000000000cb007108",
-    "02800000".padEnd(48, "0"),
-  ];
+  const first = "0080000000001000cb007107";
+  const restarted = "0080000000000000cb007107";
+  const moved = "0080000000000000cb007108";
+  const pcp = "02800000".padEnd(48, "0");
   const onNews = vi.fn<(router: string) => void>();
   using _watch = watchAnnouncements(onNews, { host, port });
   for (const hex of ["00", first, first, restarted, restarted, moved, pcp, moved, pcp])

@@ -19,7 +19,8 @@ const HERE = `${HOST}:4000`;
 const NEIGHBOUR = { to: "127.0.0.9:4000", seconds: 0, label: "game" };
 const TAKEN = { "UDP 4000": NEIGHBOUR, "TCP 4000": NEIGHBOUR };
 /** The first spare ports of 127.0.0.1:4000 and 127.0.0.1:443. */
-const [SPARE, SPARE_OF_443] = [53840, 63093];
+const SPARE = 53840;
+const SPARE_OF_443 = 63093;
 
 function refuseAdding(code: number, when: (action: Action) => boolean = () => true): Pick<Quirks, "refuse"> {
   return { refuse: (action) => !/^(?:Get|Delete)/.test(action.name) && when(action) && code };
@@ -341,7 +342,8 @@ describe.skipIf(LACKS_LOOPBACK_NETWORK)("a node", () => {
     ["mappings of PCP", { speaks: ["PCP"] }],
   ])("takes over its %s after a crash", async ([, quirks]) => {
     using router = await MockRouter.start(quirks);
-    const [crashed, restarted] = [router.client(), router.client()];
+    const crashed = router.client();
+    const restarted = router.client();
     await crashed.mapper.start();
     await restarted.mapper.start();
     expect(restarted.outcomes).toEqual(crashed.outcomes);

@@ -39,7 +39,8 @@ export function signAddresses(
 export function decodeAddresses(signed: Signed): AddressRecord | undefined {
   if (signed.body.length > RECORD_BYTES_MAX || signed.signature.length !== SIGNATURE_BYTES) return undefined;
   // Copies, since a view would keep the whole frame in memory.
-  const [body, signature] = [new Uint8Array(signed.body), new Uint8Array(signed.signature)];
+  const body = new Uint8Array(signed.body);
+  const signature = new Uint8Array(signed.signature);
   try {
     const { member, timeMs, addresses, isPage } = decodeBounded(sync.AddressRecordBody, body, body.length);
     return isAddressBook({ peer: member, addresses })

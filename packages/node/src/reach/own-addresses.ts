@@ -30,7 +30,8 @@ export class OwnAddresses {
   /** Outside addresses first. */
   list(): string[] {
     const { transport } = this.#options;
-    const [all, listening = []] = [transport.addresses(), transport.traversal?.listening];
+    const all = transport.addresses();
+    const listening = transport.traversal?.listening ?? [];
     const named = all.filter((address) => !listening.includes(address));
     return all.length === 0
       ? []

@@ -67,7 +67,8 @@ export class Peerings {
 
   /** The peering that knows the last attempt. While a child waits for its root, that is the root's. */
   latest(store: Store, peer: PubKey): Peering | undefined {
-    const [peering, inRoot] = [this.get(store, peer), this.#inRoot(store, peer)];
+    const peering = this.get(store, peer);
+    const inRoot = this.#inRoot(store, peer);
     if (peering === undefined || inRoot === undefined) return peering ?? inRoot;
     const isWaiting = peering.session === undefined && inRoot.session === undefined;
     return isWaiting && inRoot.failure !== undefined && inRoot.dialedMs > peering.dialedMs ? inRoot : peering;

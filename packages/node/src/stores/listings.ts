@@ -51,7 +51,8 @@ export class Listings implements NodeFeature {
   /** Does nothing unless the child waits. */
   async complete(id: StoreId): Promise<void> {
     const { catalog } = this.#options;
-    const [waiting, child] = [this.#waiting.get(bytesKey(id)), catalog.get(id)?.store];
+    const waiting = this.#waiting.get(bytesKey(id));
+    const child = catalog.get(id)?.store;
     if (waiting === undefined || child === undefined || catalog.isDraft(id)) return;
     // A second attempt would see the parent's write before it is durable.
     await (waiting.attempt ??= this.#attempt(child, waiting).finally(() => (waiting.attempt = undefined)));

@@ -16,7 +16,9 @@ export class NameClashes {
   /** To be called when a store has got its name. Returns a line if other stores have that name too. */
   of(entry: Entry): Reason[] {
     const catalog = this.#catalog;
-    const [name, path, parent] = [catalog.nameOf(entry), catalog.pathOf(entry), catalog.parentOf(entry.row)];
+    const name = catalog.nameOf(entry);
+    const path = catalog.pathOf(entry);
+    const parent = catalog.parentOf(entry.row);
     if (name === "") return [];
     const siblings = (parent && this.#childrenByName(parent).get(name)) ?? [];
     if (siblings.length > 1) return [sharedPath(path, siblings)];

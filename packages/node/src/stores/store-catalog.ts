@@ -60,7 +60,8 @@ export class StoreCatalog {
   }
 
   put(entry: Entry): void {
-    const [key, parent] = [bytesKey(entry.row.id), parentKeyOf(entry.row)];
+    const key = bytesKey(entry.row.id);
+    const parent = parentKeyOf(entry.row);
     this.#entries.set(key, entry);
     this.#byParent.set(parent, (this.#byParent.get(parent) ?? new Map<string, Entry>()).set(key, entry));
     this.#ordered = undefined;

@@ -5,7 +5,8 @@ import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { createRoot, get, put, redeem, share } from "../../../../test/harness/nodes/steps.ts";
 
 async function twoAdmins(mesh: Mesh, role = Role.WRITER) {
-  const [owner, admin] = [await mesh.node("owner"), await mesh.node("admin")];
+  const owner = await mesh.node("owner");
+  const admin = await mesh.node("admin");
   const store = await createRoot(owner);
   const copy = await share(owner, store, admin, Role.ADMIN);
   const made = await owner.invite(store, { role, expiresInMs: 0 });
@@ -50,7 +51,8 @@ it("a newcomer to an archived store reads the command that opens it", async () =
 it("two newcomers that used one invite with admins that were apart are named", async () => {
   await using mesh = new Mesh();
   const { owner, admin, copy, token } = await twoAdmins(mesh);
-  const [first, second] = [await mesh.node("first"), await mesh.node("second")];
+  const first = await mesh.node("first");
+  const second = await mesh.node("second");
   await Promise.all([first.setName("first"), second.setName("second")]);
   mesh.cut(owner, admin, second);
   await redeem(first, token);
@@ -64,7 +66,8 @@ it("two newcomers that used one invite with admins that were apart are named", a
 
 describe("a writer", () => {
   async function ownerAway(mesh: Mesh, { role = Role.WRITER, isFenced = true } = {}) {
-    const [owner, writer] = [await mesh.node("owner"), await mesh.node("writer")];
+    const owner = await mesh.node("owner");
+    const writer = await mesh.node("writer");
     const store = await createRoot(owner);
     await put(store, "k", "v");
     const copy = await share(owner, store, writer);

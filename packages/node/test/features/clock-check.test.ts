@@ -5,7 +5,8 @@ import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { createRoot, share } from "../../../../test/harness/nodes/steps.ts";
 import { ClockCheck, clockText } from "../../src/features/health/clocks/clock-check.ts";
 
-const [MINUTE_MS, HOUR_MS] = [60_000, 3_600_000];
+const MINUTE_MS = 60_000;
+const HOUR_MS = 3_600_000;
 const peers = [1, 2, 3, 4].map((byte) => new Uint8Array(32).fill(byte) as PubKey);
 
 function checkOf(...aheadMs: number[]): { clock: FakeClock; check: ClockCheck } {
@@ -85,7 +86,8 @@ describe("two nodes whose clocks differ", () => {
     await using mesh = new Mesh();
     const his = mesh.device("ben").clock;
     his.jump(-2 * MINUTE_MS);
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     await ann.setName("ann");
     const notes = await createRoot(ann);
     const copy = await share(ann, notes, ben);

@@ -18,7 +18,8 @@ describe("a node whose clock was an hour ahead", () => {
   it("stays connected, and sends what it wrote meanwhile once the clock is correct", async () => {
     await using mesh = new Mesh();
     const hers = mesh.device("ann").clock;
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const notes = await createRoot(ann);
     const copy = await share(ann, notes, ben);
     // The clock jumps while they are connected and before they compare clocks again.
@@ -47,7 +48,8 @@ describe("a node whose clock was an hour ahead", () => {
   it("can have created a child of a shared store meanwhile", async () => {
     await using mesh = new Mesh();
     const hers = mesh.device("ann").clock;
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const notes = await createRoot(ann);
     const copy = await share(ann, notes, ben);
     hers.jump(HOUR_MS);
@@ -65,7 +67,8 @@ describe("a node whose clock was an hour ahead", () => {
   it("corrects its writes if it was offline, even after a restart", async () => {
     await using mesh = new Mesh();
     const hers = mesh.device("ann").clock;
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const notes = await createRoot(ann);
     const child = await createChild(ann, notes);
     const copy = await share(ann, notes, ben);
@@ -95,8 +98,10 @@ describe("a backup that was made while the clock was a year ahead", () => {
     ["a year later", 366 * 24 * HOUR_MS],
   ])("is consistent with later writes when it is restored %s", async (_when, laterMs) => {
     await using mesh = new Mesh();
-    const [hers, his] = [mesh.device("ann").clock, mesh.device("ben").clock];
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const hers = mesh.device("ann").clock;
+    const his = mesh.device("ben").clock;
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const copy = await share(ann, await createRoot(ann), ben);
     await ann.close();
     hers.jump(365 * 24 * HOUR_MS);
@@ -133,7 +138,8 @@ describe("a new member whose clock is an hour behind", () => {
     await using mesh = new Mesh();
     const his = mesh.device("ben").clock;
     his.jump(-HOUR_MS);
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const notes = await createRoot(ann);
     await put(notes, "k", "v");
     const copy = await share(ann, notes, ben);
@@ -154,7 +160,8 @@ describe("a new member whose clock is an hour behind", () => {
     await using mesh = new Mesh();
     const his = mesh.device("ben").clock;
     his.jump(-HOUR_MS);
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const notes = await createRoot(ann);
     const copy = await share(ann, notes, ben);
     mesh.cut(ann, ben);
@@ -177,7 +184,8 @@ describe("a new member whose clock is an hour behind", () => {
     await using mesh = new Mesh();
     const his = mesh.device("ben").clock;
     his.jump(-365 * 24 * HOUR_MS);
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const notes = await createRoot(ann);
     const token = await invite(ann, notes);
     await expect(redeem(ben, token)).rejects.toThrow(
@@ -191,8 +199,10 @@ describe("a new member whose clock is an hour behind", () => {
 describe("a write that was sent with a wrong time", () => {
   it("is not withdrawn, and a warning says how long it delays later writes", async () => {
     await using mesh = new Mesh();
-    const [hers, his] = [mesh.device("ann").clock, mesh.device("ben").clock];
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const hers = mesh.device("ann").clock;
+    const his = mesh.device("ben").clock;
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const notes = await createRoot(ann);
     const copy = await share(ann, notes, ben);
     for (const clock of [hers, his]) clock.jump(HOUR_MS);

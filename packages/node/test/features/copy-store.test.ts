@@ -16,7 +16,8 @@ const YEAR_MS = 365 * 24 * 3_600_000;
 it("a store that was created with a clock a year ahead can be copied with its children, and others can join the copy", async () => {
   await using mesh = new Mesh();
   const { clock } = mesh.device("ann");
-  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
   clock.jump(YEAR_MS);
   const notes = await createRoot(ann);
   const child = await createChild(ann, notes);
@@ -38,7 +39,8 @@ it("a store that was created with a clock a year ahead can be copied with its ch
 
 it("a copy has the writes of all members, and the same conflicts", async () => {
   await using mesh = new Mesh();
-  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
   const notes = await createRoot(ann);
   const his = await share(ann, notes, ben);
   await ann.sync(notes);
@@ -62,7 +64,8 @@ it("a copy has the writes of all members, and the same conflicts", async () => {
 it("a copy keeps an addition that a later removal had not seen, and is refused to a type that cannot", async () => {
   await using mesh = new Mesh();
   const types = [set, { ...set, type: "test:set", recreate: undefined }];
-  const [ann, ben] = [await mesh.node("ann", { types }), await mesh.node("ben", { types })];
+  const ann = await mesh.node("ann", { types });
+  const ben = await mesh.node("ben", { types });
   const sets = (store: Store | undefined) => (store as unknown as Store<SetsClient>).methods;
   await share(ann, await createRoot(ann), ben);
   await ben.close();
@@ -98,7 +101,8 @@ it("a pruned store whose type lacks recreate is not copied", async () => {
 it("a copy is not pruned before it is complete", async () => {
   await using mesh = new Mesh();
 
-  const [reached, goOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const reached = Promise.withResolvers<void>();
+  const goOn = Promise.withResolvers<void>();
   const beforeRecreate = (): Promise<void> => {
     reached.resolve();
     return goOn.promise;
@@ -142,7 +146,8 @@ it("a copy has no deleted or replaced value, unless the type cannot recreate its
 
 it("a copy takes archived children, ignores destroyed ones, and names those that are not here", async () => {
   await using mesh = new Mesh();
-  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
   const notes = await createRoot(ann);
   const his = await share(ann, notes, ben);
   await ben.lifecycle.syncChildren(his, "shelf,burnt");
@@ -210,7 +215,8 @@ it.each<[string, boolean, Partial<Votes>]>([
   };
   const types = [defineJsonStore({ ...definition, ...more })];
   await using mesh = new Mesh();
-  const [ann, ben] = [await mesh.node("ann", { types }), await mesh.node("ben", { types })];
+  const ann = await mesh.node("ann", { types });
+  const ben = await mesh.node("ben", { types });
   const votes = await createRoot(ann, "votes", { type: "test:votes" });
   await votes.submit({ op: "{}" });
   const his = await share(ann, votes, ben);

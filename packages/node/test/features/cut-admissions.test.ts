@@ -13,7 +13,8 @@ async function addedAfterRemoval(mesh: Mesh, devices: readonly string[]) {
   const ann = await mesh.node("ann");
   await ann.people.create({ phrase: await ann.people.newPhrase(), name: "Ann" });
   const root = await createRoot(ann);
-  const [ben, invite] = [mesh.signer("ben"), inviteSigner(new Uint8Array(32))];
+  const ben = mesh.signer("ben");
+  const invite = inviteSigner(new Uint8Array(32));
   const seat = { genesisHash: root.genesisHash, person: ben.publicKey, role: Role.WRITER };
   const removeBen = () => ann.roles.change(root, { member: ben.publicKey, role: Role.UNSPECIFIED });
   await ownActor(root).write([admission(ben, seat, { name: "ben" })]);
@@ -30,7 +31,8 @@ it("a key that a removed admin has claimed for the owner's person returns as a p
   const ann = await mesh.node("ann");
   await ann.people.create({ phrase: await ann.people.newPhrase(), name: "Ann" });
   const root = await createRoot(ann);
-  const [ben, stranger] = [mesh.signer("ben"), mesh.signer("stranger")];
+  const ben = mesh.signer("ben");
+  const stranger = mesh.signer("stranger");
   const seat = { genesisHash: root.genesisHash, person: ben.publicKey, role: Role.ADMIN };
   await ownActor(root).write([admission(ben, seat, { name: "ben" })]);
   await ann.roles.change(root, { member: ben.publicKey, role: Role.UNSPECIFIED });

@@ -8,7 +8,8 @@ import {
   type ConnectionFacts,
 } from "../../src/features/health/diagnosis/connection-steps.ts";
 
-const [PUBLIC, BRIDGE] = ["/ip4/203.0.113.1/tcp/1", "/ip4/172.17.0.1/tcp/1"];
+const PUBLIC = "/ip4/203.0.113.1/tcp/1";
+const BRIDGE = "/ip4/172.17.0.1/tcp/1";
 const dial = (...attempts: Parameters<typeof failedAttempt>[]) =>
   ({
     failure: { kind: "dial", message: "", attempts: attempts.map((each) => failedAttempt(...each)) },
@@ -60,7 +61,8 @@ it.each(["refused", "silent", "other-identity"] as const)(
 it("walks all steps, and finds a missing parent, a wrong clock and a lost store", async () => {
   await using mesh = new Mesh();
 
-  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
   const store = await createRoot(ann);
   const copy = await share(ann, store, ben);
   const examine = async () => (await ann.diagnosis.examine(store, ben.self)).steps;
@@ -72,10 +74,8 @@ it("walks all steps, and finds a missing parent, a wrong clock and a lost store"
   ).toBe("discovery address dial identity membership frontier parents clock projection");
 
   const last = copy.log.at(copy.log.head.wseq).intention;
-  const [timestamp, storePrev] = [
-    (last.timestamp + 1n) as Hlc,
-    last.id.with(-1, last.id.at(-1)! ^ 1) as IntentionId,
-  ];
+  const timestamp = (last.timestamp + 1n) as Hlc;
+  const storePrev = last.id.with(-1, last.id.at(-1)! ^ 1) as IntentionId;
   const orphan = encodeIntention({ ...last, author: ben.self, seq: 9, timestamp, storePrev, condition: [] });
   await store.ingest([{ body: orphan.body, signature: signIntention(mesh.signer("ben"), orphan.hash) }]);
   mesh.device("ben").clock.jump(2 * 3_600_000);

@@ -51,7 +51,8 @@ async function readFile(node: Node, store: Store, key: string): Promise<{ text: 
 describe("an encrypted store", () => {
   it("never looks empty if the runtime's cipher fails", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const root = await createRoot(ann, "team", ENCRYPTED);
     await put(root, "key", "value");
     const token = await invite(ann, root);
@@ -71,7 +72,8 @@ describe("an encrypted store", () => {
 
   it("shows members its values and names, has neither in its log, and survives a restart and a rebuild", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     await Promise.all([ann.setName("ann-laptop"), ben.setName("ben-laptop")]);
     const root = await createRoot(ann, "secret-team", ENCRYPTED);
     const child = await createChild(ann, root, "secret-child");
@@ -99,7 +101,8 @@ describe("an encrypted store", () => {
 
   it("names the author of a write whose key is missing, and shows the write when the key comes", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     await ann.setName("ann");
     const root = await createRoot(ann, "team", ENCRYPTED);
     const child = await createChild(ann, root, "child", { windowMs: 1_000 });
@@ -129,7 +132,8 @@ describe("an encrypted store", () => {
 
   it("syncs the root before a child takes a write with an unknown key, once for each key", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const root = await createRoot(ann, "team", ENCRYPTED);
     const child = await createChild(ann, root);
     const bens = await share(ann, root, ben);
@@ -154,7 +158,8 @@ describe("an encrypted store", () => {
 
   it("applies each write of a root only once at a newcomer, although its key comes last", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const root = await createRoot(ann, "team", ENCRYPTED);
     await Promise.all(Array.from({ length: 600 }, (_, at) => put(root, `${at}`, "v".repeat(1_000))));
     const token = await invite(ann, root);
@@ -167,7 +172,9 @@ describe("an encrypted store", () => {
 
   it("gets a key to a member that was admitted while another admin made it", async () => {
     await using mesh = new Mesh();
-    const [ann, ben, cara] = [await mesh.node("ann"), await mesh.node("ben"), await mesh.node("cara")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
+    const cara = await mesh.node("cara");
     const root = await createRoot(ann, "team", ENCRYPTED);
     const bens = await share(ann, root, ben, Role.ADMIN);
     await ben.sync(bens);
@@ -203,7 +210,8 @@ describe("an encrypted store", () => {
 
   it("waits for no key of a reader", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const root = await createRoot(ann, "team", ENCRYPTED);
     await share(ann, root, ben, Role.READER);
     await ben.close();
@@ -216,12 +224,14 @@ describe("an encrypted store", () => {
 
   it("keeps the keys of a phrase with which a copy was recovered", async () => {
     await using mesh = new Mesh();
-    const [ann, phone] = [await mesh.node("ann"), await mesh.node("phone")];
+    const ann = await mesh.node("ann");
+    const phone = await mesh.node("phone");
     const phrase = await ann.people.newPhrase();
     await ann.people.create({ phrase });
     const root = await createRoot(ann, "notes", ENCRYPTED);
     await put(root, "a", "1");
-    const [link, backup] = [ann.link(root), await exported(ann)];
+    const link = ann.link(root);
+    const backup = await exported(ann);
     await ann.close();
     await imported(phone, backup);
     expect(phone.storeWarnings(phone.entries()[0]!.store!).map((line) => say(line))).toContainEqual(
@@ -236,7 +246,9 @@ describe("an encrypted store", () => {
 
   it("lets a reader add a device, which reads the past", async () => {
     await using mesh = new Mesh();
-    const [ann, ben, phone] = [await mesh.node("ann"), await mesh.node("ben"), await mesh.node("phone")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
+    const phone = await mesh.node("phone");
     const root = await createRoot(ann, "team", ENCRYPTED);
     await put(root, "a", "1");
     const bens = await share(ann, root, ben, Role.READER);
@@ -268,14 +280,13 @@ describe("an encrypted store", () => {
 
   it("gives admins that are apart the same derived child, under an id that does not confirm its name", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const root = await createRoot(ann, "team", ENCRYPTED);
     const bens = await share(ann, root, ben, Role.ADMIN);
     mesh.cut(ann, ben);
-    const [ours, theirs] = [
-      await ann.ensureChild({ name: "tasks", type: "", parent: root }),
-      await ben.ensureChild({ name: "tasks", type: "", parent: bens }),
-    ];
+    const ours = await ann.ensureChild({ name: "tasks", type: "", parent: root });
+    const theirs = await ben.ensureChild({ name: "tasks", type: "", parent: bens });
     expect([ours.row.id, ours.row.isEncrypted]).toEqual([theirs.row.id, true]);
     const guessed = derivedGenesis({
       parent: root.history.genesis.intention,
@@ -288,7 +299,8 @@ describe("an encrypted store", () => {
 
   it("encrypts presence, also its keys", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+    const ann = await mesh.node("ann");
+    const ben = await mesh.node("ben");
     const root = await createRoot(ann, "team", ENCRYPTED);
     const bens = await share(ann, root, ben);
     const [ours, theirs] = [root, bens].map((store) => stateOf(store).parts.queryContext.presence);

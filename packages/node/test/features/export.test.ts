@@ -11,7 +11,8 @@ const countOf = ({ batches }: File): number => batches.flatMap(({ bodies }) => b
 
 it("members without a connection converge through files, with new child stores", async () => {
   await using mesh = new Mesh();
-  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
   const notes = await createRoot(ann);
   const his = await share(ann, notes, ben);
   await ann.sync(notes);
@@ -31,7 +32,9 @@ it("members without a connection converge through files, with new child stores",
 
 it("the check refuses a child store's export until the root lists the child and its writers", async () => {
   await using mesh = new Mesh();
-  const [ann, ben, copy] = [await mesh.node("ann"), await mesh.node("ben"), await mesh.node("copy")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
+  const copy = await mesh.node("copy");
   const notes = await createRoot(ann);
   await imported(copy, await exported(ann));
   await createChild(ann, notes);
@@ -79,7 +82,8 @@ it("a restored node cannot write in the middle of an import, and increments are 
 it("writes that are dated ahead leave only on request, and then stay offered", async () => {
   await using mesh = new Mesh();
   const { clock } = mesh.device("ann");
-  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
   const notes = await createRoot(ann);
   clock.jump(HOUR_MS);
   await put(notes, "k", "1");

@@ -19,7 +19,8 @@ async function heldCount(
 describe("who holds what", () => {
   it("is known across restarts, and members that are away do not hold back the stable frontier", async () => {
     await using mesh = new Mesh();
-    const [first, bob] = [await mesh.node("ann"), await mesh.node("bob")];
+    const first = await mesh.node("ann");
+    const bob = await mesh.node("bob");
     const before = await createRoot(first);
     await share(first, before, bob);
     await put(before, "a", "1");
@@ -49,10 +50,8 @@ describe("who holds what", () => {
     clock.correct();
 
     const stop = new AbortController();
-    const [cancelled, patient] = [
-      codeOf(heldCount(ann, store, { signal: stop.signal })),
-      heldCount(ann, store),
-    ];
+    const cancelled = codeOf(heldCount(ann, store, { signal: stop.signal }));
+    const patient = heldCount(ann, store);
     stop.abort();
     await mesh.node("bob");
     expect([await cancelled, await patient]).toEqual(["cancelled", 2]);
@@ -78,7 +77,9 @@ describe("who holds what", () => {
 
   it("does not mistake the writes of a restored backup for those that it lost", async () => {
     await using mesh = new Mesh();
-    const [first, bob, cid] = [await mesh.node("ann"), await mesh.node("bob"), await mesh.node("cid")];
+    const first = await mesh.node("ann");
+    const bob = await mesh.node("bob");
+    const cid = await mesh.node("cid");
     const before = await createRoot(first);
     for (const node of [bob, cid]) await share(first, before, node);
     const sharedSeq = before.replica.ownTip().seq;

@@ -111,7 +111,8 @@ it("finds the cut of an admission by a creator that hides as an invite", () => {
 it("reports damage if the log has lost the use of an invite that it closes", async () => {
   await using mesh = new Mesh();
   const { root, ben, seatOf, write } = await team(mesh);
-  const [invite, tablet] = [mesh.signer("invite"), mesh.signer("tablet")];
+  const invite = mesh.signer("invite");
+  const tablet = mesh.signer("tablet");
   await write(ben, admission(invite, seatOf(ben), INVITE));
   const name = systemStep({ oneofKind: "setMemberName", setMemberName: { name: "x" } });
   const [use] = await write(invite, admission(tablet, seatOf(ben), {}), name);
@@ -123,7 +124,8 @@ it("reports damage if the log has lost the use of an invite that it closes", asy
 it("a key cannot give two revocations one name", async () => {
   await using mesh = new Mesh();
   const { root, system, ben, phone, seatOf, write, revocation } = await team(mesh, Role.ADMIN);
-  const [extra, nonce] = [mesh.signer("extra"), new Uint8Array(16)];
+  const extra = mesh.signer("extra");
+  const nonce = new Uint8Array(16);
   await write(
     phone,
     admission(extra, seatOf(ben), {}),
@@ -177,7 +179,8 @@ it("a device cannot rename its person from before its admission", async () => {
 it("a copied consent does not put a device behind a flood", async () => {
   await using mesh = new Mesh();
   const { root, system, ben, phone, seatOf, endOf, writeAt } = await team(mesh);
-  const [tablet, early] = [mesh.signer("tablet"), endOf(phone)];
+  const tablet = mesh.signer("tablet");
+  const early = endOf(phone);
   const admit = admission(tablet, seatOf(ben), {});
   await writeAt(chainEndOf(root, ben.publicKey, mesh.clock.now() + 1_000), ben, admit);
   const flood = Array.from({ length: DEVICES_MAX }, (_, at) =>
@@ -190,7 +193,8 @@ it("a copied consent does not put a device behind a flood", async () => {
 it("a copied tag or box does not block a recovery", async () => {
   await using mesh = new Mesh();
   const { ann, root, system, ben, mal, seatOf, endOf, writeAt } = await team(mesh);
-  const [cara, fresh] = [await mesh.node("cara"), await mesh.node("fresh")];
+  const cara = await mesh.node("cara");
+  const fresh = await mesh.node("fresh");
   const phrase = await cara.people.newPhrase();
   await cara.people.create({ phrase });
   const early = endOf(mal);

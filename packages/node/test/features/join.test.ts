@@ -36,7 +36,8 @@ describe("the rate limit of invites", () => {
   it("blocks a peer for ten minutes after five wrong secrets within a minute", () => {
     const clock = new FakeClock();
     const limiter = new InviteRateLimiter(clock);
-    const [peer, other] = [new Uint8Array(32).fill(1) as PubKey, new Uint8Array(32).fill(2) as PubKey];
+    const peer = new Uint8Array(32).fill(1) as PubKey;
+    const other = new Uint8Array(32).fill(2) as PubKey;
     for (let at = 0; at < 4; at++) limiter.noteWrong(peer);
     clock.advance(60_000);
     for (let at = 0; at < 4; at++) limiter.noteWrong(peer);
@@ -54,7 +55,9 @@ describe("the rate limit of invites", () => {
 describe("an invite", () => {
   it("is rejected with a wrong secret, and after five of these even with the right one, for ten minutes", async () => {
     await using mesh = new Mesh();
-    const [alice, bob, carol] = [await mesh.node("alice"), await mesh.node("bob"), await mesh.node("carol")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
+    const carol = await mesh.node("carol");
     const store = await createRoot(alice);
     const token = await invite(alice, store);
     for (let at = 0; at < 5; at++) expect(await codeOf(redeem(bob, wrong(token, at)))).toBe("invite-invalid");
@@ -71,7 +74,8 @@ describe("an invite", () => {
 
   it("says that it has admitted nobody if the node was a member before it", async () => {
     await using mesh = new Mesh();
-    const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
     const store = await createRoot(alice);
 
     const warnings = async (token: string, sparesInvite = false) => {
@@ -94,14 +98,14 @@ describe("an invite", () => {
 
   it("is rejected with the reason", async () => {
     await using mesh = new Mesh();
-    const [alice, bob, carol] = [await mesh.node("alice"), await mesh.node("bob"), await mesh.node("carol")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
+    const carol = await mesh.node("carol");
     const store = await createRoot(alice);
     const terms = { role: Role.WRITER, expiresInMs: 60_000 };
-    const [used, takenBack, expired] = [
-      await alice.invite(store, terms),
-      await alice.invite(store, terms),
-      await alice.invite(store, terms),
-    ];
+    const used = await alice.invite(store, terms);
+    const takenBack = await alice.invite(store, terms);
+    const expired = await alice.invite(store, terms);
     await redeem(carol, used.token);
     await store.submitSystem({ oneofKind: "uninvite", uninvite: { secretHash: takenBack.secretHash } });
     const told = async (token: string) => {
@@ -126,7 +130,9 @@ describe("an invite", () => {
 
   it("can be created only by an admin, up to their own role, and with a valid lifetime", async () => {
     await using mesh = new Mesh();
-    const [alice, bob, carol] = [await mesh.node("alice"), await mesh.node("bob"), await mesh.node("carol")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
+    const carol = await mesh.node("carol");
     const store = await createRoot(alice);
     const bobs = await share(alice, store, bob, Role.ADMIN);
     const carols = await share(alice, store, carol, Role.WRITER);
@@ -164,7 +170,8 @@ describe("an invite", () => {
 describe("a join", () => {
   it("can be repeated if it was interrupted after the answer, even after a restart", async () => {
     await using mesh = new Mesh();
-    const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
     const store = await createRoot(alice);
     await put(store, "k", "v");
     const token = await invite(alice, store);
@@ -209,7 +216,8 @@ describe("a join", () => {
 
   it("fails with a clear error if the inviter is unreachable, and can be retried at once", async () => {
     await using mesh = new Mesh();
-    const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
     const store = await createRoot(alice);
     const token = await invite(alice, store);
     mesh.cut(alice, bob);
@@ -224,7 +232,8 @@ describe("a join", () => {
 
   it("ends when it is cancelled or times out, if the inviter never answers", async () => {
     await using mesh = new Mesh();
-    const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
     const store = await createRoot(alice);
     const token = await invite(alice, store);
     await alice.close();
@@ -247,8 +256,10 @@ describe("a join", () => {
 
   it("fails and leaves nothing behind if the inviter sends an invalid answer or another store", async () => {
     await using mesh = new Mesh();
-    const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
-    const [store, another] = [await createRoot(alice), await createRoot(alice, "another")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
+    const store = await createRoot(alice);
+    const another = await createRoot(alice, "another");
     const token = await invite(alice, store);
     const { intention, signature } = another.log.at(1);
     await alice.close();
@@ -281,7 +292,8 @@ describe("a join", () => {
 
   it("accepts only valid addresses from the inviter", async () => {
     await using mesh = new Mesh();
-    const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
     const store = await createRoot(alice);
     const token = await invite(alice, store);
     const { intention, signature } = store.log.at(1);
@@ -308,7 +320,8 @@ describe("a join", () => {
     ["internal", "fails"],
   ] as const)("of a store that this node has closed as %s %s", async (code, _) => {
     await using mesh = new Mesh({ hasRealDisks: true });
-    const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
     const store = await createRoot(alice);
     const token = await invite(alice, store);
     const his = await redeem(bob, token);
@@ -371,7 +384,9 @@ describe("a stranger", () => {
 describe("addresses", () => {
   it("of a member cannot be changed by another member", async () => {
     await using mesh = new Mesh();
-    const [alice, bob, carol] = [await mesh.node("alice"), await mesh.node("bob"), await mesh.node("carol")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
+    const carol = await mesh.node("carol");
     const store = await createRoot(alice);
     await share(alice, store, carol);
     await share(alice, store, bob);

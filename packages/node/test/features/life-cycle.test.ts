@@ -23,7 +23,8 @@ function stateOf(store: Store): string {
 
 /** Creates two nodes that share a store and a child of it. */
 async function shared(mesh: Mesh) {
-  const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
+  const alice = await mesh.node("alice");
+  const bob = await mesh.node("bob");
   const hers = await createRoot(alice);
   const his = await share(alice, hers, bob);
   await createChild(alice, hers);
@@ -111,7 +112,8 @@ describe("a store that is rebuilt while peers are connected", () => {
   it("releases writes to its child stores that arrived meanwhile", async () => {
     await using mesh = new Mesh();
     const { alice, bob } = await shared(mesh);
-    const [hers, his] = [alice.open("child"), bob.open("child")];
+    const hers = alice.open("child");
+    const his = bob.open("child");
     await bob.sync(his);
     mesh.cut(alice, bob);
     await put(his, "meanwhile", "v");
@@ -163,7 +165,8 @@ describe("a node that is closed", () => {
     async (ms) => {
       const timers = new Set<object>();
       await using mesh = new Mesh({ wrap: ({ clock }) => ({ clock: listingTimers(clock, timers) }) });
-      const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
+      const alice = await mesh.node("alice");
+      const bob = await mesh.node("bob");
       const store = await createRoot(alice);
       await put(store, "k", "v");
       const token = await invite(alice, store);
@@ -183,7 +186,8 @@ describe("a node that is closed", () => {
 
   it("starts nothing new", async () => {
     await using mesh = new Mesh();
-    const [alice, bob] = [await mesh.node("alice"), await mesh.node("bob")];
+    const alice = await mesh.node("alice");
+    const bob = await mesh.node("bob");
     const store = await createRoot(alice);
     const token = await invite(alice, store);
     await bob.close();

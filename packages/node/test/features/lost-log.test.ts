@@ -14,7 +14,9 @@ const HOUR_MS = 3_600_000;
 
 /** Ann owns a root and its child. Ben has her writes to both, and a write of Zed in the child is cut. */
 async function team(mesh: Mesh) {
-  const [ann, ben, zed] = [await mesh.node("ann"), await mesh.node("ben"), await mesh.node("zed")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
+  const zed = await mesh.node("zed");
   const root = await createRoot(ann);
   const child = await createChild(ann, root);
   await put(child, "price", "10");
@@ -138,7 +140,8 @@ it("a restored root keeps its child closed until the backup is in, and waits for
 
 it("a root from a backup before a revocation does not open the child to the removed member", async () => {
   await using mesh = new Mesh({ hasRealDisks: true });
-  const [ann, zed] = [await mesh.node("ann"), await mesh.node("zed")];
+  const ann = await mesh.node("ann");
+  const zed = await mesh.node("zed");
   const root = await createRoot(ann);
   const child = await createChild(ann, root);
   await share(ann, root, zed);
@@ -163,7 +166,8 @@ it("a root from a backup before a revocation does not open the child to the remo
 
 it("the user can go on with a backup from before the other members", async () => {
   await using mesh = new Mesh({ hasRealDisks: true });
-  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
   const root = await createRoot(ann);
   const file = await exported(ann);
   await share(ann, root, ben);

@@ -114,7 +114,8 @@ describe("a revocation", () => {
 
   it("is remembered by the member across a restart, until a member accepts it again", async () => {
     await using mesh = new Mesh();
-    const [ann, cat] = [await mesh.node("ann"), await mesh.node("cat")];
+    const ann = await mesh.node("ann");
+    const cat = await mesh.node("cat");
     await ann.setName("ann");
     await share(ann, await createRoot(ann), cat);
     const stateAt = (node: Node) => node.departures.stateOf(node.open("notes"));
@@ -271,7 +272,8 @@ describe("a node that has missed a readmission", () => {
   it("accepts only a signed change of the members that it lacks, by an admin", async () => {
     await using mesh = new Mesh();
     const { ann, ben, cat } = await team(mesh);
-    const [atAnn, atCat] = [ann.open("notes"), cat.open("notes")];
+    const atAnn = ann.open("notes");
+    const atCat = cat.open("notes");
     expect(verifyAppeal(atAnn, makeAppeal(atCat))).toBe(false);
     await ann.close();
     await change(ben, cat, Role.READER);
@@ -301,7 +303,8 @@ describe("leaving", () => {
       expect(cat.departures.stateOf(cat.open("notes"))?.kind).toBe("leaving");
       await expect(put(cat.open("child"), "k", "late")).rejects.toMatchObject({ code: "permission-denied" });
       await cat.close();
-      const [again, back] = [await mesh.node("cat"), await mesh.node("ben")];
+      const again = await mesh.node("cat");
+      const back = await mesh.node("ben");
       await mesh.until(() => again.departures.stateOf(again.open("notes"))?.kind === "left");
       expect(roleOf(back, cat)).toBe(NONE);
       expect(await values(back)).toEqual(STORES.map(() => (role === Role.WRITER ? "last" : undefined)));

@@ -36,7 +36,8 @@ async function device(mesh: Mesh, name: string, person?: string): Promise<Node &
 
 /** Ann owns the stores, and Ben has the role. Both have a phrase. */
 async function team(mesh: Mesh, role = Role.WRITER) {
-  const [ann, ben] = [await device(mesh, "laptop", "Ann"), await device(mesh, "desk", "Ben")];
+  const ann = await device(mesh, "laptop", "Ann");
+  const ben = await device(mesh, "desk", "Ben");
   const root = await createRoot(ann);
   await createChild(ann, root);
   await share(ann, root, ben, role);
@@ -121,7 +122,8 @@ describe("a device", () => {
 
   it("needs level 3, to which only a sole member goes by itself", async () => {
     await using mesh = new Mesh();
-    const [ann, ben] = [await device(mesh, "ann"), await device(mesh, "ben")];
+    const ann = await device(mesh, "ann");
+    const ben = await device(mesh, "ben");
     await ann.createStore({ name: "child", type: "", parent: await createRoot(ann) });
     await share(ann, await createRoot(ann, "shared"), ben);
     await expect(ann.people.addDevice(ann.open("shared"))).rejects.toThrow("an admin can upgrade the store");
@@ -163,7 +165,8 @@ describe("a device", () => {
     await removeDevice(desk, phone);
     await desk.close();
     await nextMs(mesh);
-    const [laptop, thief] = [await mesh.node("laptop"), await mesh.node("phone")];
+    const laptop = await mesh.node("laptop");
+    const thief = await mesh.node("phone");
     await putAll(thief, "stolen");
     await syncAll(thief);
     await thief.close();
@@ -319,7 +322,8 @@ describe("a phrase", () => {
     const { ann, ben } = await team(mesh);
     const phone = await addDevice(mesh, ann, "phone");
     await ann.close();
-    const [root, child] = [phone.open("notes"), phone.open("child")];
+    const root = phone.open("notes");
+    const child = phone.open("child");
     const revocation = {
       member: ann.self,
       role: Role.UNSPECIFIED,
@@ -457,7 +461,8 @@ describe("a person", () => {
   it("goes with all devices and the phrase, and returns without a device that was removed alone", async () => {
     await using mesh = new Mesh();
     const { ann, ben } = await team(mesh);
-    const [phone, tablet] = [await addDevice(mesh, ben, "phone"), await addDevice(mesh, ben, "tablet")];
+    const phone = await addDevice(mesh, ben, "phone");
+    const tablet = await addDevice(mesh, ben, "tablet");
     const open = await ben.people.addDevice(ben.open("notes"));
     await removeDevice(ben, tablet);
     await syncAll(ann);

@@ -11,7 +11,8 @@ import {
 const PHRASE = "legal winner thank year wave sausage worth useful legal winner thank yellow";
 
 it("a box opens only with its phrase, and only in its store", () => {
-  const [store, other] = [sha256(utf8("a")), sha256(utf8("b"))];
+  const store = sha256(utf8("a"));
+  const other = sha256(utf8("b"));
   const keys = keysOfPhrase(PHRASE);
   const recovery = newRecoveryKey(keys.publicKey, systemRandom);
   const box = recovery.seal(store);

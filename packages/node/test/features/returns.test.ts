@@ -100,7 +100,8 @@ it.each(["ann", "cat"] as const)(
 it("a link admits no stranger and leaves no store behind", async () => {
   await using mesh = new Mesh();
   const nodes = await team(mesh);
-  const [link, stranger] = [linkOf(nodes.cat), await mesh.node("stranger")];
+  const link = linkOf(nodes.cat);
+  const stranger = await mesh.node("stranger");
   await expect(redeem(stranger, link)).rejects.toMatchObject({ code: "permission-denied" });
   for (const name of NAMES) await nodes[name].close();
   await expect(redeem(stranger, link)).rejects.toMatchObject({ code: "unavailable" });
@@ -161,7 +162,8 @@ it("a return whose contact disappears continues with another one", async () => {
 
 it("a keeper that only a link names gets no writes, and no lasting session", async () => {
   await using mesh = new Mesh();
-  const [ann, stranger] = [await mesh.node("ann"), await mesh.node("stranger")];
+  const ann = await mesh.node("ann");
+  const stranger = await mesh.node("stranger");
   const { client } = mesh.device("ann");
   await client.node.createTeam({ name: "flat" });
   const { genesis } = decodeStoreLink((await client.store.link({ store: "flat" })).link)!;
@@ -183,7 +185,8 @@ it("a stranger that a link names gets no writes, even if the log is still here",
   const { genesis } = decodeStoreLink(linkOf(nodes.ben))!;
   for (const name of NAMES) await nodes[name].close();
   mesh.device("ann").disk.remove("meta");
-  const [ann, stranger] = [await mesh.node("ann"), await mesh.node("stranger")];
+  const ann = await mesh.node("ann");
+  const stranger = await mesh.node("stranger");
   const stores = [
     daemon.ExportedStore.create({ genesis: genesis.body, genesisSignature: genesis.signature }),
   ];

@@ -55,7 +55,8 @@ describe("the removal of a stolen device", () => {
   it("keeps a chosen device, although the thief's use of the same invite has arrived first", async () => {
     await using mesh = new Mesh();
     const { ann, root, seat, phone, write, invite } = await theft(mesh);
-    const [extra, tablet] = [mesh.signer("extra"), mesh.signer("tablet")];
+    const extra = mesh.signer("extra");
+    const tablet = mesh.signer("tablet");
     await ownActor(root).write([admission(phone, seat, {})]);
     await write(phone, admission(invite, seat, INVITE));
     const end = chainEndOf(root, invite.publicKey, 0);
@@ -70,7 +71,8 @@ describe("the removal of a stolen device", () => {
   it("keeps no use of the thief because it admits a chosen device again", async () => {
     await using mesh = new Mesh();
     const { ann, root, seat, phone, write, invite } = await theft(mesh);
-    const [extra, tablet] = [mesh.signer("extra"), mesh.signer("tablet")];
+    const extra = mesh.signer("extra");
+    const tablet = mesh.signer("tablet");
     await ownActor(root).write([admission(tablet, seat, {}), admission(invite, seat, INVITE)]);
     const end = chainEndOf(root, invite.publicKey, 0);
     await write(invite, admission(phone, seat, {}));
@@ -134,7 +136,8 @@ describe("the removal of a person", () => {
   it("spares another person, in which its key shows afterwards", async () => {
     await using mesh = new Mesh();
     const { ann, root, seat, phone, write } = await theft(mesh);
-    const [cara, tablet] = [mesh.signer("cara"), mesh.signer("tablet")];
+    const cara = mesh.signer("cara");
+    const tablet = mesh.signer("tablet");
     await ownActor(root).write([
       grantStep(root.system, cara.publicKey, { role: Role.OWNER }),
       admission(phone, seat, {}),
@@ -162,7 +165,8 @@ describe("an invite", () => {
   it("cannot hide a person that has only a recovery key, even if that steps down", async () => {
     await using mesh = new Mesh();
     const { root, seat, write, invite } = await theft(mesh);
-    const [hidden, own] = [mesh.signer("hidden"), { ...seat, person: invite.publicKey }];
+    const hidden = mesh.signer("hidden");
+    const own = { ...seat, person: invite.publicKey };
     await ownActor(root).write([admission(invite, own, INVITE)]);
     await write(invite, admission(hidden, own, { kind: KeyKind.RECOVERY }));
     expect(root.system.isMember(hidden.publicKey)).toBe(true);
@@ -174,7 +178,8 @@ describe("an invite", () => {
 it("a readmission leaves out a device that was removed after its person", async () => {
   await using mesh = new Mesh();
   const { ann, root, write } = await theft(mesh);
-  const [laptop, phone] = [mesh.signer("ben's laptop"), mesh.signer("ben's phone")];
+  const laptop = mesh.signer("ben's laptop");
+  const phone = mesh.signer("ben's phone");
   const seat = { genesisHash: root.genesisHash, person: laptop.publicKey, role: Role.WRITER };
   await ownActor(root).write([admission(laptop, seat, {})]);
   await write(laptop, admission(phone, seat, {}));
@@ -186,7 +191,8 @@ it("a readmission leaves out a device that was removed after its person", async 
 it("a readmission names a device that its own person has removed meanwhile, and a second one lets it in", async () => {
   await using mesh = new Mesh();
   const { ann, root, write } = await theft(mesh);
-  const [laptop, phone] = [mesh.signer("ben's laptop"), mesh.signer("ben's phone")];
+  const laptop = mesh.signer("ben's laptop");
+  const phone = mesh.signer("ben's phone");
   const seat = { genesisHash: root.genesisHash, person: laptop.publicKey, role: Role.WRITER };
   await ownActor(root).write([admission(laptop, seat, { name: "laptop" })]);
   await write(laptop, admission(phone, seat, { name: "phone" }));

@@ -22,11 +22,9 @@ const older: StoreType<KvStoreClient> = { ...kvstore, schema: 1 };
 describe("an upgrade", () => {
   it("lists which members would have to wait, and which are ready", async () => {
     await using mesh = new Mesh();
-    const [ann, bob, eve] = [
-      await mesh.node("ann", { types: [newer] }),
-      await mesh.node("bob", { types: [newer] }),
-      await mesh.node("eve", { types: [older] }),
-    ];
+    const ann = await mesh.node("ann", { types: [newer] });
+    const bob = await mesh.node("bob", { types: [newer] });
+    const eve = await mesh.node("eve", { types: [older] });
     const store = await createRoot(ann);
     await share(ann, store, bob);
     await share(ann, store, eve);
@@ -81,7 +79,8 @@ describe("an upgrade", () => {
 
   it("requires an admin", async () => {
     await using mesh = new Mesh();
-    const [ann, bob] = [await mesh.node("ann"), await mesh.node("bob")];
+    const ann = await mesh.node("ann");
+    const bob = await mesh.node("bob");
     const shared = await share(ann, await createRoot(ann), bob, Role.WRITER);
     await expect(bob.upgrade(shared)).rejects.toMatchObject({
       code: "permission-denied",
@@ -123,7 +122,8 @@ describe("nodes with different versions of a store type", () => {
   it("report when they show different states", async () => {
     // A node with files would create the store with schema 2.
     await using mesh = new Mesh({ openFiles: undefined });
-    const [ann, eve] = [await mesh.node("ann"), await mesh.node("eve", { types: [older] })];
+    const ann = await mesh.node("ann");
+    const eve = await mesh.node("eve", { types: [older] });
     const store = await createRoot(ann);
     const old = await share(ann, store, eve);
     await put(store, "k", "1");

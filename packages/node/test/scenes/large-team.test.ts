@@ -74,7 +74,8 @@ it("writes need no repair where members have different views", async () => {
   await using mesh = new Mesh();
   const team = inTreeOrder(await teamOf(mesh, 10));
   // Nobody relays between two members that are three sessions apart.
-  const [left, right] = [team.slice(0, 5), team.slice(5)];
+  const left = team.slice(0, 5);
+  const right = team.slice(5);
   for (const a of left)
     for (const b of right) if (a !== left[4] || b !== right[4]) mesh.network.cut(a.name, b.name);
   await mesh.pass(60_000);

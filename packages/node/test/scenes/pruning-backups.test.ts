@@ -52,7 +52,9 @@ windowScene(
     await put(ann, "k", "below", "below");
     await pruneAll(mesh, ann);
     await put(ann, "large0", "later");
-    const [digest, checkpoint, backup] = [digestOf(ann), await checkpointOf(ann), await exported(ann)];
+    const digest = digestOf(ann);
+    const checkpoint = await checkpointOf(ann);
+    const backup = await exported(ann);
     expect(await partCountOf(backup)).toBeGreaterThan(12);
     await wipe(ann);
     expect((await importInto(ann, backup)).warnings).toEqual([]);
@@ -135,13 +137,15 @@ windowScene(
     await ben.stop();
     await put(ann, "a", "ann");
     await pruneAll(mesh, ann);
-    const [whole, childAlone] = [await exported(ann), await exported(ann, NOTES)];
+    const whole = await exported(ann);
+    const childAlone = await exported(ann, NOTES);
     await ann.stop();
     await ben.start();
     await put(ben, "b", "ben");
     await expect(importInto(ben, childAlone)).rejects.toThrow('does not know the checkpoint of "notes"');
     await importInto(ben, whole);
-    const [digest, back] = [digestOf(ben), await exported(ben, { since: whole })];
+    const digest = digestOf(ben);
+    const back = await exported(ben, { since: whole });
     await ben.stop();
     await ann.start();
     await importInto(ann, back);
@@ -246,7 +250,8 @@ windowScene(
     await put(cara, "plan", "real");
     await mesh.pass(2_000);
     await cara.stop();
-    const [before, sinceMs] = [await exported(ann), BigInt(ann.node.nowMs)];
+    const before = await exported(ann);
+    const sinceMs = BigInt(ann.node.nowMs);
     await mesh.pass(1_000);
     await put(ann, "a", "ann");
     await mesh.pass(1_000);
@@ -255,7 +260,8 @@ windowScene(
     await ben.stop();
     await ann.client.store.keepArchives({ ...NOTES, keepMs: 0n });
     await ann.client.store.revoke({ ...TEAM, member: "ben", sinceMs });
-    const [checkpoint, after] = [await checkpointOf(ann), await exported(ann, { since: before })];
+    const checkpoint = await checkpointOf(ann);
+    const after = await exported(ann, { since: before });
     await ann.stop();
     await cara.start();
     await expect(importInto(cara, after)).rejects.toThrow("a revocation has cut its checkpoint");
@@ -306,7 +312,8 @@ windowScene(
   async (mesh, ann) => {
     await fill(ann);
     await pruneAll(mesh, ann);
-    const [digest, backup] = [digestOf(ann), await exported(ann)];
+    const digest = digestOf(ann);
+    const backup = await exported(ann);
     const half = backup.slice(0, 8);
     await wipe(ann);
     await expect(importInto(ann, half)).rejects.toThrow("cut off");

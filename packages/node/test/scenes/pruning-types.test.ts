@@ -17,7 +17,8 @@ import { digestOf, found, pruneAll, SMALL_LIMITS, WINDOW_MS, type Play } from ".
 
 const HALF_YEAR_MS = 183 * 86_400_000;
 const PRUNED = { store: "pruned" };
-const [name, key] = ["n", utf8("k")];
+const name = "n";
+const key = utf8("k");
 const text = (bytes: Uint8Array | undefined): string => new TextDecoder().decode(bytes);
 
 /** Ann owns the root `team`, and Ben is a writer. */
@@ -231,7 +232,8 @@ erasure(list, ListsClient, {
 
 /** The updates that write "kept secret-…", and then delete the secret. */
 function edits(secret: string): Uint8Array[] {
-  const [doc, updates] = [new Y.Doc(), [] as Uint8Array[]];
+  const doc = new Y.Doc();
+  const updates = [] as Uint8Array[];
   doc.on("update", (update: Uint8Array) => updates.push(update));
   doc.getText("text").insert(0, `kept ${secret}`);
   doc.getText("text").delete(4, secret.length + 1);
@@ -248,10 +250,8 @@ erasure(documents, DocumentsClient, {
 
 erasure(rows, RowsClient, {
   async leak(on) {
-    const [gone, reborn] = [
-      { ...row, id: "gone" },
-      { ...row, id: "reborn" },
-    ];
+    const gone = { ...row, id: "gone" };
+    const reborn = { ...row, id: "reborn" };
     for (const each of [row, gone, reborn]) {
       const sets = [{ field: "tags", add: each === row ? [] : ['"secret-tag"'] }];
       const fields = JSON.stringify({ title: each === row ? "kept" : `secret-${each.id}` });
@@ -273,7 +273,8 @@ erasure(rows, RowsClient, {
 it("an erasure of rows leaves a late deletion its effect, and takes what late writes had left", () =>
   withTeam([kvstore, rows], async (mesh, ann, ben) => {
     await createPruned(ann, rows);
-    const [ofAnn, gone] = [methods(ann, RowsClient), { ...row, id: "gone" }];
+    const ofAnn = methods(ann, RowsClient);
+    const gone = { ...row, id: "gone" };
     const [typed, deleted] = edits("secret-late") as [Uint8Array, Uint8Array];
     await tagged(ofAnn, "{}", { add: ['"secret-tag"'] });
     for (const id of ["late", "gone"]) {
@@ -360,7 +361,8 @@ const oldCounter: StoreType = {
 };
 
 async function updateAfterCheckpoint(mesh: Mesh, newCounter: StoreType): Promise<void> {
-  const [ann, ben] = [mesh.device("ann"), mesh.device("ben")];
+  const ann = mesh.device("ann");
+  const ben = mesh.device("ben");
   await createPruned(ann, counter);
   await ben.stop();
   await methods(ann, CountersClient).add({ name, amount: 5n });

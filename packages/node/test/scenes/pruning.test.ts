@@ -512,7 +512,8 @@ windowScene("a restore brings back the keys whose rows a snapshot has dropped", 
   const names = Array.from({ length: 600 }, (_, at) => `key-${at}`);
   await keysOf(ann).batch({ writes: names.map((name) => ({ key: utf8(name), value: utf8("old") })) });
   await mesh.pass(1_000);
-  const [atMs, before] = [BigInt(Math.floor(ann.node.nowMs)), await contentOf(ann)];
+  const atMs = BigInt(Math.floor(ann.node.nowMs));
+  const before = await contentOf(ann);
   await mesh.pass(1_000);
   const changes = names.map((name, at) =>
     at % 3 > 0 ? { key: utf8(name), delete: true } : { key: utf8(`${name}+`), value: utf8("new") },

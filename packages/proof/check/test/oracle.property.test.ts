@@ -114,7 +114,8 @@ function historiesOf<Op extends { readonly type: string }, Result>(
   return fc.tuple(plansOf(op), faults).map(([plans, faultList]) => {
     const history = [...performPlans(plans, newObject())];
     for (const { at, from, isMade } of faultList) {
-      const [faulty, other] = [history[at], history[from]];
+      const faulty = history[at];
+      const other = history[from];
       if (faulty?.result === undefined) continue;
       if (isMade) history[at] = { ...faulty, result: make(faulty.op, from) };
       else if (other?.op.type === faulty.op.type) history[at] = { ...faulty, result: other.result };

@@ -13,7 +13,8 @@ describe("the set of visited configurations", () => {
     const naive = new Set<string>();
     for (let round = 0; round < ROUNDS; round += 1) {
       // Uses few different words with few low bits, which causes long runs of full slots and repeated pairs.
-      const [high, low] = [random.below(200) - 100, (random.below(400) << 22) | random.below(4)];
+      const high = random.below(200) - 100;
+      const low = (random.below(400) << 22) | random.below(4);
       expect(visited.add(high, low)).toBe(!naive.has(`${high} ${low}`));
       naive.add(`${high} ${low}`);
     }
@@ -36,7 +37,8 @@ describe("the hash", () => {
   });
 
   it("distinguishes different parts that form the same text", () => {
-    const [one, other] = [new Hasher().text("ab").text("c"), new Hasher().text("a").text("bc")];
+    const one = new Hasher().text("ab").text("c");
+    const other = new Hasher().text("a").text("bc");
     expect([one.high, one.low]).not.toEqual([other.high, other.low]);
   });
 

@@ -245,7 +245,8 @@ function whatDiffers(world: World): string {
     if (saving !== undefined) return `${saving.machine.name} is still saving the root of store ${number}`;
     const shown = copies.find(({ store }) => !isWaiting(store));
     for (const { machine, store } of others) {
-      const [a, b] = [first.store.log.head, store.log.head];
+      const a = first.store.log.head;
+      const b = store.log.head;
       if (!a.setSum.equals(b.setSum)) {
         return `${first.machine.name} holds ${a.wseq} intentions of store ${number}, and ${machine.name} holds ${b.wseq}${heldBack(first.store)}${heldBack(store)}`;
       }

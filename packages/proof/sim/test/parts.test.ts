@@ -9,7 +9,8 @@ import { ClockError, SimClock } from "../src/sim-clock.ts";
 
 describe("the random number generator", () => {
   it("gives equal numbers for equal seeds, and its forks do not depend on its state", () => {
-    const [a, b] = [new Prng(1n), new Prng(1n)];
+    const a = new Prng(1n);
+    const b = new Prng(1n);
     a.uint32();
     expect([a.fork("x").uint32(), a.fork("y").uint32()]).toEqual([
       b.fork("x").uint32(),

@@ -27,7 +27,8 @@ const lists: Workload = {
       length === 0 ? 0 : random.below(5)
     ]!;
     const value = utf8(`${random.uint32()}`);
-    const [index, to] = [random.below(length || 1), random.below(length || 1)];
+    const index = random.below(length || 1);
+    const to = random.below(length || 1);
     await methods[method]({ name, index, to, value, values: [value] }).catch((error: unknown) => {
       // Another write may have shortened the list meanwhile.
       if (!["not-found", "invalid-argument"].includes(LatticeError.from(error).code)) throw error;

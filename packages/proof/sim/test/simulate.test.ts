@@ -8,14 +8,12 @@ const planOf = (seed: bigint) => makePlan({ seed: seedOf(seed), workloadCount: w
 
 describe("a simulation", () => {
   it("depends only on its plan, which can be converted to JSON and back", async () => {
-    const [first, again] = [
-      await simulate({ plan: planOf(3n), workloads }),
-      await simulate({
-        plan: JSON.parse(JSON.stringify(planOf(3n))) as Plan,
-        workloads,
-        keepsTimeline: true,
-      }),
-    ];
+    const first = await simulate({ plan: planOf(3n), workloads });
+    const again = await simulate({
+      plan: JSON.parse(JSON.stringify(planOf(3n))) as Plan,
+      workloads,
+      keepsTimeline: true,
+    });
     expect(first.violation).toBeUndefined();
     expect(again.traceHash).toBe(first.traceHash);
     expect(again.stepCount).toBe(first.stepCount);

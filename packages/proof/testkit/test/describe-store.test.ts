@@ -406,7 +406,8 @@ describe("writes valid operations in commands, or fails with a clear error", () 
     });
     const type = withApply((tx, { payload }) => {
       if (!isName(payload)) throw new Refusal("not a name");
-      const [table, key] = [tx.table("notes"), utf8("p".repeat(prefix) + payload.name)];
+      const table = tx.table("notes");
+      const key = utf8("p".repeat(prefix) + payload.name);
       table.put(key, concatBytes((grows ? table.get(key) : undefined) ?? NAME, payload.text));
       return [];
     });

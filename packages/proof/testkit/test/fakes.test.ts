@@ -102,7 +102,9 @@ describe("FakeDisk", () => {
 });
 
 it("FakeRandom gives equal bytes for equal seeds, and different ones for others", () => {
-  const [a, b, c] = [new FakeRandom(1), new FakeRandom(1), new FakeRandom(2)];
+  const a = new FakeRandom(1);
+  const b = new FakeRandom(1);
+  const c = new FakeRandom(2);
   expect(a.bytes(40)).toEqual(b.bytes(40));
   expect(a.bytes(40)).not.toEqual(c.bytes(40));
   expect(a.bytes(0)).toHaveLength(0);

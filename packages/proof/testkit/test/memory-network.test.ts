@@ -29,7 +29,9 @@ describe("MemoryNetwork", () => {
 
   it("closes both ends when a connection is cut, and refuses new channels until it is healed", async () => {
     const network = new MemoryNetwork();
-    const [a, b, c] = [network.transport(keys[0]), network.transport(keys[1]), network.transport(keys[2])];
+    const a = network.transport(keys[0]);
+    const b = network.transport(keys[1]);
+    const c = network.transport(keys[2]);
     const { near, far } = await connect(a, b);
     const other = await connect(a, c);
     const ends = [read(near), read(far)];
@@ -53,7 +55,8 @@ describe("MemoryNetwork", () => {
 
   it("stops waiting for the scheduler when opening is cancelled or the transport closes", async () => {
     const network = new MemoryNetwork({ schedule: () => undefined });
-    const [a, b] = [network.transport(keys[0]), network.transport(keys[1])];
+    const a = network.transport(keys[0]);
+    const b = network.transport(keys[1]);
     b.handle(PROTOCOL, () => undefined);
     const cancel = new AbortController();
     const opening = a.open(b.self, PROTOCOL, { signal: cancel.signal });
@@ -70,7 +73,8 @@ describe("MemoryNetwork", () => {
         const network = new MemoryNetwork({
           schedule: (task) => void scheduler.schedule(Promise.resolve()).then(task),
         });
-        const [a, b] = [network.transport(keys[0]), network.transport(keys[1])];
+        const a = network.transport(keys[0]);
+        const b = network.transport(keys[1]);
         const numbers = Array.from({ length: 20 }, (_, index) => index);
         const talk = async (): Promise<[number[], number[]]> => {
           const { near, far } = await connect(a, b);

@@ -4,7 +4,8 @@ import { MemoryReplica, MemoryState } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
 import { notes, withApply } from "./notes.ts";
 
-const [A, B] = [utf8("a"), utf8("b")];
+const A = utf8("a");
+const B = utf8("b");
 
 describe("MemoryState", () => {
   it("keeps all writes of a transaction or none", () => {
@@ -49,7 +50,8 @@ describe("MemoryReplica", () => {
   const replica = (author: string) => new MemoryReplica(notes, { author });
 
   it("applies an operation once, and only after its parents", () => {
-    const [alice, bob] = [replica("alice"), replica("bob")];
+    const alice = replica("alice");
+    const bob = replica("bob");
     const first = alice.submit({ name: "a", text: A });
     const second = alice.submit({ name: "a", text: B });
     expect(() => bob.apply(second)).toThrow(/delivery is causal/);

@@ -58,7 +58,8 @@ it("finds an isObsolete that drops a tombstone which a late write must lose agai
 });
 
 it("finds an isObsolete that drops a row which undo needs", async () => {
-  const [flag, empty] = [utf8("is used"), new Uint8Array()];
+  const flag = utf8("is used");
+  const empty = new Uint8Array();
   const type: StoreType = {
     ...notes,
     tables: ["notes", "flags"],

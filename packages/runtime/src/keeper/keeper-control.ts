@@ -18,7 +18,8 @@ export async function serveControl(directory: string, operations: KeeperOperatio
   const path = checkedSocketPath(join(directory, CONTROL_SOCKET));
   const answer = async (asked: IncomingMessage): Promise<Answer> => {
     try {
-      const [name, args] = [asked.url!.slice(1), (await json(asked)) as unknown[]];
+      const name = asked.url!.slice(1);
+      const args = (await json(asked)) as unknown[];
       if (!Object.hasOwn(operations, name))
         throw new LatticeError("unimplemented", "the keeper is older than this command: restart it");
       return { result: await (operations[name as Name] as (...given: unknown[]) => unknown)(...args) };

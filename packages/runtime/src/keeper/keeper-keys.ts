@@ -37,7 +37,8 @@ export function mendKeys(directory: string): string[] {
       `${path} is damaged or missing, and its teams know no other keeper: restore it from the backup, or choose an empty directory`,
     );
   return [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE].flatMap((name) => {
-    const [file, seed] = [join(directory, name), fromHex(sealed?.[name] ?? "")!];
+    const file = join(directory, name);
+    const seed = fromHex(sealed?.[name] ?? "")!;
     const found = existsSync(file) ? readFileSync(file) : undefined;
     if (seed.length === 0 || (found !== undefined && equalBytes(found, seed))) return [];
     // The operator deletes or replaces the key for tokens to void them all.
@@ -63,10 +64,8 @@ function isAnotherKey(found: Uint8Array, seed: Uint8Array): boolean {
 }
 
 export async function sealKeys(directory: string, { seed, tokenSeed }: KeeperKeys): Promise<void> {
-  const [path, keys] = [
-    join(directory, KEYS_FILE),
-    { [KEEPER_IDENTITY_FILE]: toHex(seed), [TOKEN_KEY_FILE]: toHex(tokenSeed) },
-  ];
+  const path = join(directory, KEYS_FILE);
+  const keys = { [KEEPER_IDENTITY_FILE]: toHex(seed), [TOKEN_KEY_FILE]: toHex(tokenSeed) };
   const { value, isDamaged } = readSealed(path);
   if (isDamaged || JSON.stringify(value) !== JSON.stringify(keys)) await writeSealed(path, keys);
 }

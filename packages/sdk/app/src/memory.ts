@@ -85,7 +85,8 @@ export async function inMemory<Schema extends AppSchema, const Members extends r
   };
   try {
     for (const [at, member] of all.entries()) {
-      const [device, own] = [network.devices[at]!, (member.app ?? app) as App];
+      const device = network.devices[at]!;
+      const own = (member.app ?? app) as App;
       if (at > 0) teams.push(await own.join(await inviteFor(member), { device, name: member.name }));
       else {
         teams.push(await own.create("team", { device }));

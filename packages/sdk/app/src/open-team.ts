@@ -150,7 +150,8 @@ async function fetchTables(
 function teamOf(parts: TeamParts, given: TeamOptions): Team {
   const { device, schemas, presence: schema, previews } = given;
   const { store, tablesStore, people, members, status, writer, texts, closed, errorListeners } = parts;
-  const [{ client }, { deleted, relations }] = [tablesStore, parts];
+  const { client } = tablesStore;
+  const { deleted, relations } = parts;
   const own = { watch: (onChange: () => void) => parts.listeners.add(onChange) };
   const presence = new Presence({ client, schema, people, names: members, closed });
   const tables = schemas.map((each) =>

@@ -93,7 +93,8 @@ export class TeamParts {
     this.#schemas = schemas;
     this.store = store;
     this.tablesStore = tablesStore;
-    const [{ client }, { closed, people, listeners }] = [tablesStore, this];
+    const { client } = tablesStore;
+    const { closed, people, listeners } = this;
     const onChange = (): void => listeners.notify();
     const onError = (error: LatticeError): boolean => this.#report(error);
     const holders = new Holders({ fileHolders: (files) => tablesStore.fileHolders(files), onChange });

@@ -12,7 +12,8 @@ export async function withProgress<T>(
 ): Promise<T> {
   if (onProgress === undefined) return await work();
   let last: JoinProgress = { stage: "connecting", writeCount: 0 };
-  let [isAsking, isOver] = [false, false];
+  let isAsking = false;
+  let isOver = false;
   // A store is not counted while it switches to a snapshot.
   const report: Report = (next) => {
     try {

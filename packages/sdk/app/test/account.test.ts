@@ -59,10 +59,8 @@ it("signs out only once the phrase brings everything back, and returns to all te
     undefined,
     undefined,
   ]);
-  const [flat, work] = [
-    await app.create({ name: "flat", token: token() }),
-    await app.create({ name: "work", token: token() }),
-  ];
+  const flat = await app.create({ name: "flat", token: token() });
+  const work = await app.create({ name: "work", token: token() });
   await work.tables.tasks.insert({ title: "Ship it" });
   await (await app.account.open())!.tables.drafts.insert({ text: "Dear diary" });
   await app.account.rename("Ann");
@@ -92,7 +90,9 @@ it("signs out only once the phrase brings everything back, and returns to all te
 
 it("links a device, asks for the phrase before it removes an older one, and takes a device that signs out off the list", async () => {
   const { on, token } = await scene();
-  const [laptop, phone, tablet] = [on("laptop"), on("phone"), on("tablet")];
+  const laptop = on("laptop");
+  const phone = on("phone");
+  const tablet = on("tablet");
   const flat = await laptop.create({ name: "flat", token: token() });
   const phrase = await savePhrase(laptop);
   for (const [name, app] of Object.entries({ phone, tablet })) {
@@ -141,10 +141,8 @@ it("does not sign out while another team has a text that it cannot save", async 
   const app = defineApp({ tables: { notes: table({ body: richText() }) }, account: {} }).on({
     device: deviceOf("ann"),
   });
-  const [flat, work] = [
-    await app.create({ name: "flat", token: token() }),
-    await app.create({ name: "work", token: token() }),
-  ];
+  const flat = await app.create({ name: "flat", token: token() });
+  const work = await app.create({ name: "work", token: token() });
   await savePhrase(app);
   const { notes } = work.tables;
   const { doc } = await (await notes.get(await notes.insert({})))!.body.open();
@@ -212,12 +210,12 @@ it("exports the values that have lost a conflict", async () => {
 
 it("leaves and destroys teams, and deletes the account, but abandons no shared team", async () => {
   const { on, token } = await scene();
-  const [ann, ben] = [on("ann"), on("ben")];
-  const [flat, club] = [
-    await ann.create({ name: "flat", token: token() }),
-    await ann.create({ name: "club", token: token() }),
-  ];
-  const [, his] = [await ben.join(await flat.invite()), await ben.join(await club.invite())];
+  const ann = on("ann");
+  const ben = on("ben");
+  const flat = await ann.create({ name: "flat", token: token() });
+  const club = await ann.create({ name: "club", token: token() });
+  await ben.join(await flat.invite());
+  const his = await ben.join(await club.invite());
   const phrase = await savePhrase(ben);
   expect(await problemIn(his.destroy())).toMatchObject({ code: "permission-denied" });
   expect(await problemIn(his.leave())).toMatchObject({ code: "phrase-needed" });

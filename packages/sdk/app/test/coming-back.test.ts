@@ -105,7 +105,8 @@ it.each([
   for (const [at, name] of [...new Set([on, "laptop", "phone", "last"])].entries()) {
     await mesh.pass(2_000);
     const team = (await appOn(name).resume())!;
-    const [me, all] = [await team.me.ready(), await team.tables.costs.list({ orderBy: "amount" })];
+    const me = await team.me.ready();
+    const all = await team.tables.costs.list({ orderBy: "amount" });
     expect([name, me.id, me.role, all.map(({ amount }) => amount)]).toEqual([name, id, "writer", [at, 100]]);
     expect(me.devices.map(({ key }) => key)).not.toContain(toHex(mesh.device("stolen").self));
     await team.tables.costs.update(all[0]!.id, { amount: at + 1 });

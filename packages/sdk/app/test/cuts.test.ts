@@ -306,13 +306,15 @@ it.each([
   else await ann.remove("ben");
   await mesh.pass(3_000);
   await mesh.device("ben").stop();
-  const [[first], second] = [await ann.store.keepers(), mesh.keeper("second")];
+  const [first] = await ann.store.keepers();
+  const second = mesh.keeper("second");
   second.start();
   await ann.store.addKeeper({ token: second.token() });
   await ann.store.removeKeeper(first!.key);
   await keeper.stop();
   await ann.readmit((await ann.formerMembers.ready())[0]!);
-  const [app, token] = [await on("ben"), await (way === "link" ? ann.link() : ann.invite())];
+  const app = await on("ben");
+  const token = await (way === "link" ? ann.link() : ann.invite());
   // An app that lists itself as a member first waits in real time, and then makes one of these calls.
   const { node } = mesh.device("ben");
   if (how === "removed") await (way === "find" ? node.findByLink(token) : allOf(node.join(token)));

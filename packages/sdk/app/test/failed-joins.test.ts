@@ -14,7 +14,9 @@ it("a failed join or recovery says why, as a code with advice, and keeps its gen
   const ann = await tracker.create("team", { device: laptop });
   const withdrawn = await ann.invite();
   await ann.uninvite((await ann.invites())[0]!);
-  const [used, open, link] = [await ann.invite(), await ann.invite(), await ann.link()];
+  const used = await ann.invite();
+  const open = await ann.invite();
+  const link = await ann.link();
   const join = (token: string, device = cara) => tracker.join(token, { device });
   const teams = [ann, await join(used, ben), await join(await ann.invite(), dan)];
   await network.settled();

@@ -58,7 +58,8 @@ it("links, signs out, recovers, removes and deletes while a team is open", async
   });
   onTestFinished(() => keeper.close());
   const onNew = () => newApp().on({ folder: temporaryDirectory() });
-  const [laptop, phone] = [onNew(), onNew()];
+  const laptop = onNew();
+  const phone = onNew();
   const team = await laptop.create({ name: "flat", token: keeperToken({ dataDirectory, account: "app" }) });
   const phrase = (await laptop.account.showPhrase())!;
   await laptop.account.confirmPhrase(phrase);

@@ -19,10 +19,8 @@ describe("a live query", () => {
 
   it("shows an own write before the call returns, and never takes it away in between", async () => {
     const { ann, issues } = await alone();
-    const [todo, done] = [
-      await watched(issues.query({ where: { status: "todo" } })),
-      await watched(issues.query({ where: { status: "done" } })),
-    ];
+    const todo = await watched(issues.query({ where: { status: "todo" } }));
+    const done = await watched(issues.query({ where: { status: "done" } }));
     const { id } = issues.insert({ title: "a" });
     expect(todo.seen.map(({ value }) => titles(value))).toEqual([["a"]]);
     expect(issues.row(id).getSnapshot()).toMatchObject({ isReady: true, value: { title: "a" } });
@@ -169,7 +167,8 @@ describe("a live query", () => {
     for (const team of [ann, ben]) team.onError(() => {});
     const property = fc.asyncProperty(fc.array(step, { minLength: 30, maxLength: 60 }), async (steps) => {
       for (const { isAnn, kind, n, rank, status } of steps) {
-        const [{ issues }, id] = [(isAnn ? ann : ben).tables, `r${String(n).padStart(2, "0")}`];
+        const { issues } = (isAnn ? ann : ben).tables;
+        const id = `r${String(n).padStart(2, "0")}`;
         if (kind === "upsert") void issues.upsert({ id, title: id, rank, status, labels: ["x"] });
         if (kind === "delete") void issues.delete(id);
         if (kind === "unlabel") void issues.update(id, { labels: { remove: ["x"] } });

@@ -38,7 +38,8 @@ async function scene(hasAccounts: boolean) {
     });
     return { ...app.on({ device }), device, node };
   };
-  const [ann, ben] = [await on("ann"), await on("ben")];
+  const ann = await on("ann");
+  const ben = await on("ben");
   const share = async (name: string, host = keeper) => {
     const hers = await ann.create({ name, token: host.token() });
     expect(await warningsOf(hers)).toEqual([]);
@@ -100,7 +101,8 @@ it.each([true, false])(
     for (const call of [() => his.invite(), () => his.remove(owner), () => his.setRole(owner, "reader")])
       expect(await refusalOf(call())).toBe("permission-denied ask-admin copy-store");
 
-    const [before, off] = [ben.node.entries().length, mesh.keeper("off")];
+    const before = ben.node.entries().length;
+    const off = mesh.keeper("off");
     off.start();
     const token = off.token();
     await off.stop();

@@ -28,7 +28,8 @@ describe("a stream that its client starts again, as after a change of the leadin
     const id = await issues.insert({ title: "a" });
     await ann.flush();
     const { client } = ann.store;
-    const [{ follow }, cut] = [{ ...client }, Promise.withResolvers<void>()];
+    const { follow } = { ...client };
+    const cut = Promise.withResolvers<void>();
     vi.spyOn(client, "follow").mockImplementationOnce(async function* (request, options) {
       for await (const event of follow(request, options)) {
         yield event;
@@ -68,7 +69,8 @@ describe("own writes", () => {
     await settled();
     const issue = await watched(ann.tables.issues.row(id));
     const { client } = ann.store;
-    const [{ write }, disk] = [{ ...client }, Promise.withResolvers<void>()];
+    const { write } = { ...client };
+    const disk = Promise.withResolvers<void>();
     vi.spyOn(client, "write").mockImplementation((request) => disk.promise.then(() => write(request)));
     void issue.now()!.$set({ title: "ab" });
     await ben.tables.issues.update(id, { title: "Ben's", status: "done" });

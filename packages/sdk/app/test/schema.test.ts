@@ -202,7 +202,8 @@ it("an old version of an app says that it leaves rows out", async () => {
     app: withCurrencies("EUR"),
   });
   const [ann, ben] = team.members;
-  const [status, costs] = [await watched(ben.status), await watched(ben.tables.costs.query())];
+  const status = await watched(ben.status);
+  const costs = await watched(ben.tables.costs.query());
   const id = await ann.tables.costs.insert({ currency: "USD" });
   await team.settled();
   expect([costs.now(), status.now()]).toMatchObject([

@@ -170,7 +170,8 @@ describe("in Node", () => {
   it("an app creates, joins and resumes a team in folders, over a socket", async () => {
     const root = mkdtempSync(joinPath(tmpdir(), "lattice-app-"));
     onTestFinished(() => rmSync(root, { recursive: true, force: true }));
-    const [first, second] = [{ folder: joinPath(root, "a") }, { folder: joinPath(root, "b") }];
+    const first = { folder: joinPath(root, "a") };
+    const second = { folder: joinPath(root, "b") };
     await expect(tracker.resume()).rejects.toThrow("needs a folder");
     expect(await tracker.start(first)).toBeUndefined();
     const ann = await tracker.create("tracker", first);

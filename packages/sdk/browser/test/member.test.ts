@@ -125,7 +125,8 @@ describe("the invite of a page", () => {
     network: MemoryNetwork,
     level?: { hasPeople: boolean },
   ): Promise<{ host: Started; page: Started; store: string }> {
-    const [host, page] = [await withStore(network, level), await start(network)];
+    const host = await withStore(network, level);
+    const page = await start(network);
     const { token } = await host.api.store.invite({ store: host.store, role: "owner" });
     await collect(page.page.join({ invite: token, type, name: "page" }, signal));
     return { host, page, store: host.store };
@@ -216,11 +217,9 @@ describe("a page", () => {
 
   it("passes on the node's warning when it returns while a member is away", async () => {
     const network = new MemoryNetwork();
-    const [{ api, store }, away, { page }] = [
-      await withStore(network),
-      await start(network),
-      await start(network),
-    ];
+    const { api, store } = await withStore(network);
+    const away = await start(network);
+    const { page } = await start(network);
     const join = async (who: Handlers, invite: string) =>
       (await collect(who.join({ invite, type, name: undefined }, signal))).at(-1)!.store!;
     await join(away.page, (await api.store.invite({ store })).token);

@@ -48,7 +48,8 @@ it("the leading tab passes on the whole problem of a call", async () => {
 
 it("a worker that cannot start passes on its whole problem", async () => {
   vi.spyOn(Lease, "take").mockImplementation(fail);
-  const [outside, inside] = [new EventTarget(), new EventTarget()];
+  const outside = new EventTarget();
+  const inside = new EventTarget();
   const postTo = (target: EventTarget) => (data: unknown) =>
     setImmediate(() => target.dispatchEvent(new MessageEvent("message", { data: structuredClone(data) })));
   vi.stubGlobal("DedicatedWorkerGlobalScope", {});

@@ -93,7 +93,8 @@ it.each(["openDurable", "openLazy"] as const)(
         const transaction = (): void =>
           storage.transaction((tables) => {
             for (const { table, key, value } of writes) {
-              const [bytes, name] = [Uint8Array.from(KEYS[key]!), `${table}${key}`];
+              const bytes = Uint8Array.from(KEYS[key]!);
+              const name = `${table}${key}`;
               if (value === undefined) expect(tables(table).delete(bytes)).toBe(next.delete(name));
               else tables(table).put(bytes, Uint8Array.from(next.set(name, value).get(name)!));
             }

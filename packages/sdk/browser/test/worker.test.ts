@@ -64,7 +64,8 @@ async function after<T>(ms: number, promise: Promise<T>): Promise<T | LatticeErr
 }
 
 beforeEach(() => {
-  [warned, workers] = [[], []];
+  warned = [];
+  workers = [];
   vi.useFakeTimers();
   vi.stubGlobal("navigator", {});
   vi.spyOn(console, "warn").mockImplementation((line: string) => void warned.push(line));

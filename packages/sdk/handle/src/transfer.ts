@@ -41,7 +41,8 @@ export async function download(given: FileRef, { calls, store, signal, onProgres
   const count = Math.ceil(Number(file.size) / CHUNK_BYTES);
   const failed = new AbortController();
   const options = { signal: AbortSignal.any([signal, failed.signal]) };
-  let [next, doneCount] = [0, 0];
+  let next = 0;
+  let doneCount = 0;
   const readOn = async (): Promise<void> => {
     for (let index = next++; index < count; index = next++) {
       const bytes = await calls.request("readChunk", { store, file, start: index * CHUNK_BYTES }, options);

@@ -79,7 +79,8 @@ describe("a device", () => {
     part("ann");
     await put(ann, "a");
     const cancelled = new AbortController();
-    const [given, open] = [ann.confirmed(cancelled), ann.confirmed()];
+    const given = ann.confirmed(cancelled);
+    const open = ann.confirmed();
     cancelled.abort();
     await expect(given).rejects.toMatchObject({ code: "cancelled" });
     const statuses = ann.watchStatus();
@@ -91,7 +92,8 @@ describe("a device", () => {
 
   it("signs out only if nothing is lost, and is somebody else afterwards", async () => {
     const { ann, ben, devices, part, join, settled } = await team("ann", "ben");
-    const [device, key] = [devices[1]!, await keyOf(ben)];
+    const device = devices[1]!;
+    const key = await keyOf(ben);
     part("ben");
     await put(ben, "b");
     await expect(device.signOut()).rejects.toThrow(/may exist only on this device: a member must be online/);

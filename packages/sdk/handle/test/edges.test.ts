@@ -78,7 +78,8 @@ const named: Edge = async (mesh, who, name, request) => {
 
 async function story(edge: Edge, isKeeperUp: boolean) {
   await using mesh = new Mesh();
-  const [keeper, second] = [mesh.keeper(), mesh.keeper("second")];
+  const keeper = mesh.keeper();
+  const second = mesh.keeper("second");
   for (const each of [keeper, second]) each.start();
   const names = ["ann", "phone", "tablet", "ben", "cara", "dan", "desk"];
   for (const name of names) {
@@ -192,7 +193,8 @@ const DOWN = {
 it.each(Object.entries({ up: UP, down: DOWN }))(
   "the command and apps find the same facts while the keeper is %s",
   async (state, expected) => {
-    const [ofCommand, ofApps] = [await story(command, state === "up"), await story(named, state === "up")];
+    const ofCommand = await story(command, state === "up");
+    const ofApps = await story(named, state === "up");
     expect(Object.keys(ofApps.facts)).toEqual(expect.arrayContaining(Object.keys(OPERATIONS)));
     expect(ofApps.codes).toEqual(expected);
     // An edge may choose whether an invite that nobody else knows of is an error or a warning.
@@ -216,7 +218,9 @@ it.each(Object.entries(OPERATIONS))("%s agrees with its message", (name, { kind,
 
 it("promises the keeper only for an invite that it has, and its advice lets the newcomer in", async () => {
   await using mesh = new Mesh();
-  const [keeper, ann, ben] = [mesh.keeper(), mesh.device("ann"), mesh.device("ben")];
+  const keeper = mesh.keeper();
+  const ann = mesh.device("ann");
+  const ben = mesh.device("ben");
   keeper.start();
   await Promise.all([ann.start(), ben.start()]);
   await ann.client.node.createTeam({ name: "flat", keeper: keeper.token() });

@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
 import { assertMember } from "../src/host/members.ts";
 
-const [root, child] = [{}, {}] as never[];
+const root = {} as never;
+const child = {} as never;
 
 /** A member has told this node, without proof, that it was removed. */
 function refusedNode(live: unknown[]): never {

@@ -8,7 +8,8 @@ async function rolesAt(handle: Notes): Promise<Record<string, string | undefined
 
 /** The members that have confirmed the writes of `handle`, each with the sequence number. */
 async function heldBy(handle: Notes): Promise<Record<string, number | undefined>> {
-  const [members, own] = [await handle.members(), await keyOf(handle)];
+  const members = await handle.members();
+  const own = await keyOf(handle);
   const holdings = await first(handle.watchHoldings());
   return Object.fromEntries(
     holdings.map(({ member, seqs }) => [members.find(({ key }) => key === member)!.name, seqs[own]]),
@@ -101,7 +102,8 @@ describe("the holdings", () => {
     await settled();
     const file = await ann.uploadFile(new Blob(["content"]));
     await ann.client.put({ key: utf8("file"), file });
-    const [annsKey, bensKey] = [await keyOf(ann), await keyOf(ben)];
+    const annsKey = await keyOf(ann);
+    const bensKey = await keyOf(ben);
     const before = (await heldBy(ann))["ben"]!;
     const holdings = ann.watchHoldings();
     while ((await holdings.next()).value![0]!.seqs[annsKey] === before);

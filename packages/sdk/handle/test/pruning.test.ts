@@ -119,7 +119,8 @@ describe("during switches", () => {
     await put(anns, "secret");
     await settled();
     const changes = record(mapOf(bens.client).watch());
-    const [members, holdings] = [record(bens.watchMembers()), record(bens.watchHoldings())];
+    const members = record(bens.watchMembers());
+    const holdings = record(bens.watchHoldings());
     const statuses = record(bens.watchStatus());
     await until(() => expect(changes.values).toMatchObject([{ key: "secret", value: "v" }]));
     part("ben");

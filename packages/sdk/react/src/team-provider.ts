@@ -79,7 +79,8 @@ export interface Joining {
  */
 export function TeamProvider<Schema extends AppSchema>(props: TeamProviderProps<Schema>): ReactElement {
   const { options = {}, fallback, noTeam = createElement(AskForInvite), asksToJoin, children } = props;
-  const [app, given] = [props.app as App | undefined, props.team as Team | undefined];
+  const app = props.app as App | undefined;
+  const given = props.team as Team | undefined;
   if ((app === undefined) === (given === undefined))
     throw new LatticeError("invalid-argument", "<TeamProvider> needs either app={app} or team={team}");
   const [session] = useState(() => new TeamSession());

@@ -77,7 +77,8 @@ export class TeamSession {
     };
     // React Native has a `window` too, but without events.
     const page = "document" in globalThis ? window : undefined;
-    [this.#wanted, this.#onError] = [target, onError];
+    this.#wanted = target;
+    this.#onError = onError;
     this.#set({ invite: peekInvite() });
     page?.addEventListener("hashchange", onHashChange);
     void this.#enqueue(target, () => this.#adjust());

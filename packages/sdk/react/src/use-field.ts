@@ -88,7 +88,8 @@ function useRowToBe(table: Table | undefined, id: string): Editable<object> | un
 
 function useFieldOf(row: Editable<object> | undefined, name: string): FieldProps {
   const value = row && (Reflect.get(row, name) as string | number | null | undefined);
-  const [place, stored] = [JSON.stringify([row?.id, name]), String(value ?? "")];
+  const place = JSON.stringify([row?.id, name]);
+  const stored = String(value ?? "");
   const [last, setDraft] = useState<Draft>();
   const draft = last && stillValid(last, { place, stored });
   if (draft !== last) setDraft(draft);
@@ -100,7 +101,8 @@ function useFieldOf(row: Editable<object> | undefined, name: string): FieldProps
     value: text,
     "aria-invalid": draft?.error !== undefined,
     onChange({ currentTarget: { value: typed, type } }) {
-      const [seen, isComposing] = [draft?.seen ?? row, draft?.isComposing ?? false];
+      const seen = draft?.seen ?? row;
+      const isComposing = draft?.isComposing ?? false;
       const isNumber = typeof value === "number" || type === "number" || type === "range";
       const error = seen && save(seen, name, meaningsOf(typed, isNumber));
       const isHeld = isComposing || error !== undefined;
@@ -195,7 +197,8 @@ function useCaret(element: Element | undefined, text: string): void {
 /** Takes the change for one replacement between the common start and the common end. */
 function moverOf(from: string, to: string): (position: number) => number {
   const shorter = Math.min(from.length, to.length);
-  let [start, end] = [0, 0];
+  let start = 0;
+  let end = 0;
   while (start < shorter && from[start] === to[start]) start += 1;
   while (end < shorter - start && from.at(-1 - end) === to.at(-1 - end)) end += 1;
   return (position) => {

@@ -27,11 +27,13 @@ export function useFile(file: StoredFile | undefined): FileState {
 
 function useLoaded(file: StoredFile | undefined, report: ((error: unknown) => void) | undefined): FileState {
   // Each state of a row has a new object for the same file.
-  const [key, latest] = [file && `${file.hash} ${file.type}`, useLatest(file)];
+  const key = file && `${file.hash} ${file.type}`;
+  const latest = useLatest(file);
   const [shown, setShown] = useState<{ readonly key: string; readonly state: FileState }>();
   useEffect(() => {
     if (key === undefined) return undefined;
-    const [source, unmounted] = [latest.current!, new AbortController()];
+    const source = latest.current!;
+    const unmounted = new AbortController();
     const { signal } = unmounted;
     let state = LOADING;
     let retry: ReturnType<typeof setTimeout> | undefined;

@@ -19,7 +19,9 @@ export function usePresence<State, Others>(
   team: WithPresence<State, Others>,
   state?: NoInfer<State>,
 ): Others {
-  const [owner, latest, json] = [useRef(undefined), useLatest(state), JSON.stringify(state)];
+  const owner = useRef(undefined);
+  const latest = useLatest(state);
+  const json = JSON.stringify(state);
   useEffect(() => {
     if (latest.current === undefined) return undefined;
     team.setPresence(latest.current);

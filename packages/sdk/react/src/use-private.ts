@@ -36,7 +36,8 @@ function livePrivate<Schema extends AppSchema>(
     for (const listener of Array.from(listeners)) listener(next);
   };
   const adjust = async (): Promise<void> => {
-    const [before, isUsed] = [snapshot.value, stopWatching !== undefined];
+    const before = snapshot.value;
+    const isUsed = stopWatching !== undefined;
     const isWanted = isUsed && (await account.status.ready()).state === "active";
     if (isWanted && before !== undefined && before.history.getSnapshot().error === undefined) return;
     const value = isWanted ? await account.open() : undefined;

@@ -29,7 +29,8 @@ const useFakeTimers = () => vi.useFakeTimers({ toFake: ["setTimeout", "clearTime
 
 /** `seen` has the result of each render, and `errors` the codes that the provider has heard. */
 async function hookOf<Input, Result>(use: (input: Input) => Result, first: NoInfer<Input>) {
-  const [seen, errors]: [Result[], string[]] = [[], []];
+  const seen: Result[] = [];
+  const errors: string[] = [];
   const team = partOf<Team>({ id: "team", onError: () => () => {} });
   const Probe = ({ input }: { input: Input }) => seen.push(use(input)) && "shown";
   const view = (child: ReactNode) =>
@@ -58,7 +59,8 @@ describe("useRows", () => {
     useRows(table, limit === 0 ? { filter: () => true } : { limit });
 
   it("never shows the rows of the previous table", async () => {
-    const [issues, notes] = [tableOf("issue"), tableOf("note")];
+    const issues = tableOf("issue");
+    const notes = tableOf("note");
     const hook = await hookOf(use, [issues.table, 0]);
     expect([hook.give([notes.table, 1]), hook.text()]).toEqual([[], "loading"]);
     notes.lives[1]!.set({});
@@ -258,10 +260,8 @@ describe("useField", () => {
     ["xab[c]", "ab[c]"],
     ["a[b]", "xya[b]"],
   ])("moves the selection of %s to %s", async (from, to) => {
-    const [plain, range] = [
-      (text: string) => text.replaceAll(/[[\]]/g, ""),
-      (text: string) => [text.indexOf("["), text.indexOf("]") - 1],
-    ];
+    const plain = (text: string) => text.replaceAll(/[[\]]/g, "");
+    const range = (text: string) => [text.indexOf("["), text.indexOf("]") - 1];
     const { run, input } = await fieldOf(plain(from));
     [input.selectionStart, input.selectionEnd] = range(from) as [number, number];
     run(`focus ${plain(from)}, row ${plain(from)}, row ${plain(to)}, blur, row ignored`);
@@ -271,17 +271,16 @@ describe("useField", () => {
 
 describe("useText", () => {
   function textOf() {
-    const [opening, close] = [
-      Promise.withResolvers<OpenText>(),
-      vi.fn<() => Promise<void>>(() => Promise.reject(new Error("not saved"))),
-    ];
+    const opening = Promise.withResolvers<OpenText>();
+    const close = vi.fn<() => Promise<void>>(() => Promise.reject(new Error("not saved")));
     const text = partOf<OpenText>({ close });
     const field: RichText = partOf({ open: () => opening.promise });
     return { ...opening, text, close, field };
   }
 
   it("shows only the text of its present field, and closes each that it has opened", async () => {
-    const [slow, quick] = [textOf(), textOf()];
+    const slow = textOf();
+    const quick = textOf();
     const hook = await hookOf(useText, slow.field);
     hook.give(quick.field);
     for (const each of [quick, slow]) each.resolve(each.text);
@@ -332,7 +331,8 @@ describe("useFileUrl", () => {
   it("shows no URL of another file, and ignores a file that it has left", async () => {
     const hook = await hookOf(useFileUrl, undefined);
     useFakeTimers();
-    const [create, revoke] = [vi.spyOn(URL, "createObjectURL"), vi.spyOn(URL, "revokeObjectURL")];
+    const create = vi.spyOn(URL, "createObjectURL");
+    const revoke = vi.spyOn(URL, "revokeObjectURL");
     const content = async () => new Blob([]);
     const aborted: StoredFile["blob"] = ({ signal } = {}) =>
       new Promise((_, reject) => signal!.addEventListener("abort", () => reject(new Error("aborted"))));

@@ -17,7 +17,8 @@ const visit = (address: string): void => window.history.replaceState(null, "", a
 /** Ann has a team. The page runs on another device, and has her invite in its address. */
 async function invited() {
   const network = memoryDevices(["ann", "phone"], { types: [rows, kvstore] });
-  const [ann, app] = [defined.on({ device: network.devices[0] }), defined.on({ device: network.devices[1] })];
+  const ann = defined.on({ device: network.devices[0] });
+  const app = defined.on({ device: network.devices[1] });
   const team = await ann.create("flat");
   onTestFinished(() => team.close().then(() => network.close()));
   const link = await team.invite();

@@ -87,7 +87,8 @@ export async function nextTurn(): Promise<void> {
 /** A live value that the test sets. */
 export function liveOf<Value>(value: Value, isReady = true) {
   type Listener = (now: Snapshot<Value>) => void;
-  const [listeners, loading] = [new Set<Listener>(), Promise.withResolvers<Value>()];
+  const listeners = new Set<Listener>();
+  const loading = Promise.withResolvers<Value>();
   let snapshot: Snapshot<Value> = { value, isReady, error: undefined };
   const subscribe = (listener: Listener) => {
     listeners.add(listener);

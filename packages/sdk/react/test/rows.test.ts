@@ -33,7 +33,10 @@ function slowLive(value: string, loadMs: number) {
       clearTimeout(unload);
       return () => {
         if (--state.subscriberCount === 0)
-          unload = setTimeout(() => ([state.snapshot, loading] = [waiting, undefined]), 5_000);
+          unload = setTimeout(() => {
+            state.snapshot = waiting;
+            loading = undefined;
+          }, 5_000);
       };
     },
     ready: () =>
@@ -54,7 +57,8 @@ describe("useLive", () => {
   it("keeps what has loaded while a first mount waits for more, and lets go of it afterwards", async () => {
     const page = await render(null);
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-    const [first, second] = [slowLive("one", 8_000), slowLive("two", 8_000)];
+    const first = slowLive("one", 8_000);
+    const second = slowLive("two", 8_000);
     page.show(guarded(h(() => `${useLive(first.live)} ${useLive(second.live)}`)));
     expect(page.text()).toBe("loading");
     for (let seconds = 0; seconds < 18; seconds++) await act(() => vi.advanceTimersByTimeAsync(1_000));

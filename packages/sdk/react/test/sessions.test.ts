@@ -23,11 +23,9 @@ const refuse = (message: string) => () => Promise.reject(new LatticeError("unava
 let pageCount = 0;
 
 function teamOf(id: string) {
-  const [me, close, rename] = [
-    liveOf(id),
-    vi.fn<() => Promise<string>>(async () => "closed"),
-    vi.fn<() => Promise<string>>(async () => "renamed"),
-  ];
+  const me = liveOf(id);
+  const close = vi.fn<() => Promise<string>>(async () => "closed");
+  const rename = vi.fn<() => Promise<string>>(async () => "renamed");
   const errorListeners = new Set<(error: Error) => void>();
   const onError = (listener: (error: Error) => void) => {
     errorListeners.add(listener);
@@ -49,11 +47,9 @@ async function pageOf(start: Open, props: Partial<TeamProviderProps> = {}, parts
     join: vi.fn<Open>(),
     create: vi.fn<Open>(),
   };
-  const [app, errors, database] = [
-    partOf<App>({ ...calls, schema: { tables: {} }, ...parts }),
-    [] as string[],
-    `database ${pageCount++}`,
-  ];
+  const app = partOf<App>({ ...calls, schema: { tables: {} }, ...parts });
+  const errors = [] as string[];
+  const database = `database ${pageCount++}`;
   const last = {} as { joining: Joining };
   const Status = () => {
     const { isJoining, progress, error } = (last.joining = useJoin());
@@ -87,7 +83,8 @@ describe("a provider with an app", () => {
   it.each(["device", "database", "folder", "store"])(
     "opens another team when the option %s changes, but not for a new name",
     async (option) => {
-      const [first, second] = [teamOf("first"), teamOf("second")];
+      const first = teamOf("first");
+      const second = teamOf("second");
       const page = await pageOf(async () => first.team);
       expect([page.text(), await page.turn()]).toEqual(["opening", "first"]);
       page.show(page.view({ name: "Ben" }));
@@ -118,12 +115,10 @@ describe("a provider with an app", () => {
   });
 
   it("keeps its team during a join and after a failed one, and joins one at a time", async () => {
-    const [first, second, failing, working] = [
-      teamOf("first"),
-      teamOf("second"),
-      Promise.withResolvers<Team>(),
-      Promise.withResolvers<Team>(),
-    ];
+    const first = teamOf("first");
+    const second = teamOf("second");
+    const failing = Promise.withResolvers<Team>();
+    const working = Promise.withResolvers<Team>();
     const page = await pageOf(async () => first.team);
     await page.turn();
     page.join
@@ -165,7 +160,8 @@ describe("a provider with an app", () => {
   });
 
   it("drops a team that closes before its first rows, without an error", async () => {
-    const [{ team, me }, query] = [teamOf("team"), liveOf("rows", false)];
+    const { team, me } = teamOf("team");
+    const query = liveOf("rows", false);
     const app = partOf<App>({ schema: { tables: {} }, start: async () => team });
     const views = { fallback: "waiting", noTeam: "no team" };
     const page = await render(
@@ -195,7 +191,9 @@ describe("a provider with an app", () => {
   });
 
   it("drops its team after a sign-out without an error, but not for other errors or an earlier team", async () => {
-    const [first, second, query] = [teamOf("first"), teamOf("second"), liveOf("rows")];
+    const first = teamOf("first");
+    const second = teamOf("second");
+    const query = liveOf("rows");
     const page = await pageOf(async () => first.team);
     await page.turn();
     for (const error of [undefined, new LatticeError("unavailable", "offline")]) first.me.set({ error });
@@ -260,7 +258,8 @@ describe("a provider with an app", () => {
   });
 
   it("waits for the provider that it replaces, but not for one of another database", async () => {
-    const [opening, { team, close }] = [Promise.withResolvers<Team>(), teamOf("team")];
+    const opening = Promise.withResolvers<Team>();
+    const { team, close } = teamOf("team");
     const page = await pageOf(() => opening.promise);
     await page.turn();
     const other = await pageOf(async () => teamOf("other").team);
@@ -289,7 +288,8 @@ describe("a provider with an app", () => {
 
 describe("a provider with a team", () => {
   it("listens for its errors only while it has a listener, and always calls the latest", async () => {
-    const [{ team, errorListeners }, heard] = [teamOf("team"), [] as string[]];
+    const { team, errorListeners } = teamOf("team");
+    const heard = [] as string[];
     const page = await render(null);
     for (const name of [undefined, "first", "second", undefined]) {
       page.show(h(TeamProvider, { team, onError: name === undefined ? name : () => heard.push(name) }));
@@ -300,7 +300,8 @@ describe("a provider with a team", () => {
   });
 
   it("shows its fallback on a server and while children wait, and passes on the error of a closed team", async () => {
-    const [{ team }, query] = [teamOf("team"), liveOf("rows", false)];
+    const { team } = teamOf("team");
+    const query = liveOf("rows", false);
     const fallback = h(() => `waiting ${useJoin().isJoining}`);
     const view = h(
       TeamProvider,
@@ -323,7 +324,8 @@ describe("a provider with an account", () => {
   const listOf = (...ids: string[]) => ({ value: ids.map((id) => ({ id, state: "member" })) });
 
   async function accountPage(start: Open, props: object = {}) {
-    const [teams, ownTeams] = [liveOf<object[]>([]), liveOf<object[]>([])];
+    const teams = liveOf<object[]>([]);
+    const ownTeams = liveOf<object[]>([]);
     const on = vi.fn<(place: object) => object>(() => ({ teams }));
     const page = await pageOf(start, props, { schema: { tables: {}, account: {} }, on, teams: ownTeams });
     page.resume.mockImplementation(async ({ store }: { store: string }) => teamOf(store).team);

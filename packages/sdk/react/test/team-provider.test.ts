@@ -212,10 +212,8 @@ describe("TeamProvider", () => {
     expect([opens.mock.calls, joins.mock.calls]).toEqual([[], []]);
 
     const { hydrateRoot } = await import("react-dom/client");
-    const [container, onRecoverableError] = [
-      Object.assign(newContainer(), { innerHTML: html }),
-      vi.fn<(error: unknown) => void>(),
-    ];
+    const container = Object.assign(newContainer(), { innerHTML: html });
+    const onRecoverableError = vi.fn<(error: unknown) => void>();
     const root = await act(async () => hydrateRoot(container as never, view(), { onRecoverableError }));
     await until(() => expect(container.textContent).toBe("Alpha"));
     expect(onRecoverableError).not.toHaveBeenCalled();

@@ -31,7 +31,8 @@ export function serviceWorker(self: WorkerScope, { version, paths }: Build): voi
   const NETWORK_MS = 2_000;
   /** Tabs that are open since before an update still load the scripts of their own build. */
   const BUILD_COUNT_MAX = 3;
-  const [{ caches }, { scope }] = [self, self.registration];
+  const { caches } = self;
+  const { scope } = self.registration;
   const prefix = `lattice ${scope} `;
   const cacheName = prefix + version;
 

@@ -16,7 +16,8 @@ beforeEach(() => {
   root = realpathSync(mkdtempSync(join(tmpdir(), "lattice-vite-")));
   writeFileSync(join(root, "index.html"), "<p>page</p>");
   writeFileSync(join(root, "main.ts"), "export const token = import.meta.env.VITE_KEEPER_TOKEN;");
-  [lines, open] = [[], []];
+  lines = [];
+  open = [];
 });
 afterEach(async () => {
   for (const each of open) await each.close();

@@ -22,7 +22,8 @@ let servers: (ViteDevServer | PreviewServer)[] = [];
 beforeEach(() => {
   root = realpathSync(mkdtempSync(join(tmpdir(), "lattice-(vite)-")));
   writeFileSync(join(root, "index.html"), "<p>page</p>");
-  [lines, servers] = [[], []];
+  lines = [];
+  servers = [];
 });
 afterEach(async () => {
   for (const server of servers) await server.close();

@@ -16,10 +16,8 @@ export function jsonService(type: string): {
   service: ServiceClass<JsonClient>;
   payload: MessageType<{ op: string }>;
 } {
-  const [payload, value] = [
-    messageOf("Operation", { name: "op", form: "object" }),
-    messageOf("Value", { name: "value", form: "value" }),
-  ];
+  const payload = messageOf("Operation", { name: "op", form: "object" });
+  const value = messageOf("Value", { name: "value", form: "value" });
   const empty = new MessageType(`${PACKAGE}.Empty`, []);
   const about = (text: string) => ({ options: { "lattice.options.v1.summary": text } });
   const name = `Json:${type}`.replace(/[:-]+(.?)/g, (_, letter: string) => letter.toUpperCase());

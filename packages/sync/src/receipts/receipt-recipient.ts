@@ -47,7 +47,10 @@ export class ReceiptRecipient {
   }
 
   noteReceived(receipt: Receipt): void {
-    if (equalBytes(receipt.member, this.peer)) [this.isAsked, this.#peerReceipt] = [false, receipt];
+    if (equalBytes(receipt.member, this.peer)) {
+      this.isAsked = false;
+      this.#peerReceipt = receipt;
+    }
     this.#known.set(bytesKey(receipt.member), { receipt, isFromPeer: true });
   }
 

@@ -58,7 +58,8 @@ export function verifyReceipt({ member, body, signature }: Receipt, genesisHash:
 export function decodeReceipt(signed: sync.SignedReceipt): Receipt | undefined {
   if (signed.body.length > RECEIPT_BYTES_MAX || signed.signature.length !== SIGNATURE_BYTES) return undefined;
   // Copies, since a view would keep the whole frame in memory.
-  const [body, signature] = [new Uint8Array(signed.body), new Uint8Array(signed.signature)];
+  const body = new Uint8Array(signed.body);
+  const signature = new Uint8Array(signed.signature);
   try {
     const { member, copy, serial, timeMs, tips } = decodeBounded(
       sync.ReceiptBody,

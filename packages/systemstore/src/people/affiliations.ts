@@ -89,7 +89,8 @@ export class Affiliations {
   /** Whether the person's first key vouches for the key, directly or not. Anybody who has seen a ticket can get a key that it does not. */
   isConfirmed(key: Uint8Array, person: Uint8Array): boolean {
     if (this.#tickets.size === 0) return this.has(key, person);
-    const [first, found] = [bytesKey(person), new Set([bytesKey(key)])];
+    const first = bytesKey(person);
+    const found = new Set([bytesKey(key)]);
     for (const each of found) for (const voucher of this.#pairs.get(each + first) ?? []) found.add(voucher);
     return found.has(first);
   }

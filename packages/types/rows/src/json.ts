@@ -57,7 +57,9 @@ function isFinite(value: Json): boolean {
 
 /** Does not parse, because the depth at which a parser fails differs between machines. */
 function depthOf(text: string): number {
-  let [depth, deepest, isInText] = [0, 0, false];
+  let depth = 0;
+  let deepest = 0;
+  let isInText = false;
   for (let at = 0; at < text.length; at++) {
     const letter = text[at];
     if (letter === '"') isInText = !isInText;

@@ -55,10 +55,8 @@ export function allConditions(where: Where): [name: string, condition: Condition
 
 /** Replaces the authors that the conditions name. */
 export function withAuthors(where: Where, replace: (author: string) => string | string[]): Where {
-  const [author, alternatives] = [
-    where["$author"] as string | { in: string[] } | undefined,
-    alternativesIn(where),
-  ];
+  const author = where["$author"] as string | { in: string[] } | undefined;
+  const alternatives = alternativesIn(where);
   return {
     ...where,
     ...(author !== undefined && {

@@ -49,7 +49,8 @@ export function* recreate(
       const isRepeated = rows.length > 0 && rowKey(rows.at(-1)!) === rowKey(write);
       if (isRepeated || rows.length === BATCH_ROW_COUNT_MAX || bytes + rowBytes(write) > WRITE_BYTES_MAX) {
         yield opOf(rows);
-        [rows, bytes] = [[], 0];
+        rows = [];
+        bytes = 0;
       }
       rows.push(write);
       bytes += rowBytes(write);
@@ -86,7 +87,8 @@ function* mergesOf(from: Side, to: Side, warn: Warn): Iterable<RowWrite> {
 /** A file has another hash in each encrypted store. */
 function isSame(one: string, other: string): boolean {
   if (!isFile(one) || !isFile(other)) return one === other;
-  const [a, b] = [fileOf("", one), fileOf("", other)];
+  const a = fileOf("", one);
+  const b = fileOf("", other);
   return a.size === b.size && a.name === b.name;
 }
 
@@ -135,7 +137,10 @@ function split(cells: readonly CellWrite[]): CellWrite[][] {
   const parts: CellWrite[][] = [[]];
   let bytes = 0;
   for (const cell of cells) {
-    if (bytes > WRITE_BYTES_MAX / 2) [bytes, parts[parts.length]] = [0, []];
+    if (bytes > WRITE_BYTES_MAX / 2) {
+      bytes = 0;
+      parts[parts.length] = [];
+    }
     parts.at(-1)!.push(cell);
     bytes += cellBytes(cell);
   }

@@ -110,7 +110,8 @@ export const rows: StoreType<RowsClient> = defineStore({
 /** Says what a write does, for lists of activity. */
 function describe({ rows }: RowsOp): Effect[] {
   return rows.map((row) => {
-    const [action, subject] = [actionOf(row), `${shownName(row.table)}/${row.id}`];
+    const action = actionOf(row);
+    const subject = `${shownName(row.table)}/${row.id}`;
     const parts =
       action === "changed"
         ? [...new Set([...row.cells, ...row.texts].map(({ field }) => field))].filter(

@@ -139,7 +139,8 @@ test("the tips of a row leave out a deletion that an edit has outlived", async (
 describe("undo", () => {
   test("has the changes in reverse order, each with what it expects", async () => {
     const [ann] = await pair({ n: 1, k: 1 });
-    const [before, after] = [fileNamed("a", 1), fileNamed("b", 2)];
+    const before = fileNamed("a", 1);
+    const after = fileNamed("b", 2);
     await write(ann, { ...add("7"), files: [before] }, { kind: INSERT, id: "c" });
     const edit = {
       fields: { n: 2, m: 2 },
@@ -259,7 +260,8 @@ describe("a row", () => {
 });
 
 test("the size of a write is estimated from above", () => {
-  const [long, ids] = ["é".repeat(300), Array<Uint8Array>(20).fill(new Uint8Array(40))];
+  const long = "é".repeat(300);
+  const ids = Array<Uint8Array>(20).fill(new Uint8Array(40));
   const file = { ...fileNamed(long, 1), type: long };
   const cells = [{ field: long }, { element: long }, { value: long }, { file }, { supersedes: ids }].map(
     (cell) => ({ cells: [cell] }),

@@ -33,7 +33,8 @@ const cells = (...all: Partial<rowsV1.CellWrite>[]) => [
   { ...at, cells: all.map((cell) => ({ field: "f", ...cell })) },
 ];
 const jsonOf = (bytes: number) => JSON.stringify("x".repeat(bytes - 2));
-const [file, longest] = [fileNamed("a", 1), "x".repeat(FILE_LABEL_BYTES_MAX)];
+const file = fileNamed("a", 1);
+const longest = "x".repeat(FILE_LABEL_BYTES_MAX);
 
 test.each<[string, object[], boolean]>([
   ["a row twice", [at, at], false],
@@ -95,10 +96,8 @@ test("a record names each write once, and a damaged one is reported", async () =
 
 test("a row has the times of its writes, or the time of creation that an import has given it", async () => {
   const clock = (ms: number) => ({ clock: BigInt(ms) << 16n });
-  const [ann, ben] = [
-    new MemoryReplica(rows, { author: "ann", ...clock(2 ** 40 + 1) }),
-    new MemoryReplica(rows, { author: "ben", ...clock(2 ** 40 + 258) }),
-  ];
+  const ann = new MemoryReplica(rows, { author: "ann", ...clock(2 ** 40 + 1) });
+  const ben = new MemoryReplica(rows, { author: "ben", ...clock(2 ** 40 + 258) });
   ann.submit({
     rows: [
       { ...at, birth: {} },
@@ -213,7 +212,8 @@ describe("the indexes", () => {
 });
 
 test("a reply has an upper bound for its size, and only the versions that fit", () => {
-  const [ann, field] = [replica("ann"), "é".repeat(32)];
+  const ann = replica("ann");
+  const field = "é".repeat(32);
   for (const value of ["", jsonOf(1_000), jsonOf(1_001)])
     ann.submit({ rows: cells({ field, value }, { field: "g", value }) });
   const { reader } = ann.state;

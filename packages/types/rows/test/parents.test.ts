@@ -24,7 +24,8 @@ async function related(on: Replica, ...drafts: Draft[]): Promise<rowsV1.Change[]
 
 /** "c" is in "b", which is in "a". */
 async function tree(): Promise<[Replica, Replica]> {
-  const [ann, ben] = [replica("ann"), replica("ben")];
+  const ann = replica("ann");
+  const ben = replica("ben");
   await write(ben, { kind: INSERT, fields: { n: 0 } }, child("b", "a"), child("c", "b"));
   ann.pull(ben);
   return [ann, ben];
@@ -104,7 +105,8 @@ describe("deleting a parent", () => {
   });
 
   it("by an undo hides no row of others that this device has written last", async () => {
-    const [ann, ben] = [replica("ann"), replica("ben")];
+    const ann = replica("ann");
+    const ben = replica("ben");
     const undo = await related(ann, { kind: INSERT });
     await write(ann, child("early", "a"));
     await write(ben, child("b", "a"));
@@ -141,7 +143,8 @@ describe("deleting a parent", () => {
     const [ann] = await tree();
     const next = async (last: rowsV1.FollowEvent | undefined, own = relations) =>
       (await firstStep(ann, { tables: ["t"], relations: own, ...(last && { since: last.position }) }))[0]!;
-    const [start, plain] = [await next(undefined), await next(undefined, [])];
+    const start = await next(undefined);
+    const plain = await next(undefined, []);
     await related(ann, { kind: DELETE });
     const deleted = await next(start);
     expect(deleted.changes).toMatchObject([{ rows: [], deleted: ["a", "b", "c"] }]);

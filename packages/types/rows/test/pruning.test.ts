@@ -27,7 +27,8 @@ it("drops removed elements and unset values, and keeps a deleted row for a resto
 });
 
 it("explains a conflict of covered writes with their authors", async () => {
-  const [ann, ben] = [replica("ann"), replica("ben")];
+  const ann = replica("ann");
+  const ben = replica("ben");
   for (const [at, { methods }] of [ann, ben].entries())
     await methods.write({ changes: [changeOf({ ...row, kind: INSERT, fields: `{"f":${at}}` })] });
   ann.pull(ben);

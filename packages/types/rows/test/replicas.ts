@@ -15,7 +15,8 @@ export function replica(author: string): Replica {
 
 /** Two members who both have the row "a" of the table "t". */
 export async function pair(fields: object = {}): Promise<[ann: Replica, ben: Replica]> {
-  const [ann, ben] = [replica("ann"), replica("ben")];
+  const ann = replica("ann");
+  const ben = replica("ben");
   await write(ann, { kind: INSERT, fields });
   ben.pull(ann);
   return [ann, ben];

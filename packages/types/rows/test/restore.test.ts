@@ -34,7 +34,8 @@ test("values, sets, texts and deleted rows come back, and newer rows go", async 
     { id: "b", n: 2 },
     { id: "c" },
   );
-  const [past, before] = [ann.reopen(), await dumpOf(ann)];
+  const past = ann.reopen();
+  const before = await dumpOf(ann);
   await load(
     ann,
     { id: "a", n: 3, more: true, tags: ["y", "z"], note: "one 2", body: "a\nc\nd" },
@@ -59,7 +60,8 @@ test("values, sets, texts and deleted rows come back, and newer rows go", async 
 test("a row that was replaced gets its old time of creation and its text again", async () => {
   const ann = replica("ann");
   await load(ann, { id: "a", note: "old", $created: 7, $kinds: { note: "text" } });
-  const [past, before] = [ann.reopen(), await dumpOf(ann)];
+  const past = ann.reopen();
+  const before = await dumpOf(ann);
   await write(ann, { kind: DELETE });
   await write(ann, { kind: INSERT, fields: { n: 1 } });
   expect([await restore(ann, past), await dumpOf(ann)]).toEqual([["changed t/a"], before]);
@@ -70,7 +72,8 @@ test("a field that had a conflict gets the value that was shown", async () => {
   await write(ann, { fields: { n: 1 } });
   await write(ben, { fields: { n: 2 } });
   sync(ann, ben);
-  const [past, before] = [ann.reopen(), await dumpOf(ann)];
+  const past = ann.reopen();
+  const before = await dumpOf(ann);
   expect(await restore(ann, past)).toEqual(["unchanged t/a!"]);
   await write(ann, { fields: { n: 3 } });
   expect([await restore(ann, past), await dumpOf(ann)]).toEqual([["changed t/a!"], before]);
@@ -85,7 +88,8 @@ test("a conflict that the past did not have ends, although it shows the right va
       sync(ann, ben);
     };
     await writeApart(earlier);
-    const [past, before] = [ann.reopen(), await dumpOf(ann)];
+    const past = ann.reopen();
+    const before = await dumpOf(ann);
     await write(ann, { fields: { n: 3 } });
     sync(ann, ben);
     await writeApart([1, 2]);
@@ -132,7 +136,8 @@ test("many rows come back from a state in the other layout, each once", async ()
 });
 
 test("a writer restores nothing that a rule forbids", async () => {
-  const [ann, ben] = [new MemoryReplica(rows, { author: "ann", role: "admin" }), replica("ben")];
+  const ann = new MemoryReplica(rows, { author: "ann", role: "admin" });
+  const ben = replica("ben");
   await write(ann, { kind: INSERT, table: storedName("prices", "admins") });
   ben.pull(ann);
   await expect(restore(ben, replica("empty"), { dryRun: true })).rejects.toThrow("only admins");

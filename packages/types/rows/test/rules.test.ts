@@ -8,7 +8,8 @@ import { rows, rowsV1 } from "../src/index.ts";
 import { authorsId, storedName } from "../src/rules.ts";
 import { changeOf, DELETE, INSERT, select, UPSERT, write, type Replica } from "./replicas.ts";
 
-const [COSTS, PRICES] = [storedName("costs", "author"), storedName("prices", "admins")];
+const COSTS = storedName("costs", "author");
+const PRICES = storedName("prices", "admins");
 
 const member = (author: string, options?: Partial<ReplicaOptions>) =>
   new MemoryReplica(rows, { author, ...options });
@@ -19,7 +20,9 @@ async function amountsOf(on: Replica, table = COSTS): Promise<unknown[]> {
 
 /** Ben has entered 60, and the others have that. */
 async function team() {
-  const [ann, ben, cara] = [member("ann", { role: "admin" }), member("ben"), member("cara")];
+  const ann = member("ann", { role: "admin" });
+  const ben = member("ben");
+  const cara = member("cara");
   const cost = { table: COSTS, id: authorsId(toHex(ben.author), "taxi") };
   await write(ben, { ...cost, kind: INSERT, fields: { amount: 60 } });
   for (const other of [ann, cara]) other.pull(ben);
@@ -82,7 +85,8 @@ describe("under the rule author", () => {
 });
 
 test("people name a rule with @, and their rows get ids that name them", async () => {
-  const [ann, ben] = [member("ann", { role: "admin" }), member("ben")];
+  const ann = member("ann", { role: "admin" });
+  const ben = member("ben");
   const fields = '{"amount":5}';
   const { id } = await ben.methods.insert({ table: "costs@author", fields, new: true });
   expect(id).toMatch(new RegExp(`^${toHex(ben.author).slice(0, 32)}-`));
@@ -104,7 +108,8 @@ test("people name a rule with @, and their rows get ids that name them", async (
 });
 
 test("a writer cannot take the name of a table with a rule first", async () => {
-  const [ann, old] = [member("ann", { role: "admin" }), member("old", { schema: 1 })];
+  const ann = member("ann", { role: "admin" });
+  const old = member("old", { schema: 1 });
   await write(old, { kind: INSERT, table: "prices@admins" });
   ann.pull(old);
   await ann.methods.insert({ table: "prices@admins", fields: '{"amount":5}', new: true });

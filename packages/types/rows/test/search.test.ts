@@ -149,7 +149,10 @@ test.each<[string, [query: Query, ids: string, rowCount: number][]]>([
   const results = [];
   for (const [query] of cases) {
     const { ids, take } = readerOf(ann);
-    const [first, { scanned }, second, counts] = [await ids(query), take(), await ids(query), take()];
+    const first = await ids(query);
+const { scanned } = take();
+const second = await ids(query);
+const counts = take();
     expect([query, second, scanned, counts.scanned]).toEqual([query, first, 70, 0]);
     results.push([query, first, counts.rows]);
   }
@@ -343,7 +346,8 @@ describe("a search through large rows", () => {
   }
 
   test("pauses, and can be cancelled then", async () => {
-    const [ann, stop] = [await largeRows(), new AbortController()];
+    const ann = await largeRows();
+    const stop = new AbortController();
     const { count, take } = readerOf(ann);
     expect([await count({ text: { contains: "x" } }), take().pauses > 0]).toEqual([7, true]);
     expect(await readerOf(ann, () => stop.abort()).ids({ orderBy: "n" }, 9, stop.signal)).toBe("00 01");

@@ -80,7 +80,8 @@ describe("a step", () => {
   });
 
   test("ignores the events of a write that it has shown, and is a gap if the log has lost its position", () => {
-    let [now, ops]: [number, object[] | undefined] = [0, []];
+    let now: number = 0;
+    let ops: object[] | undefined = [];
     const trail = new Trail(partOf<Context>({ position: () => Uint8Array.of(now), opsSince: () => ops }));
     const advance = (to: number) =>
       trail
@@ -92,13 +93,15 @@ describe("a step", () => {
     expect([advance(2), advance(3)]).toEqual([[], []]);
     now = 4;
     expect(advance(4)).toEqual(["4"]);
-    [now, ops] = [6, undefined];
+    now = 6;
+    ops = undefined;
     expect(advance(5)).toBeUndefined();
   });
 
   test.each([false, true])("is a gap if its rows are too large (deleted: %s)", async (isDeleted) => {
     const ann = replica("ann");
-    const [since, value] = [ann.position(), JSON.stringify("x".repeat(VALUE_BYTES_MAX - 2))];
+    const since = ann.position();
+    const value = JSON.stringify("x".repeat(VALUE_BYTES_MAX - 2));
     for (const row of rowsOf(32, "t"))
       ann.submit({ rows: [{ ...row, isDeleted, cells: [{ field: "f", value }] }] });
     expect(await firstStep(ann, { tables: ["t"], since })).toMatchObject([{ isFirst: true, isGap: true }]);
@@ -111,7 +114,8 @@ describe("a stream", () => {
     request: object,
     pause: (stop: AbortController) => unknown = () => {},
   ) {
-    const [stop, events] = [new AbortController(), [] as rowsV1.FollowEvent[]];
+    const stop = new AbortController();
+    const events = [] as rowsV1.FollowEvent[];
     const context = { ...on.streamContext(), pause: async () => void (await pause(stop)) };
     for await (const event of follow(context, rowsV1.FollowRequest.create(request), stop.signal))
       if (events.push(event) && event.position.length > 0) break;

@@ -31,7 +31,8 @@ async function bodyOf(on: Replica, id = "a"): Promise<unknown> {
 
 test("editors merge their letters and see cursors, and an edit beside a deletion keeps the row", async () => {
   const [ann, ben] = await pair({ title: "a" });
-  const [first, second] = [await open(ann), await open(ann)];
+  const first = await open(ann);
+  const second = await open(ann);
   await type(first, "Hello");
   first.awareness.setLocalState({ name: "Ann" });
   await until(() =>

@@ -21,7 +21,8 @@ async function snapshotOf(store: Rows): Promise<Uint8Array[]> {
 }
 
 async function switched(device: Device, store: Rows, parts: readonly Uint8Array[]): Promise<Rows> {
-  const [genesis, name] = [logOf(store)[0]!, sha256(parts[0]!)];
+  const genesis = logOf(store)[0]!;
+  const name = sha256(parts[0]!);
   const { type, outerRoles: roles, author: self } = store;
   const source = copiedSnapshot({ name, snapshot: name }, (index) => parts[index]!);
   const live = { store, close: () => store.close() };
@@ -55,7 +56,8 @@ test("rows keep their conflicts and authors, all members agree, and snapshots sh
   });
   await ben.methods.update({ table: "t", id: "a", fields: '{"title":"Ben"}' });
   await syncStores(ann, ben);
-  const [before, old] = [await listOf(ann), await snapshotOf(ann)];
+  const before = await listOf(ann);
+  const old = await snapshotOf(ann);
   expect(before[0]!.conflicts).toHaveLength(1);
 
   ben = await switched(bensDevice, ben, old);
@@ -78,7 +80,8 @@ test("rows keep their conflicts and authors, all members agree, and snapshots sh
 
 test("a search finds the right rows after a cut, a late key, a rollback and an erasure", async () => {
   const annsDevice = await Device.found("ann", { isEncrypted: true });
-  const [bensDevice, carasDevice] = [await annsDevice.admit("ben"), await annsDevice.admit("cara")];
+  const bensDevice = await annsDevice.admit("ben");
+  const carasDevice = await annsDevice.admit("cara");
   const ann = await annsDevice.createChild(rows, { windowMs: 60_000 });
   const put = (on: Rows, id: string, title: string) =>
     on.methods.write({ changes: [changeOf({ kind: UPSERT, id, fields: { title } })] });
@@ -93,7 +96,8 @@ test("a search finds the right rows after a cut, a late key, a rollback and an e
     return (await on.methods.list({ table: "t", where })).rows.map(({ id }) => id).join();
   };
   await put(ann, "a", "needle");
-  const [ben, cara] = [await copyOn(bensDevice), await copyOn(carasDevice)];
+  const ben = await copyOn(bensDevice);
+  const cara = await copyOn(carasDevice);
   await put(cara, "a", "hay");
   await annsDevice.pull(carasDevice);
   await bensDevice.pull(annsDevice);

@@ -76,7 +76,8 @@ it("keeps a cursor until the last stream of its editor ends", async () => {
 });
 
 it("shows its cursor again if its client continues the stream in another tab", async () => {
-  const [first, second] = [replicaOf("ann"), replicaOf("ann")];
+  const first = replicaOf("ann");
+  const second = replicaOf("ann");
   const takeover = new AbortController();
   const client: Client = {
     ...first.methods,
@@ -113,7 +114,8 @@ it("saves its edits and leaves when its page is hidden, and returns with the pag
 
 it("lets another provider pass on that an editor has left", async () => {
   const { methods } = replicaOf("ann");
-  const [viewer, other] = [editorOn(methods), editorOn(methods, undefined, { name: "other" })];
+  const viewer = editorOn(methods);
+  const other = editorOn(methods, undefined, { name: "other" });
   bridge(viewer.awareness, other.awareness);
   const one = editorOn(methods, "one");
   await until(() => expect(usersOf(other)).toEqual(["one"]));
@@ -124,7 +126,8 @@ it("lets another provider pass on that an editor has left", async () => {
 
 it("sends the true clock, so that it does not hide a later state from another provider", async () => {
   const { methods } = replicaOf("ann");
-  const [viewer, one] = [editorOn(methods), editorOn(methods, "old")];
+  const viewer = editorOn(methods);
+  const one = editorOn(methods, "old");
   await until(() => expect(usersOf(viewer)).toEqual(["old"]));
   one.awareness.setLocalStateField("user", "new");
   applyAwarenessUpdate(viewer.awareness, encodeAwarenessUpdate(one.awareness, [one.doc.clientID]), "bridge");
@@ -135,7 +138,8 @@ it("sends the true clock, so that it does not hide a later state from another pr
 
 it("keeps an editor that only another provider has lost", async () => {
   const { methods } = replicaOf("ann");
-  const [viewer, one] = [editorOn(methods), editorOn(methods, "one")];
+  const viewer = editorOn(methods);
+  const one = editorOn(methods, "one");
   await until(() => expect(usersOf(viewer)).toEqual(["one"]));
   removeAwarenessStates(viewer.awareness, [one.doc.clientID], "bridge");
   await until(() => expect(usersOf(viewer)).toEqual(["one"]));
@@ -201,7 +205,8 @@ it("follows the new clientID of a subdocument that is loaded again", async () =>
   first.doc.getText("text").insert(0, "mine");
   await first.flush();
   first.doc.destroy();
-  const [viewer, again] = [editorOn(methods), editorOn(methods, "one", { doc: pages.get("page")! })];
+  const viewer = editorOn(methods);
+  const again = editorOn(methods, "one", { doc: pages.get("page")! });
   await again.whenSynced;
   const { clientID } = again.doc;
   expect(clientID).not.toBe(first.doc.clientID);

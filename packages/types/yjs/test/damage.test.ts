@@ -7,7 +7,8 @@ import { encodeUpdate } from "../src/update.ts";
 import { docOn, name, replicaOf, rowCount, textOn, updateOf, type Replica } from "./replicas.ts";
 
 const numRuns = effort(100, 1_000);
-const [ANN, EVE] = [1, 2];
+const ANN = 1;
+const EVE = 2;
 
 const BETWEEN_TWO_TYPES = Uint8Array.of(1, 1, 2, 0, 196, 1, 0, 1, 6, 2, 97, 98, 0);
 const AT_THE_SAME_ID = Uint8Array.of(1, 1, 2, 0, 4, 1, 4, 116, 101, 120, 116, 2, 97, 98, 0);

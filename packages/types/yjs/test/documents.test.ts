@@ -20,7 +20,8 @@ it("appends and inserts by characters, and merges concurrent edits", async () =>
 });
 
 it("recreates a document without its deleted text", async () => {
-  const [ann, copy] = [replicaOf("ann"), replicaOf("copy")];
+  const ann = replicaOf("ann");
+  const copy = replicaOf("copy");
   const doc = new Y.Doc();
   doc.getText("body").insert(0, "pin: SECRET");
   await ann.methods.push({ name, update: Y.encodeStateAsUpdate(doc) });
@@ -77,7 +78,8 @@ describe("a snapshot", () => {
   });
 
   it("spares the first part of a large update whose rest is on its way", async () => {
-    const [ann, bob] = [replicaOf("ann"), replicaOf("bob")];
+    const ann = replicaOf("ann");
+    const bob = replicaOf("bob");
     await ann.methods.append({ name, text: LARGE });
     bob.apply(ann.log[0]!);
     await bob.methods.compact({ name });

@@ -96,7 +96,8 @@ it("merges the edits of its window into one small write, which flush does not wa
 
 it("carries a paste that is larger than a write", async () => {
   const store = replicaOf("ann");
-  const [one, two] = [editorOn(store), editorOn(store)];
+  const one = editorOn(store);
+  const two = editorOn(store);
   await two.provider.whenSynced;
   one.text.insert(0, "ä".repeat(700_000));
   await until(() => expect(two.text.length).toBe(700_000));
@@ -154,7 +155,8 @@ it.each(["permission-denied", "disk-full"] as const)("reports %s, and keeps the 
 
 it("sends its last edits when it is destroyed, and rejects a flush that cannot end", async () => {
   const store = replicaOf("ann");
-  const [online, offline] = [editorOn(store), editorOn(store, { connect: false })];
+  const online = editorOn(store);
+  const offline = editorOn(store, { connect: false });
   await online.provider.whenSynced;
   online.text.insert(0, "last");
   const flushing = offline.provider.flush();
@@ -187,7 +189,8 @@ it("does not bring back what a revocation has cut", async () => {
 
 it("shows the cursors of those who are connected, and ignores damaged ones", async () => {
   const store = replicaOf("ann");
-  const [one, two] = [editorOn(store).provider, editorOn(store).provider];
+  const one = editorOn(store).provider;
+  const two = editorOn(store).provider;
   const seen = () => two.awareness.getStates().get(one.doc.clientID);
   store.presence.receive(replicaOf("eve").author, "1", Uint8Array.of(255));
   one.awareness.setLocalStateField("user", "one");

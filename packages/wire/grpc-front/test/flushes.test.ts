@@ -7,10 +7,8 @@ const tick = () => new Promise((resolve) => process.nextTick(resolve));
 it("the first output of a turn leaves at once, and later output together at its end", async () => {
   const written: string[] = [];
   const flushes = new Flushes<{ name: string; isDirty: boolean }>(({ name }) => written.push(name) < 0);
-  const [a, b] = [
-    { name: "a", isDirty: false },
-    { name: "b", isDirty: false },
-  ];
+  const a = { name: "a", isDirty: false };
+  const b = { name: "b", isDirty: false };
   for (const connection of [a, b, a]) flushes.schedule(connection);
   await tick();
   expect(written.splice(0)).toEqual(["a", "b"]);

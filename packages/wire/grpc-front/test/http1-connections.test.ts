@@ -82,7 +82,10 @@ test("pipelined requests are answered in order, and too many end the connection"
 test("silent, slow and idle connections time out, but a running request does not", async () => {
   useFakeTimeouts();
   const dial = await listening();
-  const [silent, slow, idle, busy] = [await dial(), await dial(), await dial(), await dial()];
+  const silent = await dial();
+  const slow = await dial();
+  const idle = await dial();
+  const busy = await dial();
   const closed = (): boolean[] => [silent, slow, idle, busy].map(([, accepted]) => accepted.destroyed);
   slow[0].write("GET / HTTP/1.1\r\nho");
   idle[0].write(get("/"));

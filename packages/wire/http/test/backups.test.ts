@@ -30,7 +30,8 @@ function exporting(missing: string[] = []): Promise<Served> {
 
 test("a backup is fetched once, with a cookie alone as WebKit does", async () => {
   const served = await exporting();
-  const [path, cookie] = [await begin(served), await served.cookie()];
+  const path = await begin(served);
+  const cookie = await served.cookie();
   await until(async () => expect(await statusOf(served, path)).toMatchObject({ state: "ready" }));
   const file = (sent: object) => served.ask(`${path}/file`, { headers: { ...sent } });
   expect((await file({})).status).toBe(401);

@@ -198,7 +198,8 @@ describe("an error", () => {
 
 describe("a timeout or cancellation", () => {
   test("of the client also ends the call on the node", async () => {
-    const [begun, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const begun = Promise.withResolvers<void>();
+    const ended = Promise.withResolvers<void>();
     const served = await serve({
       node: {
         getStatus: async (_, { signal }) => {

@@ -207,7 +207,8 @@ describe("the cookie", () => {
   });
 
   test("is rejected if it is from another node or has another name", async () => {
-    const [served, other] = [await serve(node), await serve(node, { token: "y".repeat(43) })];
+    const served = await serve(node);
+    const other = await serve(node, { token: "y".repeat(43) });
     const value = (await other.cookie()).split("=")[1]!;
     const headers = { "sec-fetch-site": "same-origin" };
     const cookie = `lattice-${served.server.port}=${value}`;

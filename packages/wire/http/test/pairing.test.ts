@@ -42,7 +42,8 @@ function setUp() {
 
 test("a device stays paired while it visits, and not after a long absence", () => {
   const { world, devices } = setUp();
-  const [active, absent] = [devices.add("phone"), devices.add("tablet")];
+  const active = devices.add("phone");
+  const absent = devices.add("tablet");
   world.nowMs += COOKIE_S * 1000;
   const visit = () =>
     devices.admit(devices.find(active)!, new ServerResponse(new IncomingMessage(new Socket())));

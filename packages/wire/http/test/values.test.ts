@@ -78,7 +78,8 @@ describe("a value", () => {
 
   test("says whether its key has a conflict", async () => {
     const notes = await Notes.open();
-    const [one, two] = [notes.write("k", Buffer.from("1")), notes.write("k", Buffer.from("2"))];
+    const one = notes.write("k", Buffer.from("1"));
+    const two = notes.write("k", Buffer.from("2"));
     notes.heads.set("k", [one]);
     expect((await notes.ask("k")).headers["lattice-conflict"]).toBeUndefined();
     notes.heads.set("k", [two, one]);

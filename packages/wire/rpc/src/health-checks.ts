@@ -116,7 +116,8 @@ function* ofOwners({ isRoot, peers }: StoreFacts): Iterable<Finding> {
   const people = [...Map.groupBy(owners, ({ peer, person }) => toHex(person?.id ?? peer)).values()];
   for (const [owner, second] of people) {
     if (owner === undefined || second !== undefined || owner.person?.hasPhrase === true) continue;
-    const [label, addDevice] = [labelOf(owner), advice("add-device", "add a device")];
+    const label = labelOf(owner);
+    const addDevice = advice("add-device", "add a device");
     const addOwner = advice("add-owner", "make a second member an owner");
     if (people.length === 1)
       yield {

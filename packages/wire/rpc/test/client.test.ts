@@ -45,7 +45,8 @@ describe.each(WAYS)("a client $way", ({ clientOf }) => {
   });
 
   test("advises a retry after a timeout only if nothing can have been written", async () => {
-    const [write, read] = [stubborn(), stubborn()];
+    const write = stubborn();
+    const read = stubborn();
     const client = await clientOf({ store: { create: write.run, list: read.run } });
     const late = new AbortController();
     const { signal } = late;

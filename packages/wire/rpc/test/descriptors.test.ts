@@ -83,7 +83,8 @@ describe.each(NAMED)("the descriptors of %s", (_, service) => {
         const property = fc.property(messageArbitrary(type), (message) => {
           const bytes = type.toBinary(message);
           expect(Buffer.compare(again.toBinary(again.create(message)), bytes)).toBe(0);
-          const [decoded, decodedAgain] = [type.fromBinary(bytes), again.fromBinary(bytes)];
+          const decoded = type.fromBinary(bytes);
+          const decodedAgain = again.fromBinary(bytes);
           expect({ ...decodedAgain }).toEqual({ ...decoded });
           expect(again.toJson(decodedAgain)).toEqual(type.toJson(decoded));
         });

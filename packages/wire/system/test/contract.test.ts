@@ -31,7 +31,8 @@ describe("the machine", () => {
   });
 
   it("quotes a path so that its shell passes it on unchanged", () => {
-    const [script, word] = [newPath("print it.js"), newPath("Ann's files & more")];
+    const script = newPath("print it.js");
+    const word = newPath("Ann's files & more");
     writeFileSync(script, "require('fs').writeFileSync(__filename, process.argv[2])");
     spawnSync([process.execPath, script, word].map(system.quote).join(" "), { shell: true });
     expect(readFileSync(script, "utf8")).toBe(word);
@@ -103,7 +104,8 @@ describe("disks", () => {
   });
 
   it("replace a file as soon as its reader has closed it", async () => {
-    const [from, to] = [newPath(), newPath()];
+    const from = newPath();
+    const to = newPath();
     writeFileSync(from, "new");
     const reader = system.openPrivate(to, "update");
     const renaming = system.renameInBackground(from, to);
@@ -116,7 +118,8 @@ describe("disks", () => {
 describe("locks", () => {
   it("belong to one descriptor until it is closed, and let others read and write", () => {
     const path = newPath();
-    const [first, second] = [system.openPrivate(path, "update"), opened(path)];
+    const first = system.openPrivate(path, "update");
+    const second = opened(path);
     expect([system.lockFile(first), system.lockFile(second)]).toEqual([true, false]);
     writeSync(second, "text");
     expect(readFileSync(path, "utf8")).toBe("text");

@@ -32,7 +32,8 @@ it("a lock file whose key another database has is replaced", () => {
 
 it("the semaphores that a killed process has left are used again", () => {
   const lock = newLock();
-  const [left, start] = [claimed(lock), Buffer.alloc(100)];
+  const left = claimed(lock);
+  const start = Buffer.alloc(100);
   start.writeUInt32LE(0xbeefc0de, 0);
   start.writeInt32LE(left, 20);
   writeFileSync(lock, start);

@@ -13,7 +13,8 @@ export function unwatchedWrites(
   const byRevision = Map.groupBy(answered, ({ result }) => result!.revision);
   const revisions = [...byRevision.keys()].sort((a, b) => a - b);
   const writes: RecordedOperation[] = [];
-  let [revision, calledAt] = [2, 0];
+  let revision = 2;
+  let calledAt = 0;
   for (const next of revisions) {
     const operations = byRevision.get(next)!;
     // A write comes after all calls that saw an earlier revision, and before all answers with its own or a later one.

@@ -5,7 +5,8 @@ import type { Draw } from "./fault.ts";
 
 /** Marks the member as busy. */
 export async function takeTarget(world: ChaosWorld, draw: Draw): Promise<MemberProcess | undefined> {
-  const [coin, at] = [draw.pick(2), draw.pick(60)];
+  const coin = draw.pick(2);
+  const at = draw.pick(60);
   const leader = coin === 0 ? await world.cluster.maybeLeader() : undefined;
   const free = world.members.filter(({ name, isRunning }) => isRunning && !world.busy.has(name));
   const target = leader !== undefined && free.includes(leader) ? leader : free[at % Math.max(1, free.length)];

@@ -56,7 +56,8 @@ export async function runWorkload(options: WorkloadOptions): Promise<void> {
   function two(): Promise<boolean> {
     const first = below(KEY_COUNT - 1);
     const keys = [`chaos/key-${first}`, `chaos/key-${first + 1}`];
-    const [readFirst, thenWrite] = [keys.map((of) => ({ type: "get", key: of }) as const), keys.map(write)];
+    const readFirst = keys.map((of) => ({ type: "get", key: of }) as const);
+    const thenWrite = keys.map(write);
     return client.txn({ compares: [], success: [...readFirst, ...thenWrite], failure: [] });
   }
 

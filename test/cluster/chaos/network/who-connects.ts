@@ -15,7 +15,8 @@ export function ownerOfConnection(
 }
 
 function inodeOf(localPort: number, remotePort: number): string | undefined {
-  const [local, remote] = [hex(localPort), hex(remotePort)];
+  const local = hex(localPort);
+  const remote = hex(remotePort);
   for (const table of ["/proc/net/tcp", "/proc/net/tcp6"]) {
     for (const line of readFileSync(table, "utf8").split("\n").slice(1)) {
       const fields = line.trim().split(/\s+/);

@@ -31,7 +31,8 @@ async function transactions(): Promise<void> {
       .then(client.put("n/a").value(to), client.get("n/a"))
       .else(client.get("n/a"))
       .commit();
-  const [done, refused] = [await swap("1", "2"), await swap("1", "3")];
+  const done = await swap("1", "2");
+  const refused = await swap("1", "3");
   tell("swap", [done.succeeded, done.responses.length, refused.succeeded]);
   tell("after", await client.get("n/a").string());
   const counted = await client.stm().transact(async (tx) => {

@@ -79,7 +79,8 @@ async function snapshot(side: Side): Promise<void> {
 }
 
 async function moveLeader(side: Side): Promise<void> {
-  const [first, second] = [await side.idOf("n1"), await side.idOf("n2")];
+  const first = await side.idOf("n1");
+  const second = await side.idOf("n2");
   const at = side.addresses;
   await side.run(["move-leader", second], { at: [at[2]!] });
   await side.run(["move-leader", second], { at });

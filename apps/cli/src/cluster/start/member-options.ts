@@ -42,7 +42,8 @@ function identityOf(settings: Settings): Pick<ClusterMemberOptions, "name" | "da
 
 /** Loads store types only if an option mentions them. */
 async function storesOf(settings: Settings): Promise<Pick<ClusterMemberOptions, "storeTypes" | "stores">> {
-  const [wanted, modules] = [settings.values("store"), settings.values("types")];
+  const wanted = settings.values("store");
+  const modules = settings.values("types");
   if (wanted.length + modules.length === 0) return {};
   const { loadStoreTypes, clusterStoreTypes } = await import("@lattice/runtime/offered-types");
   const storeTypes = [...clusterStoreTypes, ...(await loadStoreTypes(modules))];

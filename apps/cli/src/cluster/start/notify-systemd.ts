@@ -18,7 +18,8 @@ export function notifySystemd(path: string): void {
   const sendTo = library.func(
     "long sendto(int fd, const void *data, size_t bytes, int flags, const void *address, uint32_t addressBytes)",
   );
-  const [message, address] = [Buffer.from("READY=1"), addressOf(path)];
+  const message = Buffer.from("READY=1");
+  const address = addressOf(path);
   const fd = socket(AF_UNIX, SOCK_DGRAM, 0) as number;
   if (fd < 0) throw new Error(`error ${errno()}`);
   try {

@@ -78,7 +78,8 @@ function advertised(
 
 function beginning(settings: Settings, { name, advertise }: { name: string; advertise: string }): Beginning {
   const token = settings.value("token") ?? settings.value("initial-cluster-token");
-  const [initial, join] = [settings.value("initial"), settings.value("join")];
+  const initial = settings.value("initial");
+  const join = settings.value("join");
   const isListed = settings.value("initial-cluster") !== undefined;
   if (initial !== undefined || join !== undefined || !(settings.isLikeEtcd || isListed)) {
     return {

@@ -43,7 +43,8 @@ export async function peerTls(settings: Settings): Promise<PeerEndpoint["tls"]> 
 }
 
 function readPair(settings: Settings, prefix: string): (KeyPair & { renewed: () => KeyPair }) | undefined {
-  const [cert, key] = [readPem(settings, `${prefix}cert-file`), readPem(settings, `${prefix}key-file`)];
+  const cert = readPem(settings, `${prefix}cert-file`);
+  const key = readPem(settings, `${prefix}key-file`);
   if (cert !== undefined && key !== undefined) {
     const paths = { cert: settings.value(`${prefix}cert-file`)!, key: settings.value(`${prefix}key-file`)! };
     return { cert, key, renewed: renewedPair({ cert, key }, paths) };
@@ -71,9 +72,11 @@ type Admits = (certificate: X509Certificate | undefined) => boolean;
  * names are allowed.
  */
 function allowedNames(settings: Settings, side: "client" | "peer"): Admits | undefined {
-  const [byName, byHost] = [`${side}-cert-allowed-cn`, `${side}-cert-allowed-hostname`];
+  const byName = `${side}-cert-allowed-cn`;
+  const byHost = `${side}-cert-allowed-hostname`;
   settings.refuseBoth(byName, byHost);
-  const [names, hosts] = [settings.list(byName), settings.list(byHost)];
+  const names = settings.list(byName);
+  const hosts = settings.list(byHost);
   if (names.length + hosts.length === 0) return undefined;
   const ca = side === "peer" ? "peer-trusted-ca-file" : "trusted-ca-file";
   if (settings.value(ca) === undefined) {

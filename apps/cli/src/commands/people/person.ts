@@ -73,7 +73,8 @@ export const personCommands: readonly Command[] = [
 ];
 
 async function linkOfCopy(context: Context): Promise<string> {
-  const [{ store }, { signal }] = [await context.client(), context];
+  const { store } = await context.client();
+  const { signal } = context;
   if ((await store.list({}, { signal })).stores.length === 0)
     throw new UsageError(
       'give a LINK from "peer link" on any member, or run "store import BACKUP" first; if you have an account, use "account recover"',

@@ -40,7 +40,8 @@ export async function findCommaColumns(
     for (const { line, cells } of some) {
       for (const [index, text] of cells.entries()) {
         if (!numeric.has(index) || !/\d/.test(text)) continue;
-        const [cell, found] = [text.trim(), numeric.get(index)];
+        const cell = text.trim();
+        const found = numeric.get(index);
         if (cell.includes(",")) withCommas.add(index);
         if (hasOnePoint(cell)) withOnePoint.add(index);
         if (!LIST.test(cell)) withFractions.add(index);

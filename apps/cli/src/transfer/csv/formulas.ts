@@ -16,7 +16,8 @@ const NEGATIVE_NUMBER = /^-\d+(\.\d+)?$/;
 export function guardFormulas(fields: Cells): Cells {
   const guarded = { ...fields };
   for (const name of NAMES) {
-    const [text = "", encoded = ""] = [fields[name], fields[`${name}_base64`]];
+    const text = fields[name] ?? "";
+    const encoded = fields[`${name}_base64`] ?? "";
     // Base64 may start with a plus sign.
     if (isFormula(encoded)) guarded[`${name}_base64`] = GUARD + encoded;
     if (!isFormula(text)) continue;
@@ -30,7 +31,8 @@ export function guardFormulas(fields: Cells): Cells {
 export function unguardFormulas(cells: Cells): Cells {
   const fields = { ...cells };
   for (const name of NAMES) {
-    const [text = "", encoded = ""] = [cells[name], cells[`${name}_base64`]];
+    const text = cells[name] ?? "";
+    const encoded = cells[`${name}_base64`] ?? "";
     if (encoded.startsWith(GUARD)) fields[`${name}_base64`] = encoded.slice(GUARD.length);
     else if (text !== "" && isFormula(Buffer.from(encoded, "base64").toString())) {
       fields[name] = text.startsWith(GUARD) && isFormula(text.slice(1)) ? text.slice(1) : text;

@@ -56,7 +56,8 @@ export async function findColumnTypes(
     file.notes.push("a table keeps a column of text as it is, so repeat the import with another --table");
 
   return ({ cells, written }, name) => {
-    const [cell, sign] = [cells[name]!, amounts.get(name)?.sign];
+    const cell = cells[name]!;
+    const sign = amounts.get(name)?.sign;
     if (cell === "") return undefined;
     if (sign !== undefined) return amountOf(written[name]!)?.[sign] ?? valueOfTypedCell(cell);
     if (!typed.has(name) || (file.ambiguous.has(name) && hasOnePoint(cell))) return cell;

@@ -20,7 +20,8 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
   const isExport = LAST_COLUMNS.every((name) => names.includes(name));
   const declared = new Set(args.values("text").map((name) => file.column(name)));
   const others = names.filter((name) => name !== key && !LAST_COLUMNS.includes(name));
-  const [kinds, rows] = [await table.kinds(), await table.rows()];
+  const kinds = await table.kinds();
+  const rows = await table.rows();
   const idOf = ({ cells }: CsvLine): string => {
     const cell = cells[key] ?? "";
     return isExport ? idOfExported(cell, kindsOfCell(cells["$kinds"])?.["id"]) : cell;
@@ -37,10 +38,12 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
 
   const rowOf = (line: CsvLine): RowLine => {
     const { cells, written } = line;
-    const [id, hints] = [idOf(line), kindsOfCell(cells["$kinds"])];
+    const id = idOf(line);
+    const hints = kindsOfCell(cells["$kinds"]);
     const held = rows.get(id);
     const read = (name: string, field: string): Reading => {
-      const [cell, before] = [written[name]!, fieldOf(held, field)];
+      const cell = written[name]!;
+      const before = fieldOf(held, field);
       // An export may have lost its last columns, and still have the quotes around a formula.
       if (typeof before === "string" && (jsonOfWord(cell) === before || cell + before === ""))
         if (fieldOf(hints, field) !== "string") return { value: before };

@@ -51,7 +51,8 @@ export class ExportReader {
     name: string,
     { held, kind }: { held?: HeldRow | undefined; kind?: Json | undefined },
   ): Reading {
-    const [cell, before] = [line.written[name]!, fieldOf(held, nameOfCell(name))];
+    const cell = line.written[name]!;
+    const before = fieldOf(held, nameOfCell(name));
     if (before !== undefined && valueOfExported(cell, kind) === before) return { value: before };
     if (cell !== before && isRespelling(cell, before, this.#dayFirstLead > 0)) {
       const remedy = typeof before === "string" ? "; --text NAME takes a column as written" : "";
@@ -64,10 +65,13 @@ export class ExportReader {
   }
 
   #survey(line: CsvLine): void {
-    const [held, kinds] = [this.#target.heldOf(line), kindsOfCell(line.cells["$kinds"])];
+    const held = this.#target.heldOf(line);
+    const kinds = kindsOfCell(line.cells["$kinds"]);
     for (const [name, found] of this.#kinds) {
-      const [cell, field] = [line.written[name]!, nameOfCell(name)];
-      const [value, before] = [this.#exported(line, name, fieldOf(kinds, field)), fieldOf(held, field)];
+      const cell = line.written[name]!;
+      const field = nameOfCell(name);
+      const value = this.#exported(line, name, fieldOf(kinds, field));
+      const before = fieldOf(held, field);
       if (value !== undefined && value !== null) found.add(typeof value);
       if (value !== before)
         this.#dayFirstLead +=

@@ -51,7 +51,8 @@ export async function matchLines(
   { digest, named, names, appends }: FileFacts,
 ): Promise<Map<number, string>> {
   if (prints.length === 0) return new Map();
-  const [rows, own] = [await table.rows(), await table.ownPrefix()];
+  const rows = await table.rows();
+  const own = await table.ownPrefix();
   const start = own + shortHash(`${digest} ${table.name}`);
   const idByPlace = ({ line }: LinePrint): string => start + String(line).padStart(9, "0");
   if (appends) return new Map(prints.map((print) => [print.line, idByPlace(print)]));

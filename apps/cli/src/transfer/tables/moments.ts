@@ -21,7 +21,8 @@ export function isMoment(text: string): boolean {
 
 /** A spreadsheet may hide the century and the seconds, and adds a year to `1/2`. */
 export function isSameMoment(cell: string, text: string, isDayFirst: boolean): boolean {
-  const [saved, held] = [momentOf(cell, isDayFirst), momentOf(text, isDayFirst)];
+  const saved = momentOf(cell, isDayFirst);
+  const held = momentOf(text, isDayFirst);
   if (saved === undefined || held === undefined || (saved.year === "" && held.year !== "")) return false;
   return (
     (held.year.endsWith(saved.year) || saved.year.endsWith(held.year)) &&

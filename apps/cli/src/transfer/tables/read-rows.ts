@@ -32,7 +32,8 @@ export async function readRows({ text, args, table }: Input, format: PlainFormat
       ? jsonRows(text, args.value("key"))
       : await csvRows(await CsvFile.open(text, args, { format, isTable: true }), args, table);
   const { named, prints, names, notes } = await scan(file);
-  const [appends, deletes] = [args.has("add-all"), args.has("delete-others")];
+  const appends = args.has("add-all");
+  const deletes = args.has("delete-others");
   const rows =
     prints.length > 0 || deletes || format !== "jsonl" ? await table.rows() : new Map<string, HeldRow>();
   const own = await table.ownPrefix();
@@ -98,7 +99,8 @@ function jsonRows(text: TextFile, chosen: string | undefined): RowLines {
 async function scan(
   file: RowLines,
 ): Promise<{ named: Set<string>; prints: LinePrint[]; names: string[]; notes: string[] }> {
-  const [named, names] = [new Set<string>(), new Set<string>()];
+  const named = new Set<string>();
+  const names = new Set<string>();
   const prints: LinePrint[] = [];
   const remarks = new Map<string, { line: number; moreCount: number }>();
   for await (const lines of file.lines("comparing")) {
@@ -123,7 +125,8 @@ async function scan(
 function uneditedFields({ fields, written }: RowLine, row: HeldRow, added: readonly string[]): Fields {
   const isCorrected = ([name, value]: [string, unknown]): boolean => {
     if (added.includes(name)) return true;
-    const [cell, held] = [fieldOf(written, name), fieldOf(row, name)];
+    const cell = fieldOf(written, name);
+    const held = fieldOf(row, name);
     if (typeof cell !== "string" || held === undefined || held === value) return false;
     return readingsOf(cell).includes(held);
   };
@@ -133,7 +136,8 @@ function uneditedFields({ fields, written }: RowLine, row: HeldRow, added: reado
 /** Other cells can make a column look like text. That must not turn the numbers of the table into texts. */
 function withHeldNumbers(fields: Fields, row: HeldRow | undefined, guessed: readonly string[]): Fields {
   const kept = guessed.flatMap((name) => {
-    const [value, held] = [fieldOf(fields, name), fieldOf(row, name)];
+    const value = fieldOf(fields, name);
+    const held = fieldOf(row, name);
     const isSame = typeof value === "string" && typeof held === "number" && readingsOf(value).includes(held);
     return isSame ? [[name, held] as const] : [];
   });

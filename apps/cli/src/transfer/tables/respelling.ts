@@ -31,7 +31,8 @@ export function looksTyped(text: string): boolean {
 }
 
 function isSameNumber(cell: string, text: string): boolean {
-  const [saved, amount] = [amountOf(cell), amountOf(text)];
+  const saved = amountOf(cell);
+  const amount = amountOf(text);
   if (saved?.unit)
     return saved.unit === amount?.unit && (saved.point ?? saved.comma) === (amount.point ?? amount.comma);
   if (!SAVED_NUMBER.test(cell)) return false;

@@ -170,7 +170,8 @@ function keyPairOf(options: JwtOptions): { privateKey: KeyObject | undefined; pu
   const given = readKey("pub-key", options.publicKey, createPublicKey);
   const publicKey = privateKey === undefined ? given : createPublicKey(privateKey);
   if (publicKey === undefined) throw invalid(`${method} needs priv-key or pub-key`);
-  const [type, curve] = [KEY_TYPES[method.slice(0, 2)], CURVES[method]];
+  const type = KEY_TYPES[method.slice(0, 2)];
+  const curve = CURVES[method];
   const fits = (key: KeyObject): boolean =>
     key.asymmetricKeyType === type && key.asymmetricKeyDetails?.namedCurve === curve;
   if (!fits(publicKey)) throw invalid(`${method} needs a key of type ${curve ?? type}`);

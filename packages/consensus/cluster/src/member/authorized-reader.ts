@@ -93,7 +93,8 @@ export class AuthorizedReader implements KeyReader, LeaseReader {
 
 /** Returns the first of the sorted keys that is not less than `from`, if there is one. */
 function keysFrom(keys: readonly Uint8Array[], from: Uint8Array): readonly Uint8Array[] {
-  let [low, high] = [0, keys.length];
+  let low = 0;
+  let high = keys.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (Buffer.compare(keys[middle]!, from) < 0) low = middle + 1;

@@ -109,7 +109,8 @@ export class SpaceMonitor {
   }
 
   get #hasRoomAgain(): boolean {
-    const [cause, { countedBytes }] = [this.#cause, this.size];
+    const cause = this.#cause;
+    const { countedBytes } = this.size;
     if (typeof cause !== "number") return cause === "disk";
     return countedBytes < cause && countedBytes <= DISARM_PART * this.#options.quotaBytes;
   }

@@ -55,7 +55,8 @@ export function encodeRevisionKey({ main, sub, isDelete }: RevisionKey): Uint8Ar
 export function decodeRevisionKey(key: Uint8Array): RevisionKey | undefined {
   const isDelete = key[REVISION_BYTES] === TOMBSTONE;
   if (key.length !== REVISION_BYTES + Number(isDelete) || key[8] !== UNDERSCORE) return undefined;
-  const [main, sub] = [Number(readU64be(key, 0)), Number(readU64be(key, 9))];
+  const main = Number(readU64be(key, 0));
+  const sub = Number(readU64be(key, 9));
   return main <= REVISION_MAX ? { main, sub, isDelete } : undefined;
 }
 

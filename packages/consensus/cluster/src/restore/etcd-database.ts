@@ -100,7 +100,8 @@ export class EtcdDatabase implements Disposable {
   *ownRows(): Generator<OwnRow> {
     for (const [path, value] of this.#rows(EtcdBucket.LATTICE)) {
       const at = path.indexOf(0);
-      const [table, key] = [Buffer.from(path.subarray(0, at)).toString(), path.subarray(at + 1)];
+      const table = Buffer.from(path.subarray(0, at)).toString();
+      const key = path.subarray(at + 1);
       const isFit = key.length > 0 && key.length <= KEY_BYTES_MAX && value.length <= VALUE_BYTES_MAX;
       if (at < 0 || !isFit) throw this.#damaged("a row of a store");
       if (!OWN_TABLES.includes(table))

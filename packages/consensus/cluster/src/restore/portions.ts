@@ -12,7 +12,8 @@ export function* portions<T>(
     const more = ITEM_OVERHEAD_BYTES + bytesOf(item);
     if (portion.length > 0 && bytes + more > bytesMax) {
       yield portion;
-      [portion, bytes] = [[], 0];
+      portion = [];
+      bytes = 0;
     }
     portion.push(item);
     bytes += more;

@@ -100,7 +100,8 @@ export async function restoreSnapshot(options: RestoreOptions): Promise<Restored
 
 /** Removes everything if it fails, so that the restoration can be repeated. */
 async function writeParts(directory: string, parts: NewState): Promise<WrittenState> {
-  const [statePath, logPath] = [join(directory, "state"), join(directory, "log")];
+  const statePath = join(directory, "state");
+  const logPath = join(directory, "log");
   try {
     const state = await writeState(statePath, parts);
     await writeLog(logPath, state.id, parts.membership);

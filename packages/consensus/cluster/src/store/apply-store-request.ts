@@ -103,7 +103,8 @@ function isNext(table: StoreBatch["table"], { row, request }: { row: StoreRow; r
 
 /** Returns the number of the oldest op that is kept. */
 function keepOp(table: StoreBatch["table"], { row, op }: { row: StoreRow; op: SequencedOp }): number {
-  const [ops, ids] = [table(OPS_TABLE), table(OP_IDS_TABLE)];
+  const ops = table(OPS_TABLE);
+  const ids = table(OP_IDS_TABLE);
   ops.put(opKey(row.number, op.seq), encodeOpRow(op));
   ids.put(opIdKey(row.number, op.id), opKey(row.number, op.seq).subarray(4));
   const firstSeq = Math.max(row.firstSeq, op.seq - OPS_KEPT_MAX + 1);

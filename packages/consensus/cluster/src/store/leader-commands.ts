@@ -34,7 +34,9 @@ export async function commandAtLeader(
   for (const part of [utf8(command.store), utf8(command.method), command.message]) writer.bin(part);
   const reader = new PackReader(await leaderCalls.call(METHOD, writer.written));
   if (reader.uint() === OK) return reader.bin();
-  const [code, message, details] = [text(reader), text(reader), text(reader)];
+  const code = text(reader);
+  const message = text(reader);
+  const details = text(reader);
   const known: ErrorCode = isErrorCode(code) ? code : "internal";
   throw new LatticeError(known, message, { details: JSON.parse(details) as Record<string, string> });
 }

@@ -22,7 +22,8 @@ export function warnOfBlocks(options: WarnOfBlocksOptions): void {
   const limitMs = Math.max(BLOCKED_MS_MIN, 2 * heartbeatMs);
   const everyMs = limitMs / 4;
   const poll = (): void => {
-    const [sinceMs, sinceCpu] = [clock.nowMs(), process.cpuUsage()];
+    const sinceMs = clock.nowMs();
+    const sinceCpu = process.cpuUsage();
     // Read before the block, which can end the leadership.
     const followers = leadership.isOwn ? traffic.size : 0;
     clock.after(everyMs, () => {

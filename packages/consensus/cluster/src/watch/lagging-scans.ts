@@ -70,7 +70,8 @@ export class LaggingScans {
 
   /** Returns the index of the first scan that is not before the position. */
   #search({ position }: Pick<Scan, "position">): number {
-    let [low, high] = [0, this.#scans.length];
+    let low = 0;
+    let high = this.#scans.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (isBefore(this.#scans[middle]!.position, position)) low = middle + 1;

@@ -71,7 +71,8 @@ export class LongRevisions {
   #read(watcher: Watcher, { revision, lastSub }: LongRevision, sub: number): Part {
     const { range, wantsPrevious } = watcher.options;
     const events: Uint8Array[] = [];
-    let [bytes, work] = [0, 0];
+    let bytes = 0;
+    let work = 0;
     for (const event of this.#history.events({ revision, sub })) {
       if (event.revision > revision || event.sub > lastSub) break;
       const encoded =

@@ -21,9 +21,12 @@ const VARINT_9 = 0x48;
 /** The byte strings of the result are views of `bytes`. */
 export function decodePut(bytes: Uint8Array): etcdserverpb.PutRequest {
   const fields = new FieldReader(bytes);
-  let [key, value] = [EMPTY, EMPTY];
+  let key = EMPTY;
+  let value = EMPTY;
   let lease = 0;
-  let [prevKv, ignoreValue, ignoreLease] = [false, false, false];
+  let prevKv = false;
+  let ignoreValue = false;
+  let ignoreLease = false;
   while (fields.at < bytes.length) {
     switch (bytes[fields.at++]) {
       case BYTES_1:
@@ -54,9 +57,15 @@ export function decodePut(bytes: Uint8Array): etcdserverpb.PutRequest {
 
 export function decodeRange(bytes: Uint8Array): etcdserverpb.RangeRequest {
   const fields = new FieldReader(bytes);
-  let [key, rangeEnd] = [EMPTY, EMPTY];
-  let [limit, revision, sortOrder, sortTarget] = [0, 0, 0, 0];
-  let [serializable, keysOnly, countOnly] = [false, false, false];
+  let key = EMPTY;
+  let rangeEnd = EMPTY;
+  let limit = 0;
+  let revision = 0;
+  let sortOrder = 0;
+  let sortTarget = 0;
+  let serializable = false;
+  let keysOnly = false;
+  let countOnly = false;
   while (fields.at < bytes.length) {
     switch (bytes[fields.at++]) {
       case BYTES_1:

@@ -43,7 +43,8 @@ function piecesOf(type: IMessageType<object>, response: object): Piece[] {
   }
   const { header, long: keyValues, ...rest } = response as { header: object } & MaybeLong;
   const long = { tag: KEY_VALUE_TAGS.get(type)!, keyValues: keyValues! };
-  const [start, end] = [type.toBinary(type.create({ header })), type.toBinary(rest)];
+  const start = type.toBinary(type.create({ header }));
+  const end = type.toBinary(rest);
   // Fields are in the order of their numbers, and only those of a range come after the key-values.
   return type === RangeResponse ? [start, long, end] : [start, end, long];
 }

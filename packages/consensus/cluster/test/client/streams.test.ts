@@ -40,7 +40,8 @@ function untilLeft({ signal }: StreamCall): Promise<void> {
 }
 
 async function two(): Promise<{ first: ScriptedMember; second: ScriptedMember; client: ClusterClient }> {
-  const [first, second] = [await ScriptedMember.start(), await ScriptedMember.start()];
+  const first = await ScriptedMember.start();
+  const second = await ScriptedMember.start();
   const client = await openClusterClient({ endpoints: [first.endpoint, second.endpoint], timeoutMs: 60_000 });
   onTestFinished(() => client.close());
   return { first, second, client };

@@ -62,7 +62,8 @@ test("alarms fail the checks that they concern, unless these are excluded", asyn
 
 test("a member without a majority is alive, but not ready", async () => {
   await using cluster = await LocalCluster.start(2);
-  const [leader, follower] = [await cluster.leader(), await cluster.follower()];
+  const leader = await cluster.leader();
+  const follower = await cluster.follower();
   const http = new HttpClient(follower.member);
   expect(await http.line("/readyz")).toBe("200 ok\n");
   expect(await http.metrics()).toMatchObject({ etcd_server_has_leader: 1, etcd_server_is_leader: 0 });
@@ -121,7 +122,8 @@ test("metrics follow keys, watches, leases and calls", async () => {
 
 test("the number of keys is right after a restart and a snapshot from the leader", async () => {
   await using cluster = await LocalCluster.start(3, { snapshotCount: 5, tailCount: 1 });
-  const [leader, { name }] = [await cluster.leader(), await cluster.follower()];
+  const leader = await cluster.leader();
+  const { name } = await cluster.follower();
   await put(leader, "first", "");
   await cluster.stop(name);
   for (let at = 0; at < 30; at++) await put(leader, `key-${at}`, "");

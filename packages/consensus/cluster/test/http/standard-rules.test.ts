@@ -47,7 +47,8 @@ function boundsOf(samples: Samples, prefix: string): string {
 
 test("etcd's rules find their metrics, and the metrics follow requests and members", async () => {
   await using cluster = await LocalCluster.start(3, { snapshotCount: 5 });
-  const [seat, other] = [await cluster.leader(), await cluster.follower()];
+  const seat = await cluster.leader();
+  const other = await cluster.follower();
   const http = new HttpClient(seat.member);
   const id = other.member.id.toString(16);
   await put(seat, "first", "");

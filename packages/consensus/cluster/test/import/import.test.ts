@@ -21,7 +21,9 @@ let source: ClusterClient;
 let events: ImportEvent[];
 
 beforeEach(async () => {
-  [sources, targets, events] = [new LocalCluster(), new LocalCluster(), []];
+  sources = new LocalCluster();
+  targets = new LocalCluster();
+  events = [];
   onTestFinished(
     async () => void (await Promise.all([sources, targets].map((each) => each[Symbol.asyncDispose]()))),
   );

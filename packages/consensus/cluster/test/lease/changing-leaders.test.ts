@@ -26,7 +26,8 @@ class World {
   }
 
   async lead(at: number) {
-    [this.leader, this.term] = [at, this.term + 1];
+    this.leader = at;
+    this.term = this.term + 1;
     for (const { leases } of this.members) leases.leaderChanged(true);
     await this.pass(0);
   }
@@ -196,7 +197,8 @@ test("beside members of release 0.1, short leases get no checkpoints", async () 
 });
 
 test("no lease ends early, whatever members lag, restart or lead", async () => {
-  const [id, at] = [fc.bigInt({ min: 1n, max: 3n }), fc.nat({ max: 2 })];
+  const id = fc.bigInt({ min: 1n, max: 3n });
+  const at = fc.nat({ max: 2 });
   const step = fc.oneof(
     fc.record({ kind: fc.constant("renew"), id }),
     fc.record({ kind: fc.constant("pass"), ms: fc.nat({ max: 6000 }), isPrompt: fc.boolean() }),

@@ -130,7 +130,8 @@ test("without a majority, writes and linearizable reads fail at once, stale read
 test("a follower that was away for long gets a snapshot, and its watches miss nothing", async () => {
   await using cluster = await LocalCluster.start(3, { snapshotCount: 50, tailCount: 10 });
   const { name } = await cluster.follower();
-  const [k, none] = [Buffer.from("k"), Buffer.alloc(0)];
+  const k = Buffer.from("k");
+  const none = Buffer.alloc(0);
   await cluster.stop(name);
   const leader = await cluster.leader();
   for (let at = 0; at < 120; at++) await put(leader, "k", String(at));

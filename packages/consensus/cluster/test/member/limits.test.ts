@@ -25,7 +25,8 @@ test.each(["own", "native"] as const)(
       log: (_level, text) => lines.push(text),
     });
     one.client.close();
-    const [http, monitor] = [new HttpClient(one.member), new HttpClient(one.member, { port })];
+    const http = new HttpClient(one.member);
+    const monitor = new HttpClient(one.member, { port });
     await until(async () => expect(await monitor.metrics()).toMatchObject({ lattice_client_connections: 0 }));
     const watches = [1, 2, 3].map(() => http.stream("watch"));
     for (const watch of watches) watch.send({ create_request: { key: base64("k") } });

@@ -10,7 +10,8 @@ import { RequestKind } from "../../src/machine/request.ts";
 import { TimedMachine } from "../../src/member/timed-machine.ts";
 
 const KEY_COUNT = 1_500;
-const [KEPT, REVOKED] = [7n, 8n];
+const KEPT = 7n;
+const REVOKED = 8n;
 
 async function renew(seat: TestMember, id: bigint): Promise<bigint> {
   const request = pb.LeaseKeepAliveRequest.toBinary({ id });

@@ -68,7 +68,8 @@ test("a member that was offline follows a leader that was added meanwhile", asyn
   await using cluster = await LocalCluster.start(3);
   await cluster.stop("m1");
   await cluster.leader();
-  const [second, third] = [cluster.get("m2"), cluster.get("m3")];
+  const second = cluster.get("m2");
+  const third = cluster.get("m3");
   const address = await cluster.addressOf("m4");
   const { member } = await add(third, address, true);
   const added = await cluster.join("m4");

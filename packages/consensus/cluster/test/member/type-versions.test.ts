@@ -7,7 +7,8 @@ import { until } from "../../../../../test/harness/until.ts";
 import { openLatticeClient } from "../../src/client/index.ts";
 import { tallyOf } from "../store/versioned-tally.ts";
 
-const [earlier, later] = [tallyOf(1), tallyOf(2)];
+const earlier = tallyOf(1);
+const later = tallyOf(2);
 const STORES = { scores: "test:tally" };
 
 async function clientOf({ endpoint }: TestMember) {

@@ -25,7 +25,8 @@ async function untilKnown(cluster: LocalCluster, [by, of]: [string, string], cou
 
 /** Stops m2, copies its directory and starts it again. Returns a function that puts the copy back. */
 async function copyM2(cluster: LocalCluster): Promise<() => void> {
-  const [directory, copy] = [cluster.directoryOf("m2"), join(cluster.directory, "copy")];
+  const directory = cluster.directoryOf("m2");
+  const copy = join(cluster.directory, "copy");
   await untilKnown(cluster, ["m2", "m2"], 1);
   await cluster.stop("m2");
   cpSync(directory, copy, { recursive: true });

@@ -77,7 +77,8 @@ async function leasesOf({ lease }: ClusterClient): Promise<object[]> {
 }
 
 async function usersOf({ auth }: ClusterClient): Promise<object> {
-  const [{ users }, { roles }] = [await auth.userList({}), await auth.roleList({})];
+  const { users } = await auth.userList({});
+  const { roles } = await auth.roleList({});
   const granted = roles.filter((role) => role !== "root");
   return {
     users: await Promise.all(users.map(async (name) => [name, (await auth.userGet({ name })).roles])),

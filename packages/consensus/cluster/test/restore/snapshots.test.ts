@@ -82,7 +82,8 @@ function boltOf(buckets: readonly BucketSource[]): Buffer {
 }
 
 function putRow(main: number, key: Uint8Array, value: Uint8Array = new Uint8Array()): Row {
-  const [createRevision, modRevision] = [BigInt(main), BigInt(main)];
+  const createRevision = BigInt(main);
+  const modRevision = BigInt(main);
   const keyValue = mvccpb.KeyValue.toBinary({
     key,
     value,

@@ -156,7 +156,8 @@ function ignoringTokens(etcd: TranscriptSubject): TranscriptSubject {
 
 /** Returns the first difference with the calls before it. Later ones may be consequences. */
 function firstDifference(ours: string, theirs: string) {
-  const [lines, others] = [ours.split("\n"), theirs.split("\n")];
+  const lines = ours.split("\n");
+  const others = theirs.split("\n");
   const at = lines.findIndex((line, index) => line !== others[index]);
   return at === -1
     ? undefined

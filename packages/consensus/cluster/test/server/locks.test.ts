@@ -33,7 +33,8 @@ test("the holder of a lock reads and writes alone, at any member", async () => {
 test("an election has a next winner although the member of the last one is gone", async () => {
   await using cluster = await LocalCluster.start(["a", "b", "c"]);
   const [a, b] = ["a", "b"].map((each) => cluster.get(each).client) as [GrpcClient, GrpcClient];
-  const [first, second] = [await grant(a), await grant(a)];
+  const first = await grant(a);
+  const second = await grant(a);
   await a.ask(Election, "Campaign", { name, lease: first, value: utf8("first") });
   const won = b.ask<v3electionpb.CampaignResponse>(Election, "Campaign", {
     name,

@@ -69,7 +69,8 @@ describe.each([3, 4])("in cluster version %i", (version) => {
         const acknowledged: string[] = [];
         const runs: Promise<unknown>[] = [];
         for (const [at, { kind, member }] of steps.entries()) {
-          const [queue, runner] = [queues[member]!, runners[member]!];
+          const queue = queues[member]!;
+          const runner = runners[member]!;
           if (kind === "run") {
             const run = log.runCommand(async ({ read, submit }) => {
               // The name of the op holds all that the command saw.

@@ -60,7 +60,8 @@ describe("the row of a store", () => {
 });
 
 describe("before a proposal", () => {
-  const [a, b] = [memberId(1), memberId(2)];
+  const a = memberId(1);
+  const b = memberId(2);
   const others = [
     { id: a, name: "a" },
     { id: b, name: "b" },

@@ -68,7 +68,8 @@ describe("lagging watches", () => {
 
   test("that are nearly current do not wait for one from far back", async () => {
     const world = withHistory();
-    const [far, near] = [world.client(), world.client()];
+    const far = world.client();
+    const near = world.client();
     far.stream.create(0n, idle(0, 2));
     near.stream.create(0n, { ...ALL, from: world.revision - 4 });
     await turnsUntil(() => revisionsOf(near).length === 5);
@@ -79,7 +80,8 @@ describe("lagging watches", () => {
   test("do not starve while others keep arriving before and behind them", async () => {
     const world = withHistory();
     world.apply([[{ key: "idle/0/", value: "1" }]]);
-    const [middle, others] = [world.client(), world.client()];
+    const middle = world.client();
+    const others = world.client();
     middle.stream.create(0n, idle(0, HISTORY / 2));
     const arrive = (): void => {
       for (const from of [2, HISTORY - 3_000]) others.stream.create(0n, idle(1, from));
@@ -97,7 +99,8 @@ describe("lagging watches", () => {
 
   test("do not wait for a blocked client among them, which misses nothing", async () => {
     const world = withHistory(5_000);
-    const [blocked, other] = [world.client(0), world.client()];
+    const blocked = world.client(0);
+    const other = world.client();
     blocked.isTaking = false;
     for (const { stream } of [blocked, other]) stream.create(0n, { ...ALL, from: 2 });
     await turnsUntil(() => revisionsOf(other).length === 5_000);

@@ -29,7 +29,8 @@ test("requests wait while their client takes no responses", async () => {
   });
   const method = served![1];
   if (method.kind !== "stream") throw new Error("Watch is a stream");
-  const [room, left] = [Promise.withResolvers<void>(), new AbortController()];
+  const room = Promise.withResolvers<void>();
+  const left = new AbortController();
   let sentCount = 0;
   const call: StreamCall = {
     ...callContext({ signal: left.signal }),

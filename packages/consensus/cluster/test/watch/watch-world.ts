@@ -98,7 +98,8 @@ export class WatchWorld {
 
   *events(from: Position): Generator<KeyEvent> {
     if (!this.isOpen) throw new Error("the state is closed");
-    let [at, end] = [0, this.#events.length];
+    let at = 0;
+    let end = this.#events.length;
     while (at < end) {
       const middle = (at + end) >>> 1;
       if (isBefore(this.#events[middle]!, from)) at = middle + 1;

@@ -30,6 +30,7 @@ function makeTables(): Tables {
     return crc;
   });
   const after = (table: Int32Array): Int32Array => table.map((crc) => first[crc & 0xff]! ^ (crc >>> 8));
-  const [second, third] = [after(first), after(after(first))];
+  const second = after(first);
+  const third = after(after(first));
   return [first, second, third, after(third)];
 }

@@ -52,7 +52,9 @@ export function decodeKeyValue(bytes: Uint8Array): KeyValue {
   const reader = new VarintReader(bytes);
   let key: Uint8Array = EMPTY;
   let value: Uint8Array = EMPTY;
-  let [createRevision, modRevision, version] = [0, 0, 0];
+  let createRevision = 0;
+  let modRevision = 0;
+  let version = 0;
   let lease = NO_LEASE;
   while (reader.at < bytes.length) {
     switch (reader.varint()) {

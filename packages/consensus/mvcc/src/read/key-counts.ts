@@ -111,7 +111,8 @@ export class KeyCounts {
 
   /** A rollback changes the table without a report. */
   #forgetIfStale(): void {
-    const [before, { table, version }] = [this.#seen, this.#see()];
+    const before = this.#seen;
+    const { table, version } = this.#see();
     const isSame = version !== undefined && before?.table === table && before.version === version;
     if (!isSame || this.#bytes > SECTIONS_BYTES_MAX) this.forget();
   }
@@ -158,7 +159,8 @@ export class KeyCounts {
 
   #indexOf(key: Uint8Array): number {
     const sections = this.#sections;
-    let [low, high] = [0, sections.length - 1];
+    let low = 0;
+    let high = sections.length - 1;
     while (low < high) {
       const middle = (low + high + 1) >>> 1;
       if (compareBytes(sections[middle]!.start, key) <= 0) low = middle;
@@ -171,7 +173,8 @@ export class KeyCounts {
 function scan(reading: Rows, options: { span: Span; revision: number; rowsMax: number }): Scanned {
   const { span, revision, rowsMax } = options;
   const known: KnownCounts = { latest: 0, since: 0 };
-  let [count, rowCount] = [0, 0];
+  let count = 0;
+  let rowCount = 0;
   let next: Uint8Array | undefined;
   for (const [key, row] of reading.rows(rangeOf(span))) {
     if (rowCount === rowsMax) {

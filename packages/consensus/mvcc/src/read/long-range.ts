@@ -106,7 +106,10 @@ export class LongRange {
       const keyValue = this.#read(reading, location);
       const size = 1 + varintBytes(keyValue.length) + keyValue.length;
       const full = at + size > part.length ? part.subarray(0, at) : undefined;
-      if (full !== undefined) [part, at] = [newPart(Math.max(bytes, size)), 0];
+      if (full !== undefined) {
+        part = newPart(Math.max(bytes, size));
+        at = 0;
+      }
       part[at] = tag;
       part.set(keyValue, writeVarint(part, at + 1, keyValue.length));
       at += size;

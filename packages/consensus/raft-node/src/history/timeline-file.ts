@@ -64,7 +64,8 @@ export function decodeTimelines(bytes: Uint8Array | undefined): Timelines {
 function checkedContent(bytes: Uint8Array): Uint8Array | undefined {
   try {
     const from = new PackReader(bytes);
-    const [checksum, content] = [from.uint(), from.bin()];
+    const checksum = from.uint();
+    const content = from.bin();
     return content.length > 0 && crc32(content) === checksum ? content : undefined;
   } catch {
     // The damage is in the bytes around the content.
@@ -85,7 +86,8 @@ function writeTimeline(to: PackWriter, member: MemberId, { index, incarnations }
 
 function readTimeline(from: PackReader): [MemberId, Timeline] {
   from.array(3);
-  const [member, index] = [memberId(from.uint()), logIndex(from.uint())];
+  const member = memberId(from.uint());
+  const index = logIndex(from.uint());
   const incarnations = Array.from({ length: from.array() }, (): Incarnation => {
     from.array(3);
     return { number: from.uint(), id: from.uint(), from: logIndex(from.uint()) };

@@ -56,7 +56,9 @@ interface Round {
 
 const MARK = "raft.mark";
 const HASH = "raft.hash";
-const [PENDING, NONE, KNOWN] = [0, 1, 2] as const;
+const PENDING = 0;
+const NONE = 1;
+const KNOWN = 2;
 const NOTHING = new Uint8Array();
 
 export class StateComparison {

@@ -44,7 +44,8 @@ export class LayeredTable implements Table {
   }
 
   range(range: Range = {}): Iterable<Row> {
-    const [stored, parts] = [this.#stored.range(range), this.#layer.parts()];
+    const stored = this.#stored.range(range);
+    const parts = this.#layer.parts();
     return parts.length === 0 ? stored : merged(stored[Symbol.iterator](), parts, range);
   }
 
@@ -102,7 +103,8 @@ function rowsIn(parts: readonly PlacedPart[], { gt, gte, lt, lte, reverse }: Ran
   let fromPart = countWhile(parts.length, (at) => isBeforeStart(parts[at]!.last));
   let toPart = countWhile(parts.length, (at) => isBeforeEnd(parts[at]!.first));
   let rows: PartRows;
-  let [from, to] = [0, 0];
+  let from = 0;
+  let to = 0;
   return () => {
     while (from >= to) {
       if (fromPart >= toPart) return undefined;

@@ -52,7 +52,8 @@ export async function readDevice(
 function servicesIn(xml: string, location: URL): Service[] {
   const base = URL.parse(textOf(xml, "URLBase")) ?? location;
   const services = sectionsOf(xml, "service").flatMap((section) => {
-    const [type, path] = [textOf(section, "serviceType"), textOf(section, "controlURL")];
+    const type = textOf(section, "serviceType");
+    const path = textOf(section, "controlURL");
     if (!SERVICE_TYPE.test(type)) return [];
     // Some routers mean a relative path to start at the root.
     return [...new Set([base.href, base.origin].map((start) => URL.parse(path, start)?.href ?? ""))]

@@ -42,10 +42,12 @@ export async function* searchLocations(search: SsdpSearch, signal: AbortSignal):
     ),
     ...TARGETS.map((target) => ({ to: group, message: question(group, target) })),
   ];
-  const [ofRouters, ofOthers] = [new Set<string>(), new Set<string>()];
+  const ofRouters = new Set<string>();
+  const ofOthers = new Set<string>();
   for await (const { packet, sender } of askByUdp({ from, datagrams, signal })) {
     const text = packet.toString();
-    const [isRouter, isGateway] = [routers.includes(sender), OF_GATEWAY.test(text)];
+    const isRouter = routers.includes(sender);
+    const isGateway = OF_GATEWAY.test(text);
     const url = URL.parse(/^location[ \t]*:[ \t]*(\S+)/im.exec(text)?.[1] ?? "");
     if (url?.protocol !== "http:" || !(isRouter || (isGateway && contains(sender)))) continue;
     // Routers that share a floating address answer from their own.

@@ -110,7 +110,8 @@ export class UpnpGateway implements Gateway {
     const xml = await this.#options
       .call("GetSpecificPortMappingEntry", keyOf(key), key.signal)
       .catch(() => "");
-    const [host, port] = [textOf(xml, "NewInternalClient"), Number(textOf(xml, "NewInternalPort"))];
+    const host = textOf(xml, "NewInternalClient");
+    const port = Number(textOf(xml, "NewInternalPort"));
     if (host === "") return undefined;
     return {
       leadsHere: host === key.inside.host && port === key.inside.port,

@@ -74,7 +74,8 @@ function findStepBack(answered: readonly Answered[]): Contradiction | undefined 
       if (latest === undefined || placeOf(returned) > placeOf(latest)) latest = returned;
     }
     if (latest !== undefined && placeOf(latest) > placeOf(one)) {
-      const [before, after] = [latest.result.revision, one.result.revision];
+      const before = latest.result.revision;
+      const after = one.result.revision;
       const reason = `the second was called after the first had returned revision ${before}, but takes effect before it, at revision ${after}`;
       return { operations: [latest.index, one.index], reason };
     }

@@ -1,6 +1,7 @@
 /** Binary search: returns how many numbers are at most `max`. */
 export function countUpTo(sorted: readonly number[], max: number): number {
-  let [low, high] = [0, sorted.length];
+  let low = 0;
+  let high = sorted.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (sorted[middle]! <= max) low = middle + 1;

@@ -64,10 +64,8 @@ export async function assertPhraseSuffices(household: Household): Promise<void> 
 async function differenceOn(household: Household, device: Person): Promise<string | undefined> {
   for (const team of household.teams) {
     const values = await household.valuesOn(device, team);
-    const [lost, loot] = [
-      team.confirmed.find((key) => !values.includes(key)),
-      team.loot.find((key) => values.includes(key)),
-    ];
+    const lost = team.confirmed.find((key) => !values.includes(key));
+    const loot = team.loot.find((key) => values.includes(key));
     if (lost !== undefined) return `${device.name} lacks ${lost} of ${team.name}`;
     if (loot !== undefined) return `${device.name} shows the thief's ${loot} of ${team.name}`;
   }

@@ -70,7 +70,9 @@ export async function moveKeeper({ household, device, pick }: Turn): Promise<voi
   const team = picked(household.teams, pick);
   if (team === undefined) return;
   if (household.isUnsettled) await calm(household);
-  const [admin, from, { store }] = [team.owner ?? device, team.keeper, team];
+  const admin = team.owner ?? device;
+  const from = team.keeper;
+  const { store } = team;
   const to = keepers.find((each) => each !== from)!;
   const token = household.token(to, team.name);
   if (!isDone(await world.ask(admin, "addKeeper", (client) => client.store.addKeeper({ store, token }))))

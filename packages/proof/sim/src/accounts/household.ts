@@ -69,7 +69,8 @@ export class Household {
 
   /** Returns undefined unless the node has confirmed it. */
   async createTeam(device: Person, { owner }: { owner?: Person } = {}): Promise<KnownTeam | undefined> {
-    const [name, keeper] = [this.secret("team"), this.keepers[0]];
+    const name = this.secret("team");
+    const keeper = this.keepers[0];
     const reply = await this.world.ask(device, `createTeam ${name}`, (client) =>
       client.node.createTeam({ name, keeper: this.token(keeper, name) }),
     );

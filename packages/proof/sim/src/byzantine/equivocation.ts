@@ -62,7 +62,8 @@ export const EQUIVOCATION: Attacks = {
     const prev = liar.forger.tipOf(liar.signer);
     const pairs = Array.from({ length: liar.random.between(2, 30) }, () => liar.forger.chain(2, { prev }));
     // First all intentions that need a voucher, then the vouchers.
-    const [lower, upper] = [pairs.map(([first]) => unsigned(first!)), pairs.map(([, second]) => second!)];
+    const lower = pairs.map(([first]) => unsigned(first!));
+    const upper = pairs.map(([, second]) => second!);
     await liar.send([...lower, ...liar.random.shuffled(upper)]);
   },
 

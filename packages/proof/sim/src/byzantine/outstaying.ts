@@ -56,7 +56,8 @@ export const OUTSTAYING: Attacks = {
 
 /** The system ops with which a former admin could take revenge, or keep its influence. */
 function orders({ accomplice, victims, random, store, world, machine }: Liar): weaver.SystemOp["op"][] {
-  const [own, member] = [accomplice.key, random.pick(victims).key];
+  const own = accomplice.key;
+  const member = random.pick(victims).key;
   const revocations = machine.node?.membersOf(store).standingOf(own)?.revocations ?? [];
   const none = new Uint8Array(0);
   const nonce = (): Uint8Array => random.bytes(NONCE_BYTES);

@@ -54,7 +54,8 @@ export const SIGNATURES: Attacks = {
   "a signature written in another way": async (liar) => {
     const good = liar.forger.forge({ ops: liar.forger.write(UNAUTHORISED) });
     liar.forbid(good);
-    const [r, s] = [good.signature!.subarray(0, 32), good.signature!.subarray(32)];
+    const r = good.signature!.subarray(0, 32);
+    const s = good.signature!.subarray(32);
     for (const times of [1n, 2n, 7n, 15n]) await sendSigned(liar, good, join(r, plus(s, times * ORDER)));
     for (const point of SMALL_ORDER) await sendSigned(liar, good, join(point, s));
     const other = new Uint8Array(good.signature!);

@@ -175,7 +175,8 @@ export class LogWatch {
     let isChanged = false;
     for (let wseq = 1; wseq <= count; wseq++) {
       const { intention } = log.at(wseq);
-      const [before, after] = [this.#ids[wseq - 1]!, bytesKey(intention.id)];
+      const before = this.#ids[wseq - 1]!;
+      const after = bytesKey(intention.id);
       if (before === after) continue;
       // Another copy of this machine may have sent the write under its old id. That is a fork, which copies may cause.
       const isSent = authors.mayWriteTwice(self) ? this.#sent.has(before) : authors.isPlaced(before);

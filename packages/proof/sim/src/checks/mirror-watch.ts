@@ -67,7 +67,8 @@ export class MirrorWatch {
     const store = this.machine.storeOf(this.genesisHash);
     // An archived store refuses its clients.
     if (store === undefined || store.gate.find("archived")) return "";
-    const [believed, is] = [this.#options.mirror.text(), await this.#options.mirror.expected(store)];
+    const believed = this.#options.mirror.text();
+    const is = await this.#options.mirror.expected(store);
     return believed === is ? "" : `has the wrong state: ${difference(believed.split("\n"), is.split("\n"))}`;
   }
 }

@@ -93,7 +93,8 @@ export class NaiveRoles {
   readonly refused: Ending[] = [];
 
   constructor(history: NaiveHistory) {
-    const [id, member] = [bytesKey(history.genesis.id), bytesKey(history.genesis.author)];
+    const id = bytesKey(history.genesis.id);
+    const member = bytesKey(history.genesis.author);
     this.#first = {
       id,
       member,
@@ -194,7 +195,8 @@ export class NaiveRoles {
   #read(op: Written): void {
     const { history } = this.rootCuts;
     const { at } = op;
-    const [id, by] = [bytesKey(at.id), bytesKey(at.author)];
+    const id = bytesKey(at.id);
+    const by = bytesKey(at.author);
     if (op.oneofKind === "setSchema") {
       const isRaise = op.setSchema.schema >= LEVEL_BASE + PEOPLE_LEVEL;
       if (isRaise && (this.#highest.get(by) ?? 0) >= Role.ADMIN) this.#raiseId ??= id;
@@ -219,7 +221,8 @@ export class NaiveRoles {
       const name = bytesKey(revocationName(member, nonce));
       this.#endings.push({ kind, at, id, name, member: bytesKey(member), role, tips: [], seen: [] });
     } else if (op.oneofKind === "redeem") {
-      const [member, invites] = [bytesKey(op.redeem.member), invitesFor(op, history)];
+      const member = bytesKey(op.redeem.member);
+      const invites = invitesFor(op, history);
       this.admissions.push({
         at,
         id,
@@ -233,7 +236,8 @@ export class NaiveRoles {
       });
     } else if (op.oneofKind === "admit" && ROLES.includes(op.admit.role) && isIdentityKey(op.admit.member)) {
       const { role, after, consent } = op.admit;
-      const [member, highest] = [bytesKey(op.admit.member), this.#highest.get(by) ?? Role.UNSPECIFIED];
+      const member = bytesKey(op.admit.member);
+      const highest = this.#highest.get(by) ?? Role.UNSPECIFIED;
       const person = role <= highest ? this.#personIn(op.admit, { by, highest }) : undefined;
       const kind = person === undefined ? KeyKind.UNSPECIFIED : consent!.kind;
       this.admissions.push({ at, id, by, member, person, kind, role, lifted: namesIn(after) });

@@ -66,7 +66,8 @@ export class Standings {
       ...admitted.map(({ member }) => member as PubKey),
     ];
     for (const key of keys.filter(isIdentityKey)) {
-      const [found, wanted] = [system.roleNow(key), this.#roles.roleOf(bytesKey(key))];
+      const found = system.roleNow(key);
+      const wanted = this.#roles.roleOf(bytesKey(key));
       if (found !== wanted) return `${short(key)} has the role ${Role[found]} instead of ${Role[wanted]}`;
     }
     return "";

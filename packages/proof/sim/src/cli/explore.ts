@@ -124,7 +124,8 @@ function main(): boolean {
 function explored({ name, bounds }: NamedWorld, limits: Limits): boolean {
   console.log(`${name}: ${boundsText(bounds)}`);
   const explorer = new Explorer({ bounds });
-  const [start, startCpu] = [performance.now(), process.cpuUsage()];
+  const start = performance.now();
+  const startCpu = process.cpuUsage();
   let tellAtMs = start + PROGRESS_MS;
   let ended = "";
   while (ended === "" && explorer.advance(STATES_AT_ONCE)) {
@@ -134,7 +135,8 @@ function explored({ name, bounds }: NamedWorld, limits: Limits): boolean {
     console.error(`  ${figuresText(explorer.figures)}`);
   }
   const { user, system } = process.cpuUsage(startCpu);
-  const [wallMs, cpuMs] = [performance.now() - start, (user + system) / 1000];
+  const wallMs = performance.now() - start;
+  const cpuMs = (user + system) / 1000;
   console.log(`  ${figuresText(explorer.figures)}`);
   console.log(`  ${paceText(explorer.figures, wallMs, cpuMs)}`);
   if (explorer.found !== undefined) return told(bounds, explorer.found.path);

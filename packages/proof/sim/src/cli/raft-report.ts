@@ -23,7 +23,8 @@ export function raftReport(totals: Totals<RaftFigures>): string[] {
 
 /** Only whole servers have their histories checked. */
 function historyLines(totals: Totals<RaftFigures>): string[] {
-  const [linearizable, unknown] = [totals.count("history linearizable"), totals.count("history unknown")];
+  const linearizable = totals.count("history linearizable");
+  const unknown = totals.count("history unknown");
   if (linearizable + unknown === 0) return [];
   return [
     `${linearizable} histories are linearizable, ${unknown} took too long to check`,

@@ -52,7 +52,8 @@ async function runOne(run: Run, plan: SeededPlan): Promise<boolean> {
 
 async function searchSeeds(run: Run): Promise<boolean> {
   const { name, simulation, given } = run;
-  const [totals, pairs] = [new Totals(), new Pairs(simulation.events ?? { names: [] })];
+  const totals = new Totals();
+  const pairs = new Pairs(simulation.events ?? { names: [] });
   const failed: Verdict[] = [];
   const beganAt = performance.now();
   const progress = (): string =>

@@ -476,7 +476,8 @@ function isCut(
   { id: from }: Server,
   { id: to }: Server,
 ): boolean {
-  const [a, b] = [from - 1, to - 1];
+  const a = from - 1;
+  const b = to - 1;
   switch (action.kind) {
     case "partition":
       if (a === action.bridge || b === action.bridge) return false;

@@ -12,8 +12,11 @@ export interface SimPlaceOptions {
 
 export function simPlace({ disk: whole, isAlive, onDeleted }: SimPlaceOptions, id: StoreId): StorePlace {
   const name = formatStoreId(id);
-  const [log, fresh, state] = [`${name}/log`, `${name}/log.new`, `${name}/state`];
-  const [archive, drafts] = [`${name}/archive-`, `${name}/draft`];
+  const log = `${name}/log`;
+  const fresh = `${name}/log.new`;
+  const state = `${name}/state`;
+  const archive = `${name}/archive-`;
+  const drafts = `${name}/draft`;
   const disk = (): SimDisk => {
     if (!isAlive()) throw new LatticeError("closed", "the process is dead");
     return whole;

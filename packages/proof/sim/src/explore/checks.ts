@@ -58,7 +58,8 @@ function verifyMatch(a: LogView, b: LogView): void {
   const end = Math.min(a.base + a.keys.length, b.base + b.keys.length);
   let isAlike = false;
   for (let index = end; index > Math.max(a.base, b.base); index--) {
-    const [atA, atB] = [index - a.base - 1, index - b.base - 1];
+    const atA = index - a.base - 1;
+    const atB = index - b.base - 1;
     isAlike ||= a.terms[atA] === b.terms[atB];
     if (!isAlike || a.keys[atA] === b.keys[atB]) continue;
     throw new Violation(

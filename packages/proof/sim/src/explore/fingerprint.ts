@@ -30,7 +30,8 @@ export class Fingerprint {
     this.high = sums[0]!;
     this.low = sums[1]!;
     for (let at = 2; at < sums.length; at += 2) {
-      const [high, low] = [sums[at]!, sums[at + 1]!];
+      const high = sums[at]!;
+      const low = sums[at + 1]!;
       if (high > this.high || (high === this.high && low >= this.low)) continue;
       this.high = high;
       this.low = low;

@@ -18,7 +18,8 @@ interface Member {
 export function verifyStep(before: Member, after: Member, { isRestart }: { isRestart: boolean }): void {
   verifyHardStates(before.disk.hardState, after.disk.hardState);
   if (isRestart) return;
-  const [was, is] = [before.raft.status(), after.raft.status()];
+  const was = before.raft.status();
+  const is = after.raft.status();
   verifyHardStates(was, is);
   if (is.commit < was.commit)
     throw new Violation("monotone commit", `the commit index fell from ${was.commit} to ${is.commit}`);

@@ -35,7 +35,8 @@ export class Visited {
 
   /** Returns the slot that contains the hash, or the free slot for it. */
   #find(high: number, low: number): number {
-    const [highs, lows] = [this.#high, this.#low];
+    const highs = this.#high;
+    const lows = this.#low;
     const mask = highs.length - 1;
     // The high word is less evenly distributed, because the smallest one of all renamings is chosen.
     let slot = (low ^ (high >>> 15)) & mask;
@@ -46,7 +47,8 @@ export class Visited {
   }
 
   #grow(): void {
-    const [highs, lows] = [this.#high, this.#low];
+    const highs = this.#high;
+    const lows = this.#low;
     this.#high = new Int32Array(highs.length * 2);
     this.#low = new Int32Array(lows.length * 2);
     for (let at = 0; at < highs.length; at++) {

@@ -7,7 +7,9 @@ import { followChange } from "./deeds/keys.ts";
 export async function checked(turn: Turn, deed: (turn: Turn) => unknown): Promise<void> {
   const { cast, random } = turn;
   const { keys, chronicle, sites } = cast;
-  const [sinceMs, keyCount, writeCount] = [cast.clock.now(), keys.length, chronicle.all.length];
+  const sinceMs = cast.clock.now();
+  const keyCount = keys.length;
+  const writeCount = chronicle.all.length;
   const before = sites.map(({ root, child }) => ({ child, heads: [root.log.head, child.log.head] }));
   await deed(turn);
   if (cast.plan.isEncrypted)

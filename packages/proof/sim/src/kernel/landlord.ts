@@ -119,8 +119,10 @@ export class Landlord {
   }
 
   #show({ grant, signature }: Token): boolean {
-    const [genesisBody, genesisSignature] = [GENESIS.body, GENESIS.signature!];
-    const [identity, tokenKey] = [signerOf("keeper").publicKey, signerOf("operator").publicKey];
+    const genesisBody = GENESIS.body;
+    const genesisSignature = GENESIS.signature!;
+    const identity = signerOf("keeper").publicKey;
+    const tokenKey = signerOf("operator").publicKey;
     try {
       const judge = { identity, tokenKey, nowMs: this.#team.clock.now(), allowed: undefined };
       const judged = judgeRequest({ genesisBody, genesisSignature, grant, signature }, judge);

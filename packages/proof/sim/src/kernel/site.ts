@@ -96,7 +96,8 @@ export class Site {
         ? { kind: "locked", authors: ["a writer"] }
         : undefined,
     );
-    [this.child, this.#followed] = [child, undefined];
+    this.child = child;
+    this.#followed = undefined;
     await this.settle();
   }
 

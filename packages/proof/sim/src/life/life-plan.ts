@@ -234,7 +234,8 @@ function withInvites(random: Prng, plan: LifePlan): LifePlan {
 }
 
 function withRules(random: Prng, plan: LifePlan): LifePlan {
-  const [actions, store] = [[...plan.actions], random.pick([0, 1, 1])];
+  const actions = [...plan.actions];
+  const store = random.pick([0, 1, 1]);
   let at = random.between(OPENING.length, OPENING.length + (actions.length >> 1));
   for (const kind of RULES_STORY) {
     actions.splice(at, 0, { ...drawCommand(random, kind, at), store });

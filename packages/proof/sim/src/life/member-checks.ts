@@ -72,7 +72,9 @@ async function assertSameData(team: Team, one: Person, other: Person): Promise<v
       .flatMap((person) => person.warningsAbout(storeOn(person, store)))
       .some((warning) => say(warning).includes("checkpoint"));
   const differenceIn = (store: KnownStore): string[] => {
-    const [own, theirs, { path }] = [storeOn(one, store), storeOn(other, store), store];
+    const own = storeOn(one, store);
+    const theirs = storeOn(other, store);
+    const { path } = store;
     if (own === undefined || theirs === undefined) return [];
     const [ownName, theirName] = [own, theirs].map(({ history }) =>
       toHex(history.snapshot?.ref.name ?? new Uint8Array(0)),

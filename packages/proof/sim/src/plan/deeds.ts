@@ -35,7 +35,8 @@ async function doDeed(world: World, machine: Machine, deed: Deed): Promise<void>
   }
   if (deed.kind === "upgrade") {
     await (deed.bringsPeople === true ? node.upgrade(store) : upgradeWithoutPeople(store));
-    const [schema, level] = [store.system.schemaNow(), store.system.levelNow()];
+    const schema = store.system.schemaNow();
+    const level = store.system.levelNow();
     return world.tell(machine, `upgrades store ${deed.store} to schema ${schema}, level ${level}`);
   }
   const { problems } = await node.verify(store);

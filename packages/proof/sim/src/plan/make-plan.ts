@@ -192,7 +192,8 @@ function drawVersions({ random, honestCount, storeCount, durationMs }: Draw): {
       return { atMs: random.between(SETUP_MS, durationMs), kind: "update", machine, forMs };
     });
   const upgrades = Array.from({ length: random.between(1, 4) }, (): Action => {
-    const [machine, store] = [random.below(honestCount), random.below(storeCount)];
+    const machine = random.below(honestCount);
+    const store = random.below(storeCount);
     return { atMs: random.between(SETUP_MS / 2, durationMs), kind: "upgrade", machine, store };
   });
   return { outdated, actions: [...updates, ...upgrades] };
@@ -201,8 +202,10 @@ function drawVersions({ random, honestCount, storeCount, durationMs }: Draw): {
 /** Makes many machines write at the same time while one disk is slow, so that writes are concurrent. */
 function crowds({ random, machineCount, storeCount, durationMs }: Draw): Action[] {
   return Array.from({ length: random.below(4) }, (): Action[] => {
-    const [atMs, machine] = [random.between(SETUP_MS, durationMs), random.below(machineCount)];
-    const [store, withinMs] = [random.below(storeCount), random.pick([2, 20, 100])];
+    const atMs = random.between(SETUP_MS, durationMs);
+    const machine = random.below(machineCount);
+    const store = random.below(storeCount);
+    const withinMs = random.pick([2, 20, 100]);
     const writes = Array.from({ length: random.between(5, 30) }, (): Action => {
       const writer = random.chance(0.3) ? machine : random.below(machineCount);
       const at = atMs + random.below(withinMs);

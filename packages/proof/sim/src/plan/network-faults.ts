@@ -14,7 +14,8 @@ export async function performNetworkFault(world: World, fault: NetworkFault): Pr
       world.queue.after(fault.forMs, "weather", () => network.setBase(world.plan.weather));
       return;
     case "bad-way": {
-      const [from, to] = [names[fault.from], names[fault.to]];
+      const from = names[fault.from];
+      const to = names[fault.to];
       if (from === undefined || to === undefined) return;
       network.setConditions(from, to, fault.conditions);
       world.tell("network", `is slow from ${from} to ${to}`);
@@ -43,7 +44,8 @@ function partition(world: World, fault: NetworkFault & { kind: "partition" }): v
   const ways: [string, string][] = [];
   machines.forEach((from, a) => {
     machines.forEach((to, b) => {
-      const [sideOfA, sideOfB] = [fault.sides[a] ?? 0, fault.sides[b] ?? 0];
+      const sideOfA = fault.sides[a] ?? 0;
+      const sideOfB = fault.sides[b] ?? 0;
       const isBridged = a === fault.bridge || b === fault.bridge;
       const isCut = fault.oneWay ? sideOfA < sideOfB : sideOfA !== sideOfB;
       if (a !== b && isCut && !isBridged) ways.push([from.name, to.name]);

@@ -46,7 +46,8 @@ async function performAny(world: World, action: Action): Promise<void> {
 
 /** Does nothing if the liar does not have the store or the victim is gone. */
 async function attack(world: World, action: Attack): Promise<void> {
-  const [machine, victim] = [world.machines[action.machine], world.machines[action.victim]];
+  const machine = world.machines[action.machine];
+  const victim = world.machines[action.victim];
   const store = machine && world.storeOf(machine, action.store);
   if (machine === undefined || victim === undefined || store === undefined) return;
   if (!world.isLiar(machine) || world.isLiar(victim) || victim.isGone) return;

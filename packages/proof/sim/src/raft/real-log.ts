@@ -113,7 +113,8 @@ export class RealLog implements DiskLog {
 }
 
 function differenceBetween(a: Persisted, b: Persisted): string | undefined {
-  const [h, m] = [a.hardState, b.hardState];
+  const h = a.hardState;
+  const m = b.hardState;
   if (h.term !== m.term || h.vote !== m.vote || h.commit !== m.commit) return "hard state";
   if (a.snapshot?.index !== b.snapshot?.index || a.snapshot?.term !== b.snapshot?.term) return "snapshot";
   if (a.base.index !== b.base.index || a.base.term !== b.base.term) return "base";

@@ -136,7 +136,8 @@ const OF_WARNINGS: Remedies = {
 /** Resolves with undefined if the goal is truly impossible. */
 export async function pursue<T>(goal: Goal<T>): Promise<{ result: T; choices: Choices } | undefined> {
   const { town, device, club, what, attempt, isImpossible } = goal;
-  const [choices, taken]: [Choices, string[]] = [{}, []];
+  const choices: Choices = {};
+  const taken: string[] = [];
   const tell = (text: string): void =>
     town.world.tell(device, `${what}${club ? ` in ${club.name}` : ""}: ${text}`);
   for (;;) {
@@ -182,7 +183,8 @@ const looking = new WeakSet<Device>();
 
 /** The person reads what an open device shows, follows its warnings, and relies on what it calls saved. */
 export async function look(town: Town, device: Device): Promise<void> {
-  const [edge, { human }] = [await town.open(device), device];
+  const edge = await town.open(device);
+  const { human } = device;
   looking.add(device);
   for (const { problem, club } of await warningsOn(town, device)) {
     town.world.tell(device, `warns: ${lineOf(problem)}`);

@@ -40,7 +40,8 @@ async function assertMembers(town: Town, device: Device, club: Club): Promise<vo
   if (shown.name !== club.name)
     throw new YearViolation("lost", `${club.name} is named "${shown.name}"`, { device, club });
   for (const human of town.humans) {
-    const [role, found] = [club.roles.get(human), shown.people.find(({ name }) => name === human.name)?.role];
+    const role = club.roles.get(human);
+    const found = shown.people.find(({ name }) => name === human.name)?.role;
     if (shown.people.some(({ name }) => name === `second ${human.name}`))
       throw new YearViolation("twice", `${device.name} shows ${human.name} twice in ${club.name}`, {
         device,

@@ -13,7 +13,9 @@ import {
 import { describeChecks, type Checks } from "../check.ts";
 import { Inbox, type RaftTransportUnderTest } from "./raft-transport-under-test.ts";
 
-const [ANN, BOB, CAT] = [memberId(1), memberId(2), memberId(3)];
+const ANN = memberId(1);
+const BOB = memberId(2);
+const CAT = memberId(3);
 const ENVELOPE = { from: ANN, to: BOB, term: term(7) };
 const MEMBERSHIP = membershipOf([ANN, BOB], [CAT]);
 
@@ -126,7 +128,9 @@ interface Pair extends AsyncDisposable {
 
 async function open(under: RaftTransportUnderTest): Promise<Pair> {
   const network = await under.open([ANN, BOB, CAT]);
-  const [anns, bobs, cats] = [new Inbox(), new Inbox(), new Inbox()];
+  const anns = new Inbox();
+  const bobs = new Inbox();
+  const cats = new Inbox();
   const ann = await network.join(ANN, anns);
   const bob = await network.join(BOB, bobs);
   return {

@@ -137,7 +137,8 @@ async function callCommand(
   message: object,
 ): Promise<boolean> {
   const name = method.info.localName;
-  const [before, count] = [replica.state.dump(), replica.log.length];
+  const before = replica.state.dump();
+  const count = replica.log.length;
   const outcome = await outcomeOf(method, message, () => method.run(replica.commandContext(), message));
   const submitted = replica.log.slice(count);
   if ("refusal" in outcome) {

@@ -84,7 +84,8 @@ export async function checkObsoleteRows(under: StoreUnderTest): Promise<void> {
     const pair = { kept: replay({ ...type, isObsolete: undefined }, story), dropped: replay(type, story) };
     for (const question of found.questions) await assertSameAnswer(pair, question, story);
     if (pruning?.contentOf === undefined) return;
-    const [kept, dropped] = [await pruning.contentOf(pair.kept), await pruning.contentOf(pair.dropped)];
+    const kept = await pruning.contentOf(pair.kept);
+    const dropped = await pruning.contentOf(pair.dropped);
     if (!isDeepStrictEqual(kept, dropped)) throw changed("contentOf", { kept, dropped }, story);
   });
 }
@@ -169,7 +170,8 @@ async function assertSameAnswer(
   pair.dropped.pull(pair.kept);
   const ask = (replica: MemoryReplica): Promise<Outcome> =>
     outcomeOf(method, message, () => method.run(replica.queryContext(), message));
-  const [kept, dropped] = [await ask(pair.kept), await ask(pair.dropped)];
+  const kept = await ask(pair.kept);
+  const dropped = await ask(pair.dropped);
   if (isSameOutcome(kept, dropped)) return;
   const shown = (outcome: Outcome): unknown =>
     "reply" in outcome ? O.fromBinary(outcome.reply) : outcome.refusal.message;

@@ -30,7 +30,8 @@ export const closingChecks: Checks<TransportNodes> = {
 
   async "aborting ends the frames of both ends"(nodes) {
     const { near, far } = await nodes.pair();
-    const [atNear, atFar] = [readAll(near), readAll(far)];
+    const atNear = readAll(near);
+    const atFar = readAll(far);
     near.abort();
     expect(near.closed).toBe(true);
     expect(await atNear).toEqual([]);

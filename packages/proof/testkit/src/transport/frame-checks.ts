@@ -60,7 +60,8 @@ export const frameChecks: Checks<TransportNodes> = {
   },
 
   async "keeps 100 channels separate"(nodes) {
-    const [a, b] = [await nodes.open(), await nodes.open()];
+    const a = await nodes.open();
+    const b = await nodes.open();
     b.handle(PROTOCOL, (channel) => void echoAll(channel));
     const answers = await Promise.all(
       count(100).map(async (index) => {

@@ -18,7 +18,9 @@ export const openingChecks: Checks<TransportNodes> = {
   },
 
   async "opens no channel to a different peer than requested"(nodes) {
-    const [a, b, c] = [await nodes.open(), await nodes.open(), await nodes.open()];
+    const a = await nodes.open();
+    const b = await nodes.open();
+    const c = await nodes.open();
     c.handle(PROTOCOL, () => expect.unreachable("the channel was for another peer"));
     await expectCode(a.open(b.self, PROTOCOL, { addresses: c.addresses() }), "unavailable");
   },
@@ -45,7 +47,8 @@ export const openingChecks: Checks<TransportNodes> = {
   },
 
   async "an unreachable peer is unavailable"(nodes) {
-    const [a, b] = [await nodes.open(), await nodes.open()];
+    const a = await nodes.open();
+    const b = await nodes.open();
     await b.close();
     await expectCode(a.open(b.self, PROTOCOL, { addresses: [nodes.deadAddress] }), "unavailable");
     await expectCode(a.open(b.self, PROTOCOL), "unavailable");
@@ -53,7 +56,8 @@ export const openingChecks: Checks<TransportNodes> = {
   },
 
   async "finds a peer if only the last of its addresses is right"(nodes) {
-    const [a, b] = [await nodes.open(), await nodes.open()];
+    const a = await nodes.open();
+    const b = await nodes.open();
     const addresses = [nodes.deadAddress, ...b.addresses()];
     await expect(connect(a, b, { addresses })).resolves.toBeDefined();
   },
@@ -65,7 +69,8 @@ export const openingChecks: Checks<TransportNodes> = {
   },
 
   async "opening can be cancelled with a signal, before and during the attempt"(nodes) {
-    const [a, b] = [await nodes.open(), await nodes.open()];
+    const a = await nodes.open();
+    const b = await nodes.open();
     b.handle(PROTOCOL, () => undefined);
     const addresses = b.addresses();
     await expectCode(a.open(b.self, PROTOCOL, { addresses, signal: AbortSignal.abort() }), "cancelled");
@@ -77,7 +82,8 @@ export const openingChecks: Checks<TransportNodes> = {
   },
 
   async "the latest handler of a protocol receives the channels"(nodes) {
-    const [a, b] = [await nodes.open(), await nodes.open()];
+    const a = await nodes.open();
+    const b = await nodes.open();
     b.handle(PROTOCOL, () => expect.unreachable("this handler was replaced"));
     await expect(connect(a, b)).resolves.toBeDefined();
   },

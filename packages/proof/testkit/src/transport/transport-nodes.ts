@@ -33,7 +33,8 @@ export class TransportNodes implements AsyncDisposable {
 
   /** Opens two nodes and a channel from the first to the second. */
   async pair(): Promise<NodePair> {
-    const [a, b] = [await this.open(), await this.open()];
+    const a = await this.open();
+    const b = await this.open();
     return { a, b, ...(await connect(a, b)) };
   }
 

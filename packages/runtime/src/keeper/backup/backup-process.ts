@@ -50,7 +50,8 @@ export class BackupProcess {
     name: Name,
     ...args: Parameters<BackupCalls[Name]>
   ): ReturnType<BackupCalls[Name]> {
-    const [id, result] = [this.#callCount++, Promise.withResolvers<unknown>()];
+    const id = this.#callCount++;
+    const result = Promise.withResolvers<unknown>();
     if (this.#end === undefined) this.#pending.set(id, result);
     else result.reject(this.#end);
     // If this fails, the end of the process rejects the call.

@@ -14,7 +14,8 @@ import { BackupProcess } from "./backup-process.ts";
 import { OwedChanges, type Change } from "./owed-changes.ts";
 
 /** The pause doubles until the next generation is made. */
-const [PAUSE_MS_MIN, PAUSE_MS_MAX] = [1_000, 300_000];
+const PAUSE_MS_MIN = 1_000;
+const PAUSE_MS_MAX = 300_000;
 
 interface WatchedBackupOptions {
   readonly directory: string;

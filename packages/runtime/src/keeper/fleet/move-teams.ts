@@ -29,7 +29,8 @@ export async function moveIn(
   using _source = locked(source);
   using _own = resolve(source) === resolve(directory) ? undefined : locked(directory);
   await using engines = openEngines(given);
-  const [keys, known] = [loadKeys(source, []), await findKeeper(engines)];
+  const keys = loadKeys(source, []);
+  const known = await findKeeper(engines);
   if (hasKey(directory) && !equalBytes(loadKeys(directory, []).seed, keys.seed))
     throw refusal(`${directory} has the keys of another keeper: choose an empty data directory`);
   if (known !== undefined && known.identity !== publicKeysOf(keys).identity)
@@ -64,7 +65,8 @@ export async function moveOut(
   const known = await findKeeper(engines);
   if (known === undefined) throw refusal(`${engines.database.name} has no keeper: check its URL`);
   assertHasKeys(directory, engines);
-  const [keys, isBackup] = [loadKeys(directory, []), known.processCount > 0];
+  const keys = loadKeys(directory, []);
+  const isBackup = known.processCount > 0;
   if (publicKeysOf(keys).identity !== known.identity || publicKeysOf(keys).tokenKey !== known.tokenKey)
     throw otherKeys(engines.database);
   using _ = locked(target);

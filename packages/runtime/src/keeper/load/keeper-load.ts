@@ -78,7 +78,8 @@ export class KeeperLoad {
 
   noteRefusal({ limit, host }: ConnectionRefusal): void {
     const { log, wording } = this.#options;
-    const [refusals, nowMs] = [this.#refusals[limit], systemClock.now()];
+    const refusals = this.#refusals[limit];
+    const nowMs = systemClock.now();
     refusals.count += 1;
     if (Math.abs(nowMs - refusals.loggedMs) < REFUSAL_LOG_MS) return;
     refusals.loggedMs = nowMs;

@@ -42,7 +42,8 @@ const STORE_COUNT_MIN = 65;
 /** Stores count as small, unless `use` shows that the open ones take more. */
 export function roomWithin(limits: ProcessLimits, { heapBytes, bufferBytes, openCount }: Use): Room {
   const within = ({ baseBytes, storeBytes, share }: Cost, bytes: { limit: number; used: number }): number => {
-    const [usable, { used }] = [share * bytes.limit, bytes];
+    const usable = share * bytes.limit;
+    const { used } = bytes;
     const measured = used > usable ? (openCount * usable) / used : openCount + (usable - used) / storeBytes;
     return Math.floor(Math.max(STORE_COUNT_MIN, Math.min((usable - baseBytes) / storeBytes, measured)));
   };

@@ -50,7 +50,8 @@ class Export {
   async run(calls: Calls): Promise<Blob> {
     const { signal } = this.#options;
     // No team may take these names.
-    const [summaryPath, privateFolder] = [this.#zip.reserve("account.json"), this.#zip.reserve("private")];
+    const summaryPath = this.#zip.reserve("account.json");
+    const privateFolder = this.#zip.reserve("private");
     let status: AccountStatus | undefined;
     for await (status of calls.stream("watchAccount", undefined, { signal })) break;
     signal?.throwIfAborted();
@@ -125,7 +126,8 @@ class Export {
     id: string,
     place: { readonly folder: string; readonly tablesId: string },
   ): Promise<void> {
-    const [{ types = [], signal }, { folder }] = [this.#options, place];
+    const { types = [], signal } = this.#options;
+    const { folder } = place;
     for (const info of this.#stores.filter(({ parent }) => parent === id)) {
       const what = `the store "${info.name}" of type ${info.type} in ${folder}`;
       const type = types.filter(isJsonStoreType).find((each) => each.type === info.type);
@@ -209,7 +211,8 @@ class Export {
       .downloadFile({ size, hash }, { signal })
       .catch((error: unknown) => this.#leaveOut(path, error));
     if (content === undefined) return;
-    const [entry, reader] = [this.#zip.add(path, { compress: false }), content.stream().getReader()];
+    const entry = this.#zip.add(path, { compress: false });
+    const reader = content.stream().getReader();
     for (let part = await reader.read(); !part.done; part = await reader.read()) entry.push(part.value);
     entry.push(new Uint8Array(0), true);
   }

@@ -24,7 +24,8 @@ export interface Opened extends OpenText {
 }
 
 export async function openText(place: TextPlace, options: OpenTextOptions): Promise<Opened> {
-  const [doc, client] = [new Doc(), textClient(options.client, place)];
+  const doc = new Doc();
+  const client = textClient(options.client, place);
   const edits: Uint8Array[] = [];
   let noteSaved: (() => void) | undefined;
   const compare = (isOver = false): void => {

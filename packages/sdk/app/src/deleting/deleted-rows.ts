@@ -78,7 +78,8 @@ export class DeletedRows {
 
   #orphanOf(orphan: rowsV1.Orphan): Orphan | [] {
     const { queries } = this.#parts;
-    const [own, above] = [queries.get(orphan.table)!, queries.get(orphan.parentTable)!];
+    const own = queries.get(orphan.table)!;
+    const above = queries.get(orphan.parentTable)!;
     const row = own.objectOf(orphan.row);
     const parent = { table: above.name, id: orphan.parentId, row: above.objectOf(orphan.parent) };
     return row ? { table: own.name, row, parent } : [];

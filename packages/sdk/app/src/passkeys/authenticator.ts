@@ -36,7 +36,9 @@ interface Prompt {
 const RANDOM_BYTES = 16;
 const SECRET_BYTES = 32;
 /** In the authenticator data. */
-const [FLAGS_AT, USER_VERIFIED, BACKED_UP] = [32, 1 << 2, 1 << 4];
+const FLAGS_AT = 32;
+const USER_VERIFIED = 1 << 2;
+const BACKED_UP = 1 << 4;
 /** EdDSA, ES256 and RS256. */
 const ALGORITHMS = [-8, -7, -257];
 const extensions = { prf: { eval: { first: new Uint8Array(utf8("lattice/passkey/1")) } } };
@@ -113,7 +115,8 @@ async function getAssertion(
   } as const;
   const found = await ask(navigator.credentials.get({ publicKey, ...(signal && { signal }) }), prompt);
   const { authenticatorData, userHandle } = found.response as AuthenticatorAssertionResponse;
-  const [flags = 0, secret] = [new Uint8Array(authenticatorData)[FLAGS_AT], secretOf(found)];
+  const flags = new Uint8Array(authenticatorData)[FLAGS_AT] ?? 0;
+  const secret = secretOf(found);
   if (secret?.length !== SECRET_BYTES || (flags & USER_VERIFIED) === 0) throw unsupported();
   const genesisHash = new Uint8Array(userHandle ?? []).slice(0, -RANDOM_BYTES);
   // Before iOS 18.4, a phone that has scanned a QR code computes another secret than it does for its own browser.

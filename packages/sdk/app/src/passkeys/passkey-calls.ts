@@ -45,7 +45,8 @@ export function passkeyCalls(
       const label =
         name ||
         `${personName || "Account"} (${new Date().toLocaleString([], { dateStyle: "medium", timeStyle: "short" })})`;
-      const [earlier, prompt] = [unconfirmed, { domain: account().passkeyDomain, signal }];
+      const earlier = unconfirmed;
+      const prompt = { domain: account().passkeyDomain, signal };
       // The user may have deleted that one, so it gets one chance.
       unconfirmed = undefined;
       const { descriptor, ...passkey } = await (earlier && equalBytes(earlier.genesisHash, genesisHash)

@@ -34,7 +34,8 @@ export class Holders {
 
   /** Returns a test of whether the holders of these rows may have changed since now. Most receipts are for later writes. */
   changeTest(rows: readonly { readonly message: rowsV1.Row }[]): () => boolean {
-    let [version, before] = [this.#version, this.#holdings];
+    let version = this.#version;
+    let before = this.#holdings;
     let latest: [author: string, seq: number][] | undefined;
     return () => {
       if (version === this.#version) return false;
@@ -46,7 +47,8 @@ export class Holders {
             Math.min(seq, seqs[author] ?? -1) === Math.min(seq, before[at]!.seqs[author] ?? -1),
         );
       if (!latest || before.length !== this.#holdings.length || !this.#holdings.every(isSame)) return true;
-      [version, before] = [this.#version, this.#holdings];
+      version = this.#version;
+      before = this.#holdings;
       return false;
     };
   }

@@ -113,7 +113,8 @@ export class People {
   update(infos: readonly MemberInfo[]): boolean {
     let hasChanged = false;
     for (const info of infos) {
-      const [known, person] = [this.#byKey.get(info.key), personOf(info.key, info.device, info.person)];
+      const known = this.#byKey.get(info.key);
+      const person = personOf(info.key, info.device, info.person);
       if (JSON.stringify(known) === JSON.stringify(person)) continue;
       this.#byKey.set(info.key, person);
       hasChanged = true;

@@ -87,7 +87,10 @@ export class Watched<Value> implements LiveSource<Snapshot<Value>> {
       for await (const value of this.#options.stream(signal)) {
         if (isOver()) return;
         if (this.#age === "outdated") this.#restart();
-        else [this.#age, this.#isAhead] = ["current", false];
+        else {
+          this.#age = "current";
+          this.#isAhead = false;
+        }
         if (!this.#isAhead) this.#set({ value, isReady: true, error: undefined });
       }
       throw storeClosed();
@@ -118,7 +121,8 @@ export function derived<Value>(
   let last: { readonly json: string; readonly snapshot: Snapshot<Value> } | undefined;
   return {
     read() {
-      const [{ isReady, error }, value] = [first.read(), compute()];
+      const { isReady, error } = first.read();
+      const value = compute();
       const json = JSON.stringify([value, isReady, error?.message]);
       if (last?.json !== json) last = { json, snapshot: { value, isReady, error } };
       return last.snapshot;

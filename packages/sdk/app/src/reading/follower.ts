@@ -123,7 +123,8 @@ export class Follower {
     this.#cancelRetry?.();
     this.#stream?.abort();
     if (this.#slices.size === 0) {
-      [this.#state, this.#position] = ["idle", NOWHERE];
+      this.#state = "idle";
+      this.#position = NOWHERE;
       return this.#tell(undefined, this.#waiters.splice(0));
     }
     const { signal } = (this.#stream = new AbortController());
@@ -198,7 +199,8 @@ export class Follower {
       this.#apply(step, schemas);
       this.#position = toHex(event.position);
       this.#endStep(waiterCount);
-      [step, waiterCount] = [{ results: new Map(), changes: [] }, 0];
+      step = { results: new Map(), changes: [] };
+      waiterCount = 0;
     }
     throw storeClosed();
   }

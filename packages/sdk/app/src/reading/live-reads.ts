@@ -56,7 +56,8 @@ export class LiveReads {
     let last = empty;
     const run: Streamed<Value>["run"] = (show, signal) =>
       new Promise((resolve, reject) => {
-        let [loading, isQueued] = [Promise.resolve(), false];
+        let loading = Promise.resolve();
+        let isQueued = false;
         const refresh = async (): Promise<void> => {
           isQueued = false;
           if (!signal.aborted) show((last = await load({ signal, last })));
@@ -65,7 +66,8 @@ export class LiveReads {
           for await (const event of this.#client.follow({ tables: [...tables] }, { signal })) {
             if (event.isGap) return await loading;
             if (event.position.length === 0 || isQueued) continue;
-            [loading, isQueued] = [loading.then(refresh).catch(reject), true];
+            loading = loading.then(refresh).catch(reject);
+            isQueued = true;
           }
           throw storeClosed();
         };

@@ -136,7 +136,8 @@ export class RowSlice {
   /** Inserts a row into a sorted list if it belongs in this slice. Returns whether it does. */
   place(row: StoredRow, rows: StoredRow[]): boolean {
     if (!this.covers(row)) return false;
-    let [low, high] = [0, rows.length];
+    let low = 0;
+    let high = rows.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (this.#isAfter(row, rows[middle]!)) low = middle + 1;

@@ -13,7 +13,8 @@ const RENAMED = "but is not in the schema. If you renamed it, use storedAs";
 /** Looks now, and whenever writes have arrived or a member has synced. Each mismatch is told once. */
 export function warnOfMismatches(parts: TeamParts, schemas: readonly TableSchema[]): void {
   const told = new Set<string>();
-  let [last, isQueued] = [Promise.resolve(), false];
+  let last = Promise.resolve();
+  let isQueued = false;
   const look = async (): Promise<void> => {
     isQueued = false;
     const { tables } = await parts.tablesStore.client.tables({});
@@ -43,7 +44,8 @@ function mismatchesIn({ name, count, fields }: rowsV1.Table, schemas: readonly T
 }
 
 function mismatchesOf({ name, kind, count }: rowsV1.Field, schema: TableSchema): Mismatch[] {
-  const [own, values] = [schema.fieldCalled(name), counted(count, "value")];
+  const own = schema.fieldCalled(name);
+  const values = counted(count, "value");
   if (own === undefined)
     return name.startsWith("~")
       ? []

@@ -55,11 +55,9 @@ export function between(above: string | undefined, below: string | undefined): s
 
 /** The result stays in the gap with any end. Small steps at the ends of the list keep ranks short. */
 function inGap(above: string, below: string | undefined): string {
-  for (let [rank, bound] = ["", below]; ;) {
-    const [low, high] = [
-      digitOf(above, rank.length),
-      bound === undefined ? BASE : digitOf(bound, rank.length),
-    ];
+  for (let rank = "", bound = below; ;) {
+    const low = digitOf(above, rank.length);
+    const high = bound === undefined ? BASE : digitOf(bound, rank.length);
     const digit = above === "" ? high - 1 : below === undefined ? low + 1 : Math.floor((low + high) / 2);
     if (high - low > 1) return rank + textOf(digit);
     rank += textOf(low);

@@ -140,7 +140,8 @@ export class LiveQueries {
     return {
       read: this.#reader(() => this.#share(key, selection).slice, filter),
       watch: (onChange) => {
-        const [shared, remove] = [this.#share(key, selection), this.#services.listeners.add(onChange)];
+        const shared = this.#share(key, selection);
+        const remove = this.#services.listeners.add(onChange);
         let isWatching = true;
         shared.slice.watcherCount += 1;
         shared.cancelRelease();
@@ -234,7 +235,8 @@ export class LiveQueries {
     filter: Filter,
   ): { value: Row[]; invalid: InvalidRow[]; isComplete: boolean } {
     const { where, limit = Infinity } = slice.selection;
-    const [value, invalid]: [Row[], InvalidRow[]] = [[], []];
+    const value: Row[] = [];
+    const invalid: InvalidRow[] = [];
     for (const stored of rows) {
       if (value.length === limit) break;
       if (typeof stored.values === "string") invalid.push({ id: stored.id, problem: stored.values });
@@ -255,7 +257,8 @@ function liveRowsOf<Value>(source: LiveSource<RowsSnapshot<Value>>): LiveRows<Va
   return {
     ...live,
     subscribe(listener) {
-      const [stop, first] = [live.subscribe(listener), source.read()];
+      const stop = live.subscribe(listener);
+      const first = source.read();
       let isSubscribed = true;
       // A listener hears only of changes, but it must not miss the preview.
       if (first.isPreview) queueMicrotask(() => isSubscribed && source.read() === first && listener(first));

@@ -184,7 +184,8 @@ export class RowObjects {
   }
 
   #versionOf(stored: StoredRow, name: string, version: rowsV1.Version): Version<unknown>[] {
-    const [field, { writer, download }] = [this.#schema.fields.get(name), this.#services];
+    const field = this.#schema.fields.get(name);
+    const { writer, download } = this.#services;
     const json =
       version.value === ""
         ? this.#schema.defaults.get(this.#schema.storedField(name))

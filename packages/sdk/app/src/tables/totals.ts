@@ -40,7 +40,8 @@ export function totalsOf(schema: TableSchema, options: Options, parts: TotalsPar
   if (options.by !== undefined && options.by !== "$author")
     checkComparable(schema, options.by, ["value", "set"]);
   if (options.sum !== undefined) checkComparable(schema, options.sum, ["value"]);
-  const [by, sum] = [schema.storedField(options.by ?? ""), schema.storedField(options.sum ?? "")];
+  const by = schema.storedField(options.by ?? "");
+  const sum = schema.storedField(options.sum ?? "");
   // The node needs the defaults of both fields, as it does for an order.
   const selection = { ...selectionOf(schema, { where: options.where }), orderBy: [by, sum] };
   const { client, people, reads } = parts;
@@ -69,7 +70,8 @@ export function totalsOf(schema: TableSchema, options: Options, parts: TotalsPar
           event.isFirst &&
           next.size === last.size &&
           [...next].every(([group, total]) => last.get(group) === total);
-        [last, next] = [isSame ? last : next, undefined];
+        last = isSame ? last : next;
+        next = undefined;
         show(value());
       }
       throw storeClosed();
@@ -81,7 +83,8 @@ function byPerson(byDevice: Groups, people: People): Groups {
   const merged = new Map<string, Total>();
   // Sums round the same on all devices only in the same order.
   for (const author of ([...byDevice.keys()] as string[]).sort()) {
-    const [id, total] = [people.idOf(author), byDevice.get(author)!];
+    const id = people.idOf(author);
+    const total = byDevice.get(author)!;
     const other = merged.get(id);
     merged.set(id, other ? { count: other.count + total.count, sum: other.sum + total.sum } : total);
   }

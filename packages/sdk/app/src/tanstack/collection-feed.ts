@@ -47,7 +47,8 @@ export class CollectionFeed {
 
   show(rows: readonly Row[]): void {
     const { begin, write, commit } = this.#target;
-    const [before, now] = [this.#known, new Map(rows.map((row) => [row.id, row]))];
+    const before = this.#known;
+    const now = new Map(rows.map((row) => [row.id, row]));
     this.#known = now;
     begin();
     for (const [id, row] of now)

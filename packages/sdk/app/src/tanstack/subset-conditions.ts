@@ -17,7 +17,8 @@ export function subsetConditions(table: Table, predicate: Predicate): Conditions
   if (name === "or") return anyOf(args.map((each) => subsetConditions(table, each)));
   const [left, right] = args;
   if (left?.type !== "ref" || left.path.length !== 1 || right?.type !== "val") return {};
-  const [field, condition] = [left.path[0]!, comparison(name, right.value)];
+  const field = left.path[0]!;
+  const condition = comparison(name, right.value);
   return condition && (table.fields[field] === "value" || BUILT_IN.includes(field))
     ? { [field]: condition }
     : {};

@@ -37,7 +37,8 @@ export class OwnStore {
 
   /** Creates the store if this device may. After a failure, the next call tries again. */
   open(): Promise<StoreHandle<JsonClient>> {
-    const [type, { store, closed: signal }] = [this.#type, this.#host];
+    const type = this.#type;
+    const { store, closed: signal } = this.#host;
     return (this.#opening ??= store
       .child(type.type.replace(":", "."), { type, create: true, window: type.json.window, signal })
       .then((handle) => (this.#handle = handle))

@@ -21,10 +21,12 @@ export function bareChange(schema: TableSchema, kind: rowsV1.Change_Kind, id: st
 export function withFields(schema: TableSchema, change: rowsV1.Change, input: unknown): rowsV1.Change {
   if (!isPlainObject(input))
     throw invalid(`a row of ${schema.name} must be a plain object, not ${kindOf(input)}`);
-  const [values, defaults]: [Record<string, Json>, Record<string, Json>] = [{}, {}];
+  const values: Record<string, Json> = {};
+  const defaults: Record<string, Json> = {};
   const isWhole = change.kind !== Kind.UPDATE;
   for (const name of new Set([...Object.keys(input), ...(isWhole ? schema.fields.keys() : [])])) {
-    const [field, given] = [schema.field(name), input[name]];
+    const field = schema.field(name);
+    const given = input[name];
     const writer = new FieldWriter(change, schema, name);
     // An upsert must not reset the fields that it leaves out.
     const isNeeded = change.kind === Kind.INSERT || Object.hasOwn(input, name);

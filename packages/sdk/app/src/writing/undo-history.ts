@@ -54,7 +54,8 @@ export class UndoHistory {
 
   /** A write that fails or changes nothing leaves no step. Does not call `onChange`, because the write is not sent yet. */
   record(inverse: Promise<Changes>, typing: string | undefined): void {
-    const [last, nowMs] = [this.#done.at(-1), Date.now()];
+    const last = this.#done.at(-1);
+    const nowMs = Date.now();
     const continues = typing !== undefined && last?.typing === typing && nowMs - last.lastMs < UNDO_PAUSE_MS;
     const step =
       continues && last.call === this.#callCount

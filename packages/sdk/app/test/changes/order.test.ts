@@ -19,7 +19,8 @@ it.each([
 });
 
 it("finds room beside any rank, and refuses other values", () => {
-  const [first, last] = ["0000000000001", "z".repeat(20)];
+  const first = "0000000000001";
+  const last = "z".repeat(20);
   const ranks = [
     between(undefined, first),
     first,

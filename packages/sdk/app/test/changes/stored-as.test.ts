@@ -20,7 +20,8 @@ it("shares all kinds of fields with an older version, under new names", async ()
   });
   await using network = await inMemory(older, "ann", { name: "ben", app: newer });
   const [ann, ben] = network.members;
-  const [{ cards }, { tasks }] = [ann.tables, ben.tables];
+  const { cards } = ann.tables;
+  const { tasks } = ben.tables;
   await cards.insert({ id: "old", due: "may", tags: ["a"], scan: await ann.upload(new Blob(["pdf"])) });
   await tasks.insert({ id: "new", dueDate: "june", labels: ["a"], photo: await ben.upload(new Blob(["x"])) });
   await ben.tables.notes.insert({ task: "new" });

@@ -39,7 +39,8 @@ async function scene(mesh: Mesh) {
   keeper.start();
   const node = await mesh.node("ann");
   await node.setName("ann");
-  const [token, phrase] = [keeper.token({ account: "ann" }), await appOn(node).newPhrase()];
+  const token = keeper.token({ account: "ann" });
+  const phrase = await appOn(node).newPhrase();
   const ann = await appOn(node).create({ name: "notes", token, phrase });
   await ann.tables.columns.insert({ id: "todo", title: "To do" });
   await ann.confirmed();

@@ -48,10 +48,8 @@ async function tabOf(stores: Pick<Team, "store" | "tablesStore">, more: object =
 describe("a ref that cascades", () => {
   it("hides another person's rows, and reports a card that moves in meanwhile", async () => {
     const { ann, ben, part, join, settled } = await scene();
-    const [comments, total] = [
-      await watched(ben.tables.comments.query()),
-      await watched(ben.tables.comments.totals()),
-    ];
+    const comments = await watched(ben.tables.comments.query());
+    const total = await watched(ben.tables.comments.totals());
     part(ben);
     await ben.tables.columns.delete("a");
     await ann.tables.cards.update("b", { column: "a" });

@@ -13,7 +13,8 @@ it("restores no erased row, but one that never had values", async () => {
   await using team = await inMemory(app, "ann", "ben");
   const [ann, ben] = team.members;
   const { trips, days } = ann.tables;
-  const [trip, bare] = [await trips.insert({ title: "a" }), await trips.insert({})];
+  const trip = await trips.insert({ title: "a" });
+  const bare = await trips.insert({});
   const day = await days.insert({ title: "a", trip });
   await trips.delete(trip);
   await ann.emptyTrash();

@@ -75,7 +75,9 @@ async function withAccounts() {
 
 it("add-sign-in: Ann saves her phrase, adds a phone, signs in and removes the phone", async () => {
   const { mesh, page, on, laptop, settled } = await withAccounts();
-  const [phone, tablet, shown] = [await on("phone"), await on("tablet"), Promise.withResolvers<string>()];
+  const phone = await on("phone");
+  const tablet = await on("tablet");
+  const shown = Promise.withResolvers<string>();
   const { words: phrase } = await page.run("showPhrase", { ...laptop, askToTypeBack: String });
   await Promise.all([
     page.run("account.link", { ...laptop, showAsQrCode: shown.resolve }),
@@ -90,7 +92,8 @@ it("add-sign-in: Ann saves her phrase, adds a phone, signs in and removes the ph
 it("add-sign-in: a passkey signs in", async () => {
   const { page, on, laptop } = await withAccounts();
   const tablet = await on("tablet");
-  const [save, signIn] = [{ onclick: async () => undefined }, { onclick: async () => undefined }];
+  const save = { onclick: async () => undefined };
+  const signIn = { onclick: async () => undefined };
   passwordManager();
   await page.run("addPasskey", { ...laptop, save, signIn });
   await save.onclick();

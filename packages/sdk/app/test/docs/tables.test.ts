@@ -29,7 +29,8 @@ const pageOf = (name: string, scope = {}) =>
 it.each(["who-may-write", "drag-and-drop"])("%s prints what it says", (name) => pageOf(name).runAll());
 
 it("apps: a transaction, a live query and a conflict", async () => {
-  const [page, render] = [pageOf("apps"), vi.fn<(value: unknown) => void>()];
+  const page = pageOf("apps");
+  const render = vi.fn<(value: unknown) => void>();
   const { ann } = await page.run<{ ann: lattice.Team }>("defineApp");
   await page.run("transaction", { team: ann, ...ann.tables });
   expect(await ann.tables["comments"]!.count()).toBe(1);

@@ -4,7 +4,8 @@ import { refusalOf, scene } from "./account-scene.ts";
 
 it("names the removals and returns that it undoes, and keeps people with their names", async () => {
   await using world = scene();
-  const [laptop, phone] = [await world.start("laptop"), await world.start("phone")];
+  const laptop = await world.start("laptop");
+  const phone = await world.start("phone");
   const first = await laptop.found("flat");
   const phrase = await laptop.savePhrase();
   await phone.recover({ phrase });
@@ -43,11 +44,9 @@ it("names the removals and returns that it undoes, and keeps people with their n
 
 it.each(["removed", "left"])("keeps the earlier rows of somebody who has returned (%s)", async (how) => {
   await using world = scene();
-  const [laptop, phone, ben] = [
-    await world.start("laptop"),
-    await world.start("phone"),
-    await world.start("ben"),
-  ];
+  const laptop = await world.start("laptop");
+  const phone = await world.start("phone");
+  const ben = await world.start("ben");
   const first = await laptop.found("flat");
   const phrase = await laptop.savePhrase();
   await phone.recover({ phrase });
@@ -68,8 +67,10 @@ it.each(["removed", "signed out"])(
   "keeps the rows of a member's former device, which stays out (%s)",
   async (how) => {
     await using world = scene();
-    const [laptop, phone] = [await world.start("laptop"), await world.start("phone")];
-    const [old, next] = [await world.start("old"), await world.start("next")];
+    const laptop = await world.start("laptop");
+    const phone = await world.start("phone");
+    const old = await world.start("old");
+    const next = await world.start("next");
     const first = await laptop.found("flat");
     const phrase = await laptop.savePhrase();
     await phone.recover({ phrase });
@@ -91,7 +92,8 @@ it.each(["admitted", "promoted", "independent"])(
   "names the changes of another admin if their role rests on the device (%s)",
   async (how) => {
     await using world = scene();
-    const [laptop, phone] = [await world.start("laptop"), await world.start("phone")];
+    const laptop = await world.start("laptop");
+    const phone = await world.start("phone");
     const first = await laptop.found("flat");
     const phrase = await laptop.savePhrase();
     await phone.recover({ phrase });

@@ -8,9 +8,12 @@ const PAGE = { isPage: true };
 
 it("says to check the connection while the keeper is down, and a failed join does not hinder a sign-in", async () => {
   await using world = scene();
-  const [ann, ben] = [await world.start("ann", PAGE), await world.start("ben", PAGE)];
+  const ann = await world.start("ann", PAGE);
+  const ben = await world.start("ben", PAGE);
   const team = await ann.found("flat");
-  const [phrase, invite, link] = [await ann.savePhrase(), await team.invite(), await ann.account.link()];
+  const phrase = await ann.savePhrase();
+  const invite = await team.invite();
+  const link = await ann.account.link();
   await team.close();
   await world.mesh.device("ann").stop();
   await world.keeper.stop();
@@ -36,7 +39,8 @@ it.each(["writer", "reader"] as const)(
   "names a file that is too large, to its author and to a %s",
   async (role) => {
     await using world = scene();
-    const [ann, ben] = [await world.start("ann", PAGE), await world.start("ben", PAGE)];
+    const ann = await world.start("ann", PAGE);
+    const ben = await world.start("ben", PAGE);
     const team = await ann.create({ name: "flat", token: world.keeper.token({ quotaBytes: 2 ** 21 }) });
     const invite = await team.invite({ role });
     const scan = await team.upload(new Blob([new Uint8Array(2 ** 21)]), { name: "film.mov" });

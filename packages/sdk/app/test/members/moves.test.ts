@@ -6,19 +6,19 @@ import { codesOf, refusalOf, scene } from "./account-scene.ts";
 
 it("joins two accounts, with their teams, private rows and files, and one phrase then removes both devices", async () => {
   await using world = scene();
-  const [laptop, desk, next] = [
-    await world.start("laptop"),
-    await world.start("desk"),
-    await world.start("next"),
-  ];
+  const laptop = await world.start("laptop");
+  const desk = await world.start("desk");
+  const next = await world.start("next");
   await Promise.all([laptop.found("flat"), desk.found("club")]);
-  const [first, second] = [(await laptop.account.open())!, (await desk.account.open())!];
+  const first = (await laptop.account.open())!;
+  const second = (await desk.account.open())!;
   for (const id of ["both", "deleted"]) await first.tables.notes.insert({ id, text: "laptop" });
   await first.tables.notes.delete("deleted");
   await world.mesh.pass(1_000);
   for (const id of ["both", "deleted"]) await second.tables.notes.insert({ id, text: "desk" });
   await second.tables.notes.insert({ id: "own", text: "bill", scan: await second.upload(new Blob(["pdf"])) });
-  const [phrase, oldPhrase] = [await laptop.savePhrase(), await desk.savePhrase()];
+  const phrase = await laptop.savePhrase();
+  const oldPhrase = await desk.savePhrase();
   const link = await laptop.account.link();
   const join = (options: object) => desk.joinAccount(link, { bringTeams: true, ...options });
   expect(await refusalOf(desk.joinAccount(link))).toBe("account-exists: bring-teams");
@@ -45,11 +45,9 @@ it("joins two accounts, with their teams, private rows and files, and one phrase
 
 it.each(["writer", "admin"] as const)("makes one member of two, if the second is a %s", async (role) => {
   await using world = scene();
-  const [ann, laptop, phone] = [
-    await world.start("ann"),
-    await world.start("laptop"),
-    await world.start("phone"),
-  ];
+  const ann = await world.start("ann");
+  const laptop = await world.start("laptop");
+  const phone = await world.start("phone");
   const team = await ann.found("flat");
   await ann.savePhrase();
   const id = await (await laptop.join(await team.invite())).tables.costs.insert({ amount: 1 });
@@ -79,11 +77,9 @@ it.each(["writer", "admin"] as const)("makes one member of two, if the second is
 
 it("replaces a lost paper, and tells the other device, which works on until it follows", async () => {
   await using world = scene();
-  const [laptop, desk, next] = [
-    await world.start("laptop"),
-    await world.start("desk"),
-    await world.start("next"),
-  ];
+  const laptop = await world.start("laptop");
+  const desk = await world.start("desk");
+  const next = await world.start("next");
   await laptop.found("flat");
   await desk.recover({ phrase: await laptop.savePhrase() });
   expect(codesOf(await laptop.account.newPhrase())).toEqual([
@@ -116,7 +112,8 @@ it("replaces a lost paper, and tells the other device, which works on until it f
 
 it("keeps the private edits that two devices have made between their moves", async () => {
   await using world = scene();
-  const [laptop, desk] = [await world.start("laptop"), await world.start("desk")];
+  const laptop = await world.start("laptop");
+  const desk = await world.start("desk");
   const notesOn = async ({ account }: typeof desk) => (await account.open())!.tables.notes;
   const edit = async (device: typeof desk, text: string) => {
     const own = await notesOn(device);
@@ -147,11 +144,9 @@ it("keeps the private edits that two devices have made between their moves", asy
 
 it("gives a thief nothing that outlasts the removal of the stolen device", async () => {
   await using world = scene();
-  const [laptop, phone, thief] = [
-    await world.start("laptop"),
-    await world.start("phone"),
-    await world.start("thief"),
-  ];
+  const laptop = await world.start("laptop");
+  const phone = await world.start("phone");
+  const thief = await world.start("thief");
   await laptop.found("flat");
   const phrase = await laptop.savePhrase();
   await phone.recover({ phrase });
@@ -168,7 +163,8 @@ it("stays in the old account if it cannot enter the new one, and finishes a move
   const laptop = await world.start("laptop");
   let desk = await world.start("desk");
   await Promise.all([laptop.found("flat"), desk.found("club")]);
-  const [phrase, oldPhrase] = [await laptop.savePhrase(), (await desk.account.showPhrase())!];
+  const phrase = await laptop.savePhrase();
+  const oldPhrase = (await desk.account.showPhrase())!;
   const unknown = await desk.node.people.newPhrase();
   expect(await refusalOf(desk.recover({ phrase: unknown, bringTeams: true }))).toMatch(/^account-not-found/);
   expect([await desk.teamNames(), await desk.account.showPhrase()]).toEqual([["club: member"], oldPhrase]);
@@ -192,11 +188,9 @@ it.each(["leave", "delete"] as const)(
   "can %s without the phrase, and an admin removes the rest",
   async (call) => {
     await using world = scene();
-    const [ann, laptop, phone] = [
-      await world.start("ann"),
-      await world.start("laptop"),
-      await world.start("phone"),
-    ];
+    const ann = await world.start("ann");
+    const laptop = await world.start("laptop");
+    const phone = await world.start("phone");
     const team = await ann.found("flat");
     const own = await laptop.join(await team.invite());
     await phone.recover({ phrase: await laptop.savePhrase() });
@@ -217,11 +211,9 @@ it.each(["leave", "delete"] as const)(
 
 it("leaves the team to an older device, and a removal takes along what the younger one adds after its return", async () => {
   await using world = scene();
-  const [ann, laptop, phone] = [
-    await world.start("ann"),
-    await world.start("laptop"),
-    await world.start("phone"),
-  ];
+  const ann = await world.start("ann");
+  const laptop = await world.start("laptop");
+  const phone = await world.start("phone");
   const team = await ann.found("flat");
   await laptop.join(await team.invite());
   await phone.recover({ phrase: await laptop.savePhrase() });
@@ -238,7 +230,8 @@ it("leaves the team to an older device, and a removal takes along what the young
 
 it("tells admins that a departure has ended the link for a group", async () => {
   await using world = scene();
-  const [ann, ben] = [await world.start("ann"), await world.start("ben")];
+  const ann = await world.start("ann");
+  const ben = await world.start("ben");
   const team = await ann.found("flat");
   await (await ben.join(await team.invite({ uses: 5 }))).leave();
   await team.synced();

@@ -6,11 +6,13 @@ import { passwordManager } from "./password-manager.ts";
 
 it("brings back all teams in an empty browser, from a keeper that has restarted and knows no secret", async () => {
   await using world = scene();
-  const [laptop, next] = [await world.start("laptop"), await world.start("next")];
+  const laptop = await world.start("laptop");
+  const next = await world.start("next");
   expect(await laptop.account.canUsePasskeys()).toBe(false);
   expect(await refusalOf(next.account.phraseFromPasskey())).toBe("passkey-unsupported: ");
   await Promise.all([laptop.found("flat"), laptop.found("club")]);
-  const [manager, phrase] = [passwordManager(), (await laptop.account.showPhrase())!];
+  const manager = passwordManager();
+  const phrase = (await laptop.account.showPhrase())!;
   expect(await laptop.account.addPasskey()).toEqual([]);
   expect(await laptop.account.showPhrase()).toBeUndefined();
   expect(await laptop.account.status.ready()).toMatchObject({ isSaved: true, passkeyCount: 1 });
@@ -29,7 +31,8 @@ it("keeps the phrase on the device until a sign-in would work", async () => {
   await using world = scene();
   const { account, found } = await world.start("laptop");
   await found("flat");
-  const [manager, phrase] = [passwordManager(), await account.showPhrase()];
+  const manager = passwordManager();
+  const phrase = await account.showPhrase();
   for (manager.prf of ["never", "unstable"] as const)
     expect(await refusalOf(account.addPasskey())).toBe("passkey-unsupported: ");
   Object.assign(manager, { prf: "at sign-in", refusesToRead: true });
@@ -52,7 +55,8 @@ it("keeps the phrase on the device until a sign-in would work", async () => {
 it("relies on no passkey that was deleted between two attempts, and on no keeper that will drop the account", async () => {
   await using world = scene();
   const { account, found } = await world.start("laptop");
-  const [team, manager] = [await found("flat"), passwordManager()];
+  const team = await found("flat");
+  const manager = passwordManager();
   await team.destroy();
   expect(await refusalOf(account.addPasskey())).toBe("passkey-not-kept: retry,confirm-phrase");
   await found("club");
@@ -64,11 +68,9 @@ it("relies on no passkey that was deleted between two attempts, and on no keeper
 
 it("works after a stolen older device has cut the box and written a false one", async () => {
   await using world = scene();
-  const [stolen, phone, next] = [
-    await world.start("stolen"),
-    await world.start("phone"),
-    await world.start("next"),
-  ];
+  const stolen = await world.start("stolen");
+  const phone = await world.start("phone");
+  const next = await world.start("next");
   await stolen.found("flat");
   const phrase = await stolen.savePhrase();
   await phone.joinAccount(await stolen.account.link());
@@ -83,7 +85,8 @@ it("works after a stolen older device has cut the box and written a false one", 
 
 it("knows no passkey of another account, and counts none after a new phrase", async () => {
   await using world = scene();
-  const [laptop, next] = [await world.start("laptop"), await world.start("next")];
+  const laptop = await world.start("laptop");
+  const next = await world.start("next");
   await laptop.found("flat");
   const manager = passwordManager();
   expect(await refusalOf(next.account.phraseFromPasskey())).toBe("passkey-cancelled: retry");

@@ -34,7 +34,8 @@ it("a join and a recovery report the snapshot, then the later writes, and are do
   await team.tablesStore.erase();
   await write(100);
   const invite = await team.invite({ page: undefined });
-  const [ben, phone] = [await world.start("ben"), await world.start("phone")];
+  const ben = await world.start("ben");
+  const phone = await world.start("phone");
   for (const reports of [
     await reportsOf((onProgress) => ben.join(invite, { onProgress })),
     await reportsOf((onProgress) => phone.recover({ phrase, onProgress })),
@@ -53,7 +54,8 @@ it("a join and a recovery report the snapshot, then the later writes, and are do
 it("a join reports its stages if the node cannot say more, like that of an older tab", async () => {
   await using world = scene();
   const team = await (await world.start("ann")).found("flat");
-  const [invite, ben] = [await team.invite({ page: undefined }), await world.start("ben")];
+  const invite = await team.invite({ page: undefined });
+  const ben = await world.start("ben");
   vi.spyOn(ben.node.pruning, "progress").mockImplementation(() => {
     throw new Error("no such call");
   });

@@ -39,11 +39,13 @@ it("finds an author's rows from a device that they add later, and those that an 
   const ann = await app.create("team", { device: network.devices[0]! });
   await ann.store.upgrade();
   const ben = await app.join(await ann.invite({ page: undefined }), { device: network.devices[1]! });
-  const [{ notes, posts }, { id }] = [ann.tables, await ben.me.ready()];
+  const { notes, posts } = ann.tables;
+  const { id } = await ben.me.ready();
   await notes.insert({ title: "by Ann" });
   await ben.tables.notes.insert({ title: "by Ben" });
   const bens = notes.query({ where: { $or: [{ $author: id }, { title: "none" }] }, orderBy: "title" });
-  const [total, byAuthor] = [notes.totals({ where: { $author: id } }), notes.totals({ by: "$author" })];
+  const total = notes.totals({ where: { $author: id } });
+  const byAuthor = notes.totals({ by: "$author" });
   const [{ seen }] = await Promise.all([watched(bens), watched(total), watched(byAuthor)]);
 
   const phone = await app.join(await ben.addDevice({ page: undefined }), { device: network.devices[2]! });

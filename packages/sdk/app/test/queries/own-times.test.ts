@@ -6,7 +6,8 @@ it("keeps own rows in order while the node has only the first, and has given it 
   const { ann, issues } = await alone();
   const lists = [await watched(issues.query()), await watched(issues.query({ orderBy: "$updated" }))];
   const { client } = ann.tablesStore;
-  const [{ write }, disk] = [{ ...client }, Promise.withResolvers<void>()];
+  const { write } = { ...client };
+  const disk = Promise.withResolvers<void>();
   onTestFinished(() => disk.resolve());
   vi.spyOn(client, "write")
     .mockImplementationOnce(write)

@@ -17,7 +17,8 @@ const score = defineJsonStore({
   recreate: (state) => [{ add: state.get("total") ?? 0 }],
 });
 const tables = { tasks: table({ title: z.string() }) };
-const [app, older] = [defineApp({ tables, types: [score] }), defineApp({ tables })];
+const app = defineApp({ tables, types: [score] });
+const older = defineApp({ tables });
 
 it("merges offline writes, and shows them live", async () => {
   await using team = await inMemory(app, "ann", "ben", { name: "cara", role: "reader" });

@@ -140,7 +140,8 @@ export class BlockFile {
   /** The new run takes the place of `old`, or comes last. `also` is part of the transaction that lists it. */
   async #writeRun(source: RunSource, old: readonly Run[], also?: Write): Promise<void> {
     const { lease, cache, limits, name: file } = this.#options;
-    const [id, oldId] = [newId(), old[0]?.id];
+    const id = newId();
+    const oldId = old[0]?.id;
     const replace = <T>(list: readonly T[], at: number, run: T): T[] =>
       list.toSpliced(at < 0 ? list.length : at, old.length, run);
     const chunks: Chunk[] = [];
@@ -194,7 +195,8 @@ export class BlockFile {
   }
 
   async #deleteUnused(): Promise<void> {
-    const [file, ids] = [this.#options.name, [...this.#unused]];
+    const file = this.#options.name;
+    const ids = [...this.#unused];
     if (ids.length === 0) return;
     for (const id of ids) this.#options.cache.drop(id);
     try {

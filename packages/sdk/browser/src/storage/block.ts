@@ -41,7 +41,8 @@ export function encodeBlocks(
   let bytes = 0;
   const endBlock = (): void => {
     blocks.push({ file, seq: seq + blocks.length, bytes, sections, counts });
-    [sections, bytes] = [[], 0];
+    sections = [];
+    bytes = 0;
   };
   for (const [table, rows] of changes) {
     let keys: string[] = [];

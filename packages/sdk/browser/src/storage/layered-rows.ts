@@ -86,9 +86,11 @@ export class LayeredRows implements MemoryRows {
 
   /** Drops the result of `recent` from memory, when a run has it. */
   forget(entries: readonly Entry[]): void {
-    const [saved, kept] = [new Set(entries), new SortedMap<Entry>()];
+    const saved = new Set(entries);
+    const kept = new SortedMap<Entry>();
     for (const entry of this.#recent.values()) if (!saved.has(entry)) kept.set(entry[0], entry);
-    [this.#recent, this.#found] = [kept, undefined];
+    this.#recent = kept;
+    this.#found = undefined;
   }
 
   #find(key: string): Entry {

@@ -117,7 +117,8 @@ export class SavedTables {
   }
 
   async #flushDurable(changes: Changes): Promise<void> {
-    const [file, counts] = [this.#file, this.#countRows()];
+    const file = this.#file;
+    const counts = this.#countRows();
     if (this.#isFull && (await this.#makeRun())) return;
     await this.#inTurn(() => file.append(changes, counts, "strict"));
     this.#gained.blockCount += 1;
@@ -131,7 +132,8 @@ export class SavedTables {
   }
 
   async #saveUnsaved(): Promise<void> {
-    const [changes, file] = [this.#unsaved, this.#file];
+    const changes = this.#unsaved;
+    const file = this.#file;
     if (changes.size === 0) return;
     this.#unsaved = new Map();
     try {
@@ -153,7 +155,8 @@ export class SavedTables {
 
   /** Saves all changes in memory as a run. They must all be saved already, or be part of the current flush. */
   #makeRun(onSaved?: () => void): Promise<boolean> {
-    const [file, counts] = [this.#file, this.#countRows()];
+    const file = this.#file;
+    const counts = this.#countRows();
     const tables = [...this.#rows].map(([name, rows]) => [name, rows.recent(), rows] as const);
     this.#gained = { bytes: 0, blockCount: 0 };
     this.#isMakingRun = true;

@@ -82,7 +82,8 @@ export function storePlace({
         };
         await lease.upgrade();
         await save(next);
-        [names, newLog] = [next, ""];
+        names = next;
+        newLog = "";
       },
     },
     openDraftState(tables) {

@@ -72,7 +72,8 @@ export class Election {
   #request({ steal }: { steal: boolean }): void {
     if (this.#locks === undefined || this.#isClosed) return;
     this.#waiting?.abort();
-    const [waiting, deposed] = [new AbortController(), new AbortController()];
+    const waiting = new AbortController();
+    const deposed = new AbortController();
     this.#waiting = waiting;
     const options = steal ? { steal } : { signal: waiting.signal };
     this.#locks

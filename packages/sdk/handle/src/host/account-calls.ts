@@ -15,7 +15,8 @@ export function accountHandlers(host: Host, operate: Operate) {
   const { node } = host;
   /** An app has no screen for ended teams, so their copies go as soon as the others know. */
   const dropping = async (team: string, end: () => Promise<{ warnings: Problem[] }>): Promise<Problem[]> => {
-    const [genesisHash, { warnings }] = [await findTeam(node, team), await end()];
+    const genesisHash = await findTeam(node, team);
+    const { warnings } = await end();
     const entry = node.entries().find(({ row }) => equalBytes(row.genesisHash, genesisHash));
     if (entry !== undefined && warnings.every(({ code }) => code === "keys-remain")) await node.forget(entry);
     return warnings;

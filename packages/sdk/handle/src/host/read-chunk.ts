@@ -23,7 +23,8 @@ export async function readChunk(
     if (node.livePeers(node.open(store)).length === 0) throw notHere(words, error);
   }
   const opened = node.open(store);
-  const [{ replicator, copies }, { quotas }] = [await filesOf(node, opened), await node.keepers()];
+  const { replicator, copies } = await filesOf(node, opened);
+  const { quotas } = await node.keepers();
   const peers = node.livePeers(opened);
   let fullCount = 0;
   for (const keeper of peers.filter((peer) => quotas.isForSize(opened, peer, file)))

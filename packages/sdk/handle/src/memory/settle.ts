@@ -26,7 +26,8 @@ export async function settle(nodes: () => readonly Node[], activity: Activity): 
       await forEach(step);
       await activity.idle();
     }
-    [before, after] = [after, JSON.stringify(await forEach(knowledgeOf))];
+    before = after;
+    after = JSON.stringify(await forEach(knowledgeOf));
   }
 }
 

@@ -31,9 +31,11 @@ export function* verifyInSteps(path: string): Generator<void, void> {
     for (const name of new Set(trees.keys().map((each) => each.replace(SUMS_PREFIX, "")))) {
       where = `table ${name}`;
       if (!trees.has(name)) throw damage("only its checksums are there");
-      const [rows, sums] = [rowsOf(name), rowsOf(SUMS_PREFIX + name)];
+      const rows = rowsOf(name);
+      const sums = rowsOf(SUMS_PREFIX + name);
       for (;;) {
-        const [row, sum] = [rows.next().value ?? undefined, sums.next().value ?? undefined];
+        const row = rows.next().value ?? undefined;
+        const sum = sums.next().value ?? undefined;
         if (row === undefined && sum === undefined) break;
         if (isChecked && (row === undefined || !isMatch(row, sum))) throw mismatch();
         if (pages.bytesRead < stepEnd) continue;
@@ -98,7 +100,8 @@ export function treesOf(pages: PageReader, meta: Meta): Map<string, Tree> {
 /** Agrees with `Databases.isChecked`. */
 function hasChecksums(pages: PageReader, meta: Meta): boolean {
   const trees = treesOf(pages, meta);
-  const [notes = NO_TREE, sums = NO_TREE] = [trees.get(NOTES), trees.get(SUMS_PREFIX + NOTES)];
+  const notes = trees.get(NOTES) ?? NO_TREE;
+  const sums = trees.get(SUMS_PREFIX + NOTES) ?? NO_TREE;
   return sums.rowCount > 0 && pages.rows(notes).some(isCheckedMark);
 }
 

@@ -56,11 +56,13 @@ export class RawStorage {
   /** The whole frames that are not merged. `isWhole` is false if one before the last is damaged. */
   journal(): { sections: JournalSection[]; isWhole: boolean } {
     const notes = notesIn(this.#rowsOf);
-    const [salt, path] = [notes.get("salt"), journalPath(this.#path)];
+    const salt = notes.get("salt");
+    const path = journalPath(this.#path);
     const found = { sections: [] as JournalSection[], isWhole: true };
     if (salt === undefined || !existsSync(path)) return found;
-    const [file, generation] = [readFileSync(path), (generationIn(notes) ?? 0) + 1];
-    for (let [at, end] = [0, 0]; at < file.length; at = Math.max(at + PAGE_BYTES, end)) {
+    const file = readFileSync(path);
+    const generation = (generationIn(notes) ?? 0) + 1;
+    for (let at = 0, end = 0; at < file.length; at = Math.max(at + PAGE_BYTES, end)) {
       const frame = decodeHeader(file, at);
       if (frame?.generation !== generation || !isWhole(file, frame, saltOf(salt))) continue;
       found.isWhole &&= at === end;

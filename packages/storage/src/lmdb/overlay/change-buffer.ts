@@ -13,7 +13,8 @@ const HEAD_WORDS = 3;
 /** A buffer doubles up to this size, and then grows more slowly. */
 const GROWTH_WORDS_MAX = 1 << 17;
 /** Buffers share these until their first change. */
-const [NO_BYTES, NO_WORDS] = [new Uint8Array(0), new Int32Array(0)];
+const NO_BYTES = new Uint8Array(0);
+const NO_WORDS = new Int32Array(0);
 
 export class ChangeBuffer {
   #bytes: Uint8Array<ArrayBuffer>;
@@ -64,7 +65,8 @@ export class ChangeBuffer {
 
   /** Moves such a change to the offset of the one that it replaces, and returns that offset. */
   squash(): number {
-    const [words, { last }] = [this.#words, this];
+    const words = this.#words;
+    const { last } = this;
     const before = this.replacedBy(last);
     words[last + 2] = this.replacedBy(before);
     words.copyWithin(before, last, this.#end);

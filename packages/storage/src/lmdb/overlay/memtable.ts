@@ -120,7 +120,8 @@ export class Memtable {
   /** Yields copies, deletions too, and ignores the limit. Must not be continued after a change. */
   *range({ gte, gt, lt, lte, reverse = false }: Range): Generator<JournalRow> {
     this.#sort();
-    const [lower, upper] = [gte ?? gt, lte ?? lt];
+    const lower = gte ?? gt;
+    const upper = lte ?? lt;
     const from = lower === undefined ? 0 : this.#rank(lower, gt !== undefined, this.#size);
     const to = upper === undefined ? this.#size : this.#rank(upper, lte !== undefined, this.#size);
     for (let step = 0; step < to - from; step++) {
@@ -173,7 +174,8 @@ export class Memtable {
 
   /** Counts the keys below `key` among the first `end` of the order. */
   #rank(key: Uint8Array, orEqual: boolean, end: number): number {
-    let [low, high] = [0, end];
+    let low = 0;
+    let high = end;
     while (low < high) {
       const middle = (low + high) >>> 1;
       const order = this.changes.compareTo(this.#offsets[this.#order[middle]!]!, key);

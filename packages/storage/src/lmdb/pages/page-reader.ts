@@ -43,8 +43,11 @@ interface Walk extends Required<TreeKind> {
   readonly skipsDamage: boolean;
 }
 
-const [BRANCH, LEAF, OVERFLOW] = [1, 2, 4];
-const [IN_OVERFLOW, IS_TREE] = [1, 2];
+const BRANCH = 1;
+const LEAF = 2;
+const OVERFLOW = 4;
+const IN_OVERFLOW = 1;
+const IS_TREE = 2;
 const NODE_BYTES = 8;
 const OVERFLOW_LINK_BYTES = 24;
 /** LMDB's cursors go no deeper. */
@@ -137,7 +140,8 @@ export class PageReader {
     walk.rowCount += 1;
     walk.last = key;
     walk.floor = undefined;
-    const [length, flags] = [page.readUInt32LE(at), page.readUInt16LE(at + 4)];
+    const length = page.readUInt32LE(at);
+    const flags = page.readUInt16LE(at + 4);
     const from = at + NODE_BYTES + key.length;
     if (flags === (walk.hasTrees ? IS_TREE : 0)) return { key, value: page.subarray(from, from + length) };
     if (flags !== IN_OVERFLOW || readU64(page, from + 8) > this.#meta.transaction) throw wrongPage(number);
@@ -164,7 +168,8 @@ export class PageReader {
 
 /** Returns where the nodes of a page begin, if they fill its upper part exactly. */
 function nodesOf(page: Buffer, kind: number): number[] | undefined {
-  const [lower, upper] = [HEADER_BYTES + page.readUInt16LE(20), HEADER_BYTES + page.readUInt16LE(22)];
+  const lower = HEADER_BYTES + page.readUInt16LE(20);
+  const upper = HEADER_BYTES + page.readUInt16LE(22);
   if (lower === HEADER_BYTES || lower % 2 === 1 || lower > upper || upper > page.length) return undefined;
   const nodes: number[] = [];
   let left = page.length - upper;

@@ -29,7 +29,8 @@ export async function activity(
 ): Promise<ActivityReply> {
   request.tables.forEach(checkStoredName);
   if (request.id !== "") checkRowId(request.id);
-  const [writes, turn] = [writesBackwards(context, request), new Turn()];
+  const writes = writesBackwards(context, request);
+  const turn = new Turn();
   const entries: ActivityEntry[] = [];
   /** By row and author. */
   const earliest = new Map<string, ActivityEntry>();

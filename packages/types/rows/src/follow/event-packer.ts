@@ -59,7 +59,9 @@ export class EventPacker {
 
   #close(): void {
     this.#full.push(this.#event);
-    [this.#event, this.#count, this.#bytes] = [emptyEvent(false), 0, 0];
+    this.#event = emptyEvent(false);
+    this.#count = 0;
+    this.#bytes = 0;
   }
 }
 

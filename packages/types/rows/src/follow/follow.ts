@@ -35,7 +35,8 @@ export async function* follow(
   if (queries.length > QUERY_COUNT_MAX)
     throw new LatticeError("too-large", `one stream may load at most ${QUERY_COUNT_MAX} queries`);
   request.tables.forEach(checkStoredName);
-  const [tables, selections] = [new Set(request.tables), queries.map(selectionOf)];
+  const tables = new Set(request.tables);
+  const selections = queries.map(selectionOf);
   const left = new AbortController();
   try {
     const changes = context.changes(AbortSignal.any([signal, left.signal]));

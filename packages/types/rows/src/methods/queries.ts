@@ -125,7 +125,8 @@ export function conflicts(
     throw invalidCursor();
   const registers = readCells(read);
   const found: v1.RowConflict[] = [];
-  let [bytes, cost] = [0, 0];
+  let bytes = 0;
+  let cost = 0;
   let row: StoredRow | undefined;
   for (const [key] of registers.conflicts.range({
     lt,

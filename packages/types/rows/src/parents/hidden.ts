@@ -64,7 +64,8 @@ export function hiddenIn(read: StateReader, json: string): Hidden {
 
 /** Ask again after each pause, because only that tells the graph of new writes. */
 export function graphOf({ read, cached }: Context, relations: readonly Relation[]): RowGraph {
-  const [all, key] = [cached(graphs), JSON.stringify(relations)];
+  const all = cached(graphs);
+  const key = JSON.stringify(relations);
   const graph = all.get(key) ?? new RowGraph(read, checked(relations));
   all.delete(key);
   if (all.set(key, graph).size > GRAPH_COUNT_MAX) all.delete(all.keys().next().value!);

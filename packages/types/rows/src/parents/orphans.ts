@@ -31,7 +31,8 @@ function listOf(read: StateReader, hidden: Hidden): OrphanList {
   const orphans: Orphan[] = [];
   let bytes = 0;
   for (const [name, above] of hidden.orphans) {
-    const [row, stored] = [rowMessage(read, new StoredRow(read, name)), new StoredRow(read, above)];
+    const row = rowMessage(read, new StoredRow(read, name));
+    const stored = new StoredRow(read, above);
     const parent = hasValues(stored) ? rowMessage(read, stored) : undefined;
     bytes += row.bytes + (parent?.bytes ?? 0);
     if (orphans.length === EVENT_ROW_COUNT_MAX || (orphans.length > 0 && bytes > REPLY_BYTES_MAX)) break;

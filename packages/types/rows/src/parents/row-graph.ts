@@ -116,7 +116,8 @@ export class RowGraph {
   }
 
   #judge(): Hidden | undefined {
-    const [rows, unseen] = [new Set<Vertex>(), new Map<Vertex, Vertex>()];
+    const rows = new Set<Vertex>();
+    const unseen = new Map<Vertex, Vertex>();
     for (const root of [...this.#roots].sort(compareNames)) {
       const reached = new Set(root.children);
       for (const vertex of reached) {

@@ -21,7 +21,8 @@ export async function trash(
   { table, limit }: v1.TrashRequest,
 ): Promise<v1.TrashReply> {
   checkStoredName(table);
-  const [{ read }, turn] = [context, new Turn()];
+  const { read } = context;
+  const turn = new Turn();
   const found: { id: string; timeMs: number }[] = [];
   const deletions = new Map<string, Head>();
   for (let range: StateRange | undefined = below(table); range !== undefined;) {

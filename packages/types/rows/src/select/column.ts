@@ -76,7 +76,8 @@ export class Column {
     // A slot that has ended before its row was read has no key.
     while (this.keys.length < this.#ids.length) this.keys.push(null);
     const order = new Int32Array(old.length + length);
-    let [from, count] = [0, 0];
+    let from = 0;
+    let count = 0;
     for (const run of this.#runsOf(old.length, length)) {
       const to = this.#placeOf(run[0]!, from);
       if (to > from) order.set(old.subarray(from, to), from + count);
@@ -100,7 +101,8 @@ export class Column {
     } = typeof condition === "object" && condition !== null ? condition : { in: [condition] };
     if (among !== undefined)
       return [...new Set(among.map(keyOf))].sort(compareValues).map((key) => this.spanOf(key));
-    const [lower, upper] = [gt ?? gte, lt ?? lte];
+    const lower = gt ?? gte;
+    const upper = lt ?? lte;
     const isNumber = typeof (lower ?? upper) === "number";
     const [from] = this.spanOf(lower === undefined ? (isNumber ? -Infinity : "") : keyOf(lower));
     const to = upper === undefined ? this.spanOf(isNumber ? "" : LARGE)[0] : this.spanOf(keyOf(upper))[1];
@@ -140,7 +142,8 @@ export class Column {
 
 /** `holds` must be true from some place on. */
 function firstWhere(order: Int32Array, holds: (slot: number) => boolean, from: number): number {
-  let [low, high] = [from, order.length];
+  let low = from;
+  let high = order.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (holds(order[middle]!)) high = middle;

@@ -11,7 +11,7 @@ export function* inOrder(
   { orderBy, limit, after: start }: Selection,
 ): Steps<FieldReader> {
   const compare = (a: FieldReader, b: FieldReader): number => compareRows(orderBy, a, b);
-  for (let [count, after] = [Math.min(limit + 1, FIRST_COUNT_MAX), start]; ; count *= 2) {
+  for (let count = Math.min(limit + 1, FIRST_COUNT_MAX), after = start; ; count *= 2) {
     let best: FieldReader[] = [];
     let worst: FieldReader | undefined;
     for (const each of candidates()) {

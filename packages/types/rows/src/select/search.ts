@@ -35,7 +35,9 @@ export class Search {
   }
 
   *rows(): Steps<StoredRow> {
-    const [context, selection, turn] = [this.#context, this.#selection, this.#turn];
+    const context = this.#context;
+    const selection = this.#selection;
+    const turn = this.#turn;
     const ids = this.#namedIds();
     if (ids?.length === 1 && selection.after === undefined) return yield* this.#read(ids);
     if (ids !== undefined) return yield* this.#sorted(ids);
@@ -54,8 +56,11 @@ export class Search {
   }
 
   *count(): Steps<never, number> {
-    const [context, selection, turn] = [this.#context, this.#selection, this.#turn];
-    const [all, { length }] = [rowCount(context.read, selection.table), Object.keys(selection.where)];
+    const context = this.#context;
+    const selection = this.#selection;
+    const turn = this.#turn;
+    const all = rowCount(context.read, selection.table);
+    const { length } = Object.keys(selection.where);
     if (all === 0 || length === 0) return all - (selection.hidden?.size ?? 0);
     const ids = this.#namedIds() ?? (yield* textCandidates(context, selection, turn));
     const isIndexed = ids === undefined && indexedConditions(selection).length === length;
@@ -86,7 +91,8 @@ export class Search {
   #sorted(ids: Iterable<string>): Steps<StoredRow> {
     const selection = this.#selection;
     if (!this.#isById) return this.#confirmed(inOrder(() => this.#ordersOf(ids), selection));
-    const [last, isReversed] = [selection.after?.("id") as string | undefined, selection.orderBy[0] !== "id"];
+    const last = selection.after?.("id") as string | undefined;
+    const isReversed = selection.orderBy[0] !== "id";
     const rest = [...ids].filter((id) => last === undefined || (isReversed ? id < last : id > last)).sort();
     return this.#read(isReversed ? rest.reverse() : rest);
   }
@@ -107,7 +113,8 @@ export class Search {
   /** The keys after the cursor. */
   get #rest(): StateRange {
     const { table, orderBy, after } = this.#selection;
-    const [all, reverse] = [below(table), orderBy[0] !== "id"];
+    const all = below(table);
+    const reverse = orderBy[0] !== "id";
     if (after === undefined) return { ...all, reverse };
     const last = below(rowKey({ table, id: after("id") as string }));
     return reverse ? { ...all, lt: last.gte, reverse } : { ...all, gte: last.lt };

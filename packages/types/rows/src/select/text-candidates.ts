@@ -61,7 +61,8 @@ function* find(
   { table, field, operator, part }: Wanted,
   turn: Turn,
 ): Steps<never, Set<string> | undefined> {
-  const [columns, name] = [cached(textColumns), `${table}\0${field}\0${operator}`];
+  const columns = cached(textColumns);
+  const name = `${table}\0${field}\0${operator}`;
   const column = columns.get(name) ?? new TextColumn({ read, table, field, fold: FOLDS[operator] });
   columns.delete(name);
   columns.set(name, column);

@@ -98,7 +98,9 @@ export class TextColumn {
 
   #append(rows: readonly Pick<StoredRow, "id" | "exists" | "value">[]): void {
     const { field, fold } = this.#source;
-    const [texts, ids, ends]: [string[], string[], number[]] = [[], [], []];
+    const texts: string[] = [];
+    const ids: string[] = [];
+    const ends: number[] = [];
     for (const row of rows) {
       const value = row.exists && row.value(field);
       if (typeof value !== "string") continue;

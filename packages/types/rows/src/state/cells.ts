@@ -24,7 +24,8 @@ export const RECORD_LAYOUT = 2;
 export function readCells(read: StateReader): RegisterReader {
   const table = read.table(CELLS);
   const get = (key: Uint8Array): Uint8Array | undefined => {
-    const [start, name] = [key.subarray(0, cellAt(key)), key.subarray(cellAt(key))];
+    const start = key.subarray(0, cellAt(key));
+    const name = key.subarray(cellAt(key));
     const record = table.get(start);
     const row = record && decodeRecord(record).cells.find((cell) => equalBytes(cell.name, name))?.row;
     return row === undefined ? table.get(key) : encodeRow(row);

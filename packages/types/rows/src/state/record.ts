@@ -57,7 +57,9 @@ export function encodeRecord({ hasElements, cells }: RowRecord): Uint8Array {
     return known < 0 ? writes.push(row.winner) - 1 : known;
   });
   const out = newBytes(length + writes.length * WRITE_BYTES);
-  [out[0], out[1], out[2]] = [Number(hasElements), writes.length, cells.length];
+  out[0] = Number(hasElements);
+  out[1] = writes.length;
+  out[2] = cells.length;
   let at = WRITES_AT;
   const append = (bytes: Uint8Array): void => {
     out.set(bytes, at);
@@ -126,7 +128,9 @@ export function decodeRecord(bytes: Uint8Array): RowRecord {
   const cells: RecordCell[] = [];
   while (at < bytes.length) {
     const kindAt = at + 1 + bytes[at]!;
-    const [name, kind, write] = [bytes.subarray(at + 1, kindAt), bytes[kindAt]!, writes[bytes[kindAt + 1]!]];
+    const name = bytes.subarray(at + 1, kindAt);
+    const kind = bytes[kindAt]!;
+    const write = writes[bytes[kindAt + 1]!];
     const end = valueEnd(bytes, kindAt);
     at = cellEnd(bytes, kindAt);
     if (kind === IS_LOOSE) cells.push({ name, row: undefined });

@@ -58,9 +58,11 @@ function textOf(type: Pick<Y.AbstractType<unknown>, "_start">): string {
 function replaceLetters(shared: Y.Text, text: string): void {
   const old = shared.toJSON();
   // An embed has a position but no letter.
-  const [before, after] = [old.length === shared.length ? Array.from(old) : [], Array.from(text)];
+  const before = old.length === shared.length ? Array.from(old) : [];
+  const after = Array.from(text);
   const [start, end] = commonEnds(before, after);
-  const [kept, keptEnd] = [after.slice(0, start).join(""), after.slice(after.length - end).join("")];
+  const kept = after.slice(0, start).join("");
+  const keptEnd = after.slice(after.length - end).join("");
   shared.delete(kept.length, shared.length - kept.length - keptEnd.length);
   shared.insert(kept.length, text.slice(kept.length, text.length - keptEnd.length));
 }
@@ -72,7 +74,8 @@ function replaceBlocks(fragment: Y.XmlFragment, text: string): void {
     .toArray()
     .map((block) => (block instanceof Y.XmlElement ? textOf(block).split("\n") : [undefined]));
   const [startMax, endMax] = commonEnds(blocks.flat(), lines);
-  const [start, end] = [wholeBlocks(blocks, startMax), wholeBlocks(blocks.toReversed(), endMax)];
+  const start = wholeBlocks(blocks, startMax);
+  const end = wholeBlocks(blocks.toReversed(), endMax);
   fragment.delete(start.length, fragment.length - start.length - end.length);
   fragment.insert(
     start.length,
@@ -95,7 +98,8 @@ function paragraphOf(line: string): Y.XmlElement {
 /** Counts the equal items at the start, and then those at the end. */
 export function commonEnds(a: readonly unknown[], b: readonly unknown[]): [start: number, end: number] {
   const length = Math.min(a.length, b.length);
-  let [start, end] = [0, 0];
+  let start = 0;
+  let end = 0;
   while (start < length && a[start] === b[start]) start++;
   while (start + end < length && a.at(-1 - end) === b.at(-1 - end)) end++;
   return [start, end];

@@ -32,7 +32,8 @@ export function reversal(present: Place, wanted: Place): Uint8Array | undefined 
 }
 
 function copyLetters(text: Y.Text, model: Y.Text): void {
-  const [before, after] = [piecesOf(text), piecesOf(model)];
+  const before = piecesOf(text);
+  const after = piecesOf(model);
   const [start, end] = commonEnds(before.map(jsonOf), after.map(jsonOf));
   const lengthOf = (pieces: readonly Piece[]): number =>
     pieces.reduce((sum, { insert }) => sum + (typeof insert === "string" ? insert.length : 1), 0);
@@ -53,7 +54,8 @@ function copyLetters(text: Y.Text, model: Y.Text): void {
 }
 
 function copyBlocks(fragment: Y.XmlFragment, model: Y.XmlFragment): void {
-  const [before, after] = [fragment.toArray(), model.toArray()];
+  const before = fragment.toArray();
+  const after = model.toArray();
   const [start, end] = commonEnds(before.map(jsonOf), after.map(jsonOf));
   fragment.delete(start, before.length - start - end);
   const added = after.slice(start, after.length - end).filter((block) => block instanceof Y.AbstractType);

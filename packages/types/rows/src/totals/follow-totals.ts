@@ -19,7 +19,9 @@ export async function* followTotals(
   const selection = selectionOf(request);
   for (const name of [request.by, request.sum])
     if (name !== "" && !BUILT_IN_FIELDS.includes(name)) checkFieldName(name);
-  const [tables, tally, left] = [new Set([selection.table]), new Tally(request), new AbortController()];
+  const tables = new Set([selection.table]);
+  const tally = new Tally(request);
+  const left = new AbortController();
   const gap = { ...emptyEvent(false), isGap: true };
   try {
     const changes = context.changes(AbortSignal.any([signal, left.signal]));
@@ -54,11 +56,13 @@ export async function* followTotals(
 }
 
 function* stepOf(tally: Tally, isFirst: boolean): Iterable<TotalsEvent> {
-  let [event, bytes] = [emptyEvent(isFirst), 0];
+  let event = emptyEvent(isFirst);
+  let bytes = 0;
   for (const total of tally.takeChanges()) {
     if (bytes > REPLY_BYTES_MAX) {
       yield { ...event, more: true };
-      [event, bytes] = [emptyEvent(false), 0];
+      event = emptyEvent(false);
+      bytes = 0;
     }
     event.totals.push(total);
     bytes += ENTRY_WEIGHT + 3 * total.key.length;

@@ -25,7 +25,8 @@ export class Tally {
 
   /** Without `read`, the row does not count. */
   set(id: string, read: FieldReader | undefined): void {
-    const [old, share] = [this.#shares.get(id), read && this.#shareOf(read)];
+    const old = this.#shares.get(id);
+    const share = read && this.#shareOf(read);
     if (old && share && isSame(old, share)) return;
     if (old) this.#add(old, -1);
     if (share === undefined) return void this.#shares.delete(id);

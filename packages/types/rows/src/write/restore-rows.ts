@@ -56,8 +56,10 @@ async function restoreSome(
     for (const file of plan(name, task).draft.newFiles())
       if ((await context.holdFile?.(file)) !== true) lacking.add(name);
   // Others may have written during the transfer of a file, so the rows are read only now.
-  const [items, rows]: [RestoredItem[], RowWrite[]] = [[], []];
-  let [count, bytes] = [0, 0];
+  const items: RestoredItem[] = [];
+  const rows: RowWrite[] = [];
+  let count = 0;
+  let bytes = 0;
   for (const name of names) {
     const { item, write } = lacking.has(name)
       ? { item: { subject: subjectOf(name), action: "missing-file" as const }, write: undefined }
@@ -74,7 +76,8 @@ async function restoreSome(
 }
 
 function plan(name: RowName, task: Task): Planned {
-  const [earlier, draft] = [new StoredRow(task.past, name), new RowDraft(task.context.read, name)];
+  const earlier = new StoredRow(task.past, name);
+  const draft = new RowDraft(task.context.read, name);
   const { stored } = draft;
   if (!earlier.exists) draft.delete();
   else {
@@ -105,7 +108,8 @@ function restoreFields(draft: RowDraft, earlier: StoredRow, { past, context }: T
   for (const field of new Set(
     [earlier, stored].flatMap(({ fields, sets }) => [...fields.keys(), ...sets.keys()]),
   )) {
-    const [elements, before] = [earlier.sets.get(field), earlier.fields.get(field)];
+    const elements = earlier.sets.get(field);
+    const before = earlier.fields.get(field);
     const content = elements === undefined ? (before?.content ?? REMOVED) : REMOVED;
     const isSameConflict =
       before?.register.conflicted === true &&

@@ -256,7 +256,8 @@ export class RowDraft {
   }
 
   #checkSize(): void {
-    let [bytes, count] = [0, 0];
+    let bytes = 0;
+    let count = 0;
     for (const { field, element, before, after } of this.changes()) {
       const added =
         element !== ""

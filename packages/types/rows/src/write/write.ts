@@ -141,7 +141,8 @@ class Transaction {
 
   /** An undo or a redo hides no new work of others. A mark covers all earlier writes, so it ends before the first shared row. */
   #ownWork(tips: readonly (Mark & { readonly row: RowName })[]): Mark[] {
-    const [context, self] = [this.#context, toHex(this.#context.author)];
+    const context = this.#context;
+    const self = toHex(this.#context.author);
     const own = tips.filter(({ device }) => device === self).sort((a, b) => a.seq - b.seq);
     const shared = own.find(({ row }) => foreignWrites(new StoredRow(context.read, row), context).length > 0);
     return own.filter(({ seq }) => seq < (shared?.seq ?? Infinity));

@@ -206,10 +206,8 @@ export class LatticeProvider extends ObservableV2<ProviderEvents> {
 
   /** Sends what the store lacks: edits from before the provider, and those that a node has lost. */
   #reconcile(update: Uint8Array, { stateVector, cutCount }: Baseline): void {
-    const [stored, local] = [
-      Y.decodeStateVector(stateVector),
-      Y.decodeStateVector(Y.encodeStateVector(this.doc)),
-    ];
+    const stored = Y.decodeStateVector(stateVector);
+    const local = Y.decodeStateVector(Y.encodeStateVector(this.doc));
     this.#outbox.add((unsent) => unsent.addInsertions({ stored, local }));
     const deletions = deletionsBeyond(this.doc, Y.decodeUpdate(update).ds);
     this.#firstCutCount ??= cutCount;

@@ -39,7 +39,8 @@ export function describeLimits(open: OpenFront): void {
   describe("at the limit", () => {
     it("of connections, a new one replaces an idle one, but never a busy one", async () => {
       const { met, limits, dial } = await limited({ connectionsMax: 2 });
-      const [busy, idle] = [dial(), dial()];
+      const busy = dial();
+      const idle = dial();
       await Promise.all([begin(busy), once(idle, "remoteSettings")]);
       expect(limits.connections.isRefusing).toBe(false);
       expect(await isServed(dial())).toBe(true);
@@ -76,7 +77,8 @@ export function describeLimits(open: OpenFront): void {
 
     it("of all calls, only connections with many are refused, until calls end", async () => {
       const { met, dial } = await limited({ callsMax: 2 * CONNECTION_CALLS_SHARE + 1, streamsMax: 100 });
-      const [a, b] = [dial(), dial()];
+      const a = dial();
+      const b = dial();
       for (let at = 0; at < CONNECTION_CALLS_SHARE; at++) await Promise.all([begin(a), begin(b)]);
       await begin(b);
       expect(await begin(a)).toBe(constants.NGHTTP2_REFUSED_STREAM);

@@ -187,7 +187,8 @@ export function describePlain(open: OpenFront): void {
 
     it("closes without waiting for idle and silent connections", async () => {
       const front = await opened(open, {}, { http: echo });
-      const [silent, idle] = [connect(front.port, "127.0.0.1"), connect(front.port, "127.0.0.1")];
+      const silent = connect(front.port, "127.0.0.1");
+      const idle = connect(front.port, "127.0.0.1");
       onTestFinished(() => void silent.destroy());
       silent.on("error", () => {});
       idle.write("GET / HTTP/1.1\r\nhost: h\r\n\r\n");

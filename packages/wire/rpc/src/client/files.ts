@@ -112,7 +112,8 @@ async function* chunksOf(content: Content): AsyncIterable<Uint8Array> {
       size += taken.length;
       if (size < CHUNK_BYTES) continue;
       yield joined(parts, size);
-      [parts, size] = [[], 0];
+      parts = [];
+      size = 0;
     }
   }
   if (size > 0) yield joined(parts, size);

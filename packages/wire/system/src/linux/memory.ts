@@ -31,7 +31,8 @@ export function unshareMap(path: string): void {
 /** Reads no further than necessary, because the list grows with each open store. */
 function findSharedMap(name: string): { from: bigint; to: bigint } | undefined {
   const maps = openSync("/proc/self/maps", "r");
-  const [chunk, decoder] = [new Uint8Array(4096), new TextDecoder()];
+  const chunk = new Uint8Array(4096);
+  const decoder = new TextDecoder();
   try {
     for (let rest = "", count = readSync(maps, chunk); count > 0; count = readSync(maps, chunk)) {
       const lines = (rest + decoder.decode(chunk.subarray(0, count), { stream: true })).split("\n");

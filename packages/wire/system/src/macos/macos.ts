@@ -13,7 +13,8 @@ export const macos: System = {
   ...posix,
   dataHome: () => join(homedir(), "Library", "Application Support"),
   bootId() {
-    const [text, size] = [Buffer.alloc(UUID_TEXT_BYTES), BigUint64Array.of(BigInt(UUID_TEXT_BYTES))];
+    const text = Buffer.alloc(UUID_TEXT_BYTES);
+    const size = BigUint64Array.of(BigInt(UUID_TEXT_BYTES));
     if (callC(SYSCTL, "kern.bootsessionuuid", text, size, null, 0) !== 0) return undefined;
     return text.toString("latin1").split("\0")[0] || undefined;
   },

@@ -14,8 +14,10 @@ const QUERY_VALUE = 1;
  * the time of its creation in steps of 100 ns. It also changes after the user has logged off.
  */
 export function bootId(): string | undefined {
-  const [keys, times] = [new BigInt64Array(1), new BigUint64Array(1)];
-  const [name, options] = ["Software\\Lattice boot", [0, null, VOLATILE, QUERY_VALUE, null]];
+  const keys = new BigInt64Array(1);
+  const times = new BigUint64Array(1);
+  const name = "Software\\Lattice boot";
+  const options = [0, null, VOLATILE, QUERY_VALUE, null];
   if (callWindows("advapi32.dll", CREATE, CURRENT_USER, name, ...options, keys, null) !== 0) return undefined;
   const key: Handle = keys[0]!;
   const isKnown = callWindows("advapi32.dll", QUERY, key, ...UNWANTED, times) === 0;

@@ -87,10 +87,14 @@ export function descriptorOf(path: string): SecurityDescriptor {
 
 export function currentUser(): string {
   if (user !== undefined) return user;
-  const [CURRENT_PROCESS, TOKEN_QUERY, TOKEN_USER, SID_AT] = [-1, 8, 1, 16];
+  const CURRENT_PROCESS = -1;
+  const TOKEN_QUERY = 8;
+  const TOKEN_USER = 1;
+  const SID_AT = 16;
   const open = "int OpenProcessToken(intptr_t process, uint32_t rights, void *token)";
   const get = "int GetTokenInformation(intptr_t token, int kind, void *into, uint32_t bytes, void *needed)";
-  const [token, into] = [new BigInt64Array(1), Buffer.alloc(256)];
+  const token = new BigInt64Array(1);
+  const into = Buffer.alloc(256);
   const what = "the user of this process is unknown";
   checked(what, () => callWindows("advapi32.dll", open, CURRENT_PROCESS, TOKEN_QUERY, token));
   try {

@@ -11,7 +11,8 @@ export const ALL_RIGHTS = 0x1f01ff;
 const EVERYONE = "S-1-1-0";
 
 const HEADER_BYTES = 20;
-const [OWNER_AT, DACL_AT] = [4, 16];
+const OWNER_AT = 4;
+const DACL_AT = 16;
 /** The size of the start of a list, of an entry and of a SID. */
 const START_BYTES = 8;
 const DACL_PRESENT = 0x4;
@@ -42,7 +43,8 @@ export function encodePrivateDescriptor(user: string, { isInherited = false } = 
 }
 
 export function decodeDescriptor(bytes: Buffer): SecurityDescriptor {
-  const [ownerAt, listAt] = [bytes.readUInt32LE(OWNER_AT), bytes.readUInt32LE(DACL_AT)];
+  const ownerAt = bytes.readUInt32LE(OWNER_AT);
+  const listAt = bytes.readUInt32LE(DACL_AT);
   const owner = ownerAt === 0 ? undefined : decodeSid(bytes.subarray(ownerAt));
   // Without a list, as on FAT, everybody may do everything.
   if (listAt === 0) return { owner, grants: [{ sid: EVERYONE, rights: ALL_RIGHTS }] };

@@ -34,7 +34,8 @@ export function measureCalls(
   slowRequests: SlowRequests,
 ): ReadonlyMap<string, MeasuredMethod> {
   const measured = (path: string, method: Method): MeasuredMethod => {
-    const [counts, durations] = [new CallCounts(), new Histogram(HANDLING_BOUNDS_S)];
+    const counts = new CallCounts();
+    const durations = new Histogram(HANDLING_BOUNDS_S);
     const slowMs = method.kind === "unary" ? slowRequests.limitMsOf(path) : Infinity;
     counts.ended = (call, durationMs, request) => {
       durations.observeMs(durationMs);

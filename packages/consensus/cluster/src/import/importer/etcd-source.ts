@@ -35,7 +35,8 @@ export class EtcdSource {
 
   /** etcd does not say how far it has compacted, so this searches for it. Returns `known` if it is not later. */
   async compactRevision(known: number, latest: number): Promise<number> {
-    let [compacted, readable] = [Math.max(known, 1), latest];
+    let compacted = Math.max(known, 1);
+    let readable = latest;
     if (compacted >= latest || !(await this.isCompacted(compacted))) return known;
     if (await this.isCompacted(latest)) return known;
     while (readable - compacted > 1) {
@@ -119,10 +120,8 @@ export class EtcdSource {
 
   async hasUsersOrRoles(): Promise<boolean> {
     const { auth } = this.#client;
-    const [{ users }, { roles }] = [
-      await auth.userList({}, this.#options),
-      await auth.roleList({}, this.#options),
-    ];
+    const { users } = await auth.userList({}, this.#options);
+    const { roles } = await auth.roleList({}, this.#options);
     return users.length + roles.length > 0;
   }
 

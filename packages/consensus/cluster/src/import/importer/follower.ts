@@ -59,14 +59,16 @@ export class Follower implements AsyncDisposable {
   async #watch(): Promise<void> {
     const { source, target } = this.#options;
     const first = target.state.next!;
-    let [main, sub] = [first.main - 1, 0];
+    let main = first.main - 1;
+    let sub = 0;
     for await (const { events } of source.watch(first.main, this.#signal)) {
       for (const event of events) {
         const revision = Number(event.kv!.modRevision);
         // etcd 3.4 drops the deletes of a revision that it compacts while the watch is behind.
         if (revision !== main && revision !== main + 1)
           throw lostTrack(`the watch on etcd skipped revision ${main + 1}`);
-        [main, sub] = [revision, revision === main ? sub + 1 : 0];
+        sub = revision === main ? sub + 1 : 0;
+        main = revision;
         if (main > first.main || sub >= first.sub) this.#enqueue(changeOf(event, { main, sub }));
       }
       if (this.#queue.length > 0) this.#sending ??= this.#send();

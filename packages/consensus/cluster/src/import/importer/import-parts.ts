@@ -17,7 +17,8 @@ export interface ImportParts extends AsyncDisposable {
 
 export async function openImportParts(options: ImportOptions): Promise<ImportParts> {
   const { onEvent: tell = () => {}, signal = new AbortController().signal } = options;
-  const [etcd, cluster] = [await openClusterClient(options.source), await openClusterClient(options.target)];
+  const etcd = await openClusterClient(options.source);
+  const cluster = await openClusterClient(options.target);
   const source = new EtcdSource(etcd, signal);
   return {
     ...{ source, tell, signal },

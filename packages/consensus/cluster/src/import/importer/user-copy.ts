@@ -34,7 +34,8 @@ export class UserCopy {
   /** Returns undefined if etcd has neither users nor roles. */
   async current(): Promise<Users | undefined> {
     if (!(await this.#source.hasUsersOrRoles())) return undefined;
-    const [status, users] = [await this.#source.authStatus(), this.#users];
+    const status = await this.#source.authStatus();
+    const users = this.#users;
     if (
       status !== undefined &&
       users?.isEnabled === status.enabled &&

@@ -263,7 +263,9 @@ function encodeChange({ operation, id, isLearner, peerUrls }: Change): Uint8Arra
 
 function decodeChange(bytes: Uint8Array): Change {
   const reader = new PackReader(bytes);
-  const [operation, id, learner] = [reader.uint(), reader.uint(), reader.uint()];
+  const operation = reader.uint();
+  const id = reader.uint();
+  const learner = reader.uint();
   const peerUrls: string[] = [];
   for (let left = reader.array(); left > 0; left--) peerUrls.push(Buffer.from(reader.bin()).toString("utf8"));
   return { operation, id, isLearner: learner === 1, peerUrls };

@@ -252,8 +252,10 @@ export class Custody {
     try {
       const files = await this.#filesOf(store);
       if (files === undefined) return { ...NO_FILES, filesProblem: "" };
-      const [here, referenced] = [await files.copies.here(), files.referenced()];
-      const [heldFileCounts, holders] = [new Map<string, number>(), files.copies.storeHolders()];
+      const here = await files.copies.here();
+      const referenced = files.referenced();
+      const heldFileCounts = new Map<string, number>();
+      const holders = files.copies.storeHolders();
       for (const key of referenced.flatMap((file) => files.copies.holdersOf(file, holders)).map(bytesKey))
         heldFileCounts.set(key, (heldFileCounts.get(key) ?? 0) + 1);
       return {

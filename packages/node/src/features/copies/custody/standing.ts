@@ -75,7 +75,8 @@ export function standingOf(holder: MemberHolding, { parts, elsewhere, isKeeper, 
     apart: [] as string[],
     unchecked: [...elsewhere],
   };
-  let [hasOwnWrites, isAhead] = [true, false];
+  let hasOwnWrites = true;
+  let isAhead = false;
   for (const part of parts) {
     const { path, writeCount } = part;
     const { lackedCount, isAbsent = false, ...copy } = part.copies.get(key) ?? { hasOwnWrites: false };

@@ -274,7 +274,8 @@ export class Importer implements NodeFeature {
   /** Whether the target is a child that this node lacks, and that is destroyed or lies below such a one. */
   #isDestroyed(target: daemon.ExportedStore): boolean {
     const { catalog } = this.#options;
-    const [hash, parentHash] = [sha256(target.genesis), genesisOf(target).parent as Hash];
+    const hash = sha256(target.genesis);
+    const parentHash = genesisOf(target).parent as Hash;
     if (catalog.byGenesis(hash) !== undefined) return false;
     const parent = catalog.byGenesis(parentHash);
     const isDestroyed = parent

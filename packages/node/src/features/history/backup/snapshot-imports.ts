@@ -75,7 +75,8 @@ export class SnapshotImports {
     await catalog.openRootOf(store).state?.rebuilt();
     // An earlier import may have died, and its switch would keep this one waiting.
     this.#running.get(bytesKey(store.id))?.queue.close();
-    const [queue, hadNoKeys] = [new PartQueue(clock), hasNoKeys(store)];
+    const queue = new PartQueue(clock);
+    const hadNoKeys = hasNoKeys(store);
     const ended = pruning
       .switchTo(store.id, {
         choose: (now) => (hadNoKeys ? undefined : this.#choose(now, window)),

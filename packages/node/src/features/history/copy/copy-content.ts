@@ -35,7 +35,8 @@ export async function copyState(from: Store, to: Store, options: StateCopyOption
     merges ? stateOf(to).tables : undefined,
     options.relations,
   ) as Iterable<object>;
-  const [{ version }, digest] = [from.history.local.summary(), state.digest()];
+  const { version } = from.history.local.summary();
+  const digest = state.digest();
   const isUnchanged = (): boolean =>
     from.isOpen &&
     equalBytes(from.history.local.summary().version, version) &&

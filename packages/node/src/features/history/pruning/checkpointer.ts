@@ -128,7 +128,9 @@ export class Checkpointer {
   /** Whether this node should write a checkpoint now, as far as it can tell without a sync. */
   async isDue(store: Store): Promise<boolean> {
     const { clock, known, switches, catalog, pruningLimits } = this.#options;
-    const [own, root, author] = [known.own(store), catalog.rootOf(store)?.store, this.of(store)];
+    const own = known.own(store);
+    const root = catalog.rootOf(store)?.store;
+    const author = this.of(store);
     if (root === undefined || author === undefined || catalog.isDraft(store.id)) return false;
     const takesOver = !equalBytes(author, store.author);
     if (takesOver && !this.#isWithKeeper(store)) return false;

@@ -71,7 +71,8 @@ export function disputeText(
   own: Checkpoint,
   label: (key: PubKey) => string,
 ): Reason {
-  const [name, ownName] = [shortName(earlier?.name), shortName(own.name)];
+  const name = shortName(earlier?.name);
+  const ownName = shortName(own.name);
   const back = advice("prune", `prune from ${name}`, name);
   const keep = advice("prune", `prune from ${ownName}`, ownName);
   return kind === "cut"

@@ -25,7 +25,8 @@ const REPAIR_DOCS = "see docs/use/repair-a-checkpoint.md";
 /** The problems that keep the store from syncing. */
 export function syncProblems(store: Store, sources: FindingSources): Reason[] {
   const { known, switches, disputes, membership, connector } = sources;
-  const [all, own] = [known.of(store), known.own(store)];
+  const all = known.of(store);
+  const own = known.own(store);
   if (all === undefined) return [];
   const label = (peer: Store["author"]): string => membership.labelOf(store, peer);
   const dispute = disputes.of(store);
@@ -70,7 +71,9 @@ export function membersApart(store: Store, { known, connector, membership }: Fin
 
 export function otherProblems(store: Store, sources: FindingSources): Reason[] {
   const { known, archives, checkpointer, membership, switches } = sources;
-  const [all, own, author] = [known.of(store), known.own(store), checkpointer.of(store)];
+  const all = known.of(store);
+  const own = known.own(store);
+  const author = checkpointer.of(store);
   if (all === undefined) return [];
   const problems: Reason[] = [];
   const kept = archives.list(store);

@@ -112,7 +112,8 @@ export class Pruning implements NodeFeature {
         reason`no other member is reachable, and a checkpoint that misses a later one can split the team: connect to one, or ${advice("force", "force it")}`,
         { details: { alone: "true" } },
       );
-    const [own, basis] = [known.own(store), from === undefined ? undefined : known.named(store, from)];
+    const own = known.own(store);
+    const basis = from === undefined ? undefined : known.named(store, from);
     const rival = replace === undefined ? undefined : known.named(store, replace);
     if (replace !== undefined && (rival === undefined || lineOf(own).includes(rival)))
       throw new LatticeError(

@@ -47,7 +47,9 @@ export class AccountDuties {
   /** Takes the account's phrase for future teams, and the name if another device has changed it. */
   async #followPerson(root: Store): Promise<void> {
     const { people } = this.#own.ports;
-    const [{ phraseKey }, name, before] = [this.#own.notes, nameIn(root), this.#personName];
+    const { phraseKey } = this.#own.notes;
+    const name = nameIn(root);
+    const before = this.#personName;
     this.#personName = name;
     if (phraseKey && !equalBytes(people.newcomer.phraseKey ?? new Uint8Array(0), phraseKey))
       await people.usePhrase(phraseKey);

@@ -28,7 +28,8 @@ export function accountFindings(parts: AccountParts): Reason[] {
   if (root === undefined || ending !== undefined) return ending ? [ending] : [];
   if (own.isUnused) return [];
   const missing = missingTeams(own).map((listed) => {
-    const [team, why] = [listed.listings[0]!.name, entry.whyMissing(listed) || "it has not been fetched"];
+    const team = listed.listings[0]!.name;
+    const why = entry.whyMissing(listed) || "it has not been fetched";
     const text = reason`team "${team}" is not on this device (${why}): start a device that has it, and ${advice("recover-account", "enter with the phrase")} if it stays away; if you are no longer in it, ${advice("leave-team", "leave it", team)}`;
     return coded("team-missing", { team }, text);
   });
@@ -62,7 +63,8 @@ function keeperFindings(root: Store, { own, keepers }: AccountParts): Reason[] {
 }
 
 export function teamFindings(own: OwnAccount, root: Store): Reason[] {
-  const [account, listed] = [own.root, own.listed(root)];
+  const account = own.root;
+  const listed = own.listed(root);
   if (account === undefined || own.ending !== undefined || !own.isActive(root)) return [];
   const team = teamName(root);
   const nameOf = (key: PubKey): string => own.nameOf(key);

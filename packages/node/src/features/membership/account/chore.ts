@@ -44,9 +44,11 @@ export class Chore {
   }
 
   async #attempt(): Promise<void> {
-    const [{ clock, work, onError }, { signal }] = [this.#options, this.#stopping];
+    const { clock, work, onError } = this.#options;
+    const { signal } = this.#stopping;
     this.#cancelRetry?.();
-    [this.#next, this.#cancelRetry] = [undefined, undefined];
+    this.#next = undefined;
+    this.#cancelRetry = undefined;
     if (signal.aborted) return;
     const isDone = await work(signal).catch((error: unknown) => void (signal.aborted || onError(error)));
     if (isDone === true) this.#pauseMs = ACCOUNT_RETRY_MS_MIN;

@@ -30,7 +30,8 @@ export function dataChildOf(catalog: StoreCatalog, root: Entry): Entry | undefin
 /** An upgrade makes empty writes, which do not count. */
 export function hasNoData(store: Store): boolean {
   const { local, snapshot } = store.history;
-  const [{ count }, emptyBytes] = [local.summary(), cipherOf(store) ? SEALED_EXTRA_BYTES : 0];
+  const { count } = local.summary();
+  const emptyBytes = cipherOf(store) ? SEALED_EXTRA_BYTES : 0;
   if (emptyCounts.get(store) === count) return true;
   for (const step of local.inIdOrder())
     for (const op of step.map((intention) => decodeOps(intention)?.op))

@@ -268,7 +268,8 @@ async function removeStrangers(own: OwnAccount, { phrase, signal }: RemovalReque
 
 /** The devices that one has added in turn, also beyond its cut. An honest device may have admitted those to a team. */
 function addedBy({ system }: Store, device: PubKey, kept: readonly PubKey[]): PubKey[] {
-  const [found, spared] = [new Map([[bytesKey(device), device]]), new Set(kept.map(bytesKey))];
+  const found = new Map([[bytesKey(device), device]]);
+  const spared = new Set(kept.map(bytesKey));
   for (const { author, op } of system.ops()) {
     const member = op.op.oneofKind === "admit" ? (op.op.admit.member.slice() as PubKey) : undefined;
     const isDevice = op.op.oneofKind === "admit" && op.op.admit.consent?.kind !== KeyKind.RECOVERY;

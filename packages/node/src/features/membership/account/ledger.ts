@@ -82,8 +82,10 @@ export class Ledger {
   }
 
   #fold(all: readonly (Opened & Pick<Listing, "author" | "isCut">)[]): Notes {
-    const [consents, ownKeepers] = [new Map<string, Uint8Array>(), new Set<string>()];
-    const [listings, gone] = [[] as Listing[], new Set<string>()];
+    const consents = new Map<string, Uint8Array>();
+    const ownKeepers = new Set<string>();
+    const listings = [] as Listing[];
+    const gone = new Set<string>();
     let phraseKey: Uint8Array | undefined;
     for (const { note, link, author, isCut } of all) {
       if (note.oneofKind === "phraseKey" && isPhraseKeyOf(this.#root, note.phraseKey)) ({ phraseKey } = note);

@@ -29,7 +29,8 @@ export class LinkReminders {
   /** Undefined if all is well. Without a keeper, any member that can let the user in can make a link too. */
   of(root: Store): { readonly isOutdated: boolean; readonly text: Reason } | undefined {
     const { account } = this.#options;
-    const [keepers, saved] = [this.#keepersOf(root), this.#saved(root)];
+    const keepers = this.#keepersOf(root);
+    const saved = this.#saved(root);
     if (keepers.length === 0 || root.system.recoveryKeyOf(root.author) === undefined) return undefined;
     if (account.isRoot(root) || account.teams().includes(root)) return undefined;
     if (keepers.some((keeper) => saved?.includes(keeper))) return undefined;

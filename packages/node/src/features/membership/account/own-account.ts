@@ -117,7 +117,8 @@ export class OwnAccount {
   /** Whether nothing would be lost with it, as after a first join that has failed. */
   get isUnused(): boolean {
     const { catalog, people } = this.ports;
-    const [{ root, unsavedPhrase }, { phraseKey }] = [this, people.newcomer];
+    const { root, unsavedPhrase } = this;
+    const { phraseKey } = people.newcomer;
     if (root === undefined) return this.entry === undefined || this.entry.store !== undefined;
     return (
       unsavedPhrase !== undefined &&
@@ -145,7 +146,8 @@ export class OwnAccount {
 
   /** Like `open`, but also throws if the account has ended. */
   active(): Store {
-    const [root, { ending }] = [this.open(), this];
+    const root = this.open();
+    const { ending } = this;
     if (ending !== undefined) throw new LatticeError("failed-precondition", ending);
     return root;
   }
@@ -226,7 +228,8 @@ export class OwnAccount {
 
   async #found(phrase: string): Promise<Store> {
     const { factory, features, people, random, clock } = this.ports;
-    const [keys, genesis] = [keysOfPhrase(phrase), this.genesisOf(phrase)];
+    const keys = keysOfPhrase(phrase);
+    const genesis = this.genesisOf(phrase);
     if (this.entry !== undefined) await this.#removeCopy();
     const recovery = newRecoveryKey(keys.publicKey, random, accountSeed(phrase));
     const founder = {
@@ -268,7 +271,8 @@ export class OwnAccount {
     const { inventory, people } = this.ports;
     if (!inventory.setting("account")) return;
     const { phraseKey } = people.newcomer;
-    const [store, phrase] = [this.entry?.store, this.unsavedPhrase];
+    const store = this.entry?.store;
+    const phrase = this.unsavedPhrase;
     // Otherwise a phrase that nobody has any more would seem to cover new stores.
     if (phraseKey && (phrase !== undefined || (store && isPhraseKeyOf(store, phraseKey))))
       await people.usePhrase(undefined);

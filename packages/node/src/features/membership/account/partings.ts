@@ -158,7 +158,8 @@ async function endTeams(own: OwnAccount, request: PartingRequest): Promise<Reaso
 
 /** Returns a warning if older keys of the person remain, as they do without the oldest phrase. */
 async function leave(own: OwnAccount, root: Store, request: PartingRequest): Promise<Reason[]> {
-  const [{ system, roster, author }, { force = false, signal }] = [root, request];
+  const { system, roster, author } = root;
+  const { force = false, signal } = request;
   assertNotOnlyOwner(root);
   const others = (): PubKey[] => presentKeys(system, author).filter((key) => !equalBytes(key, author));
   const atHand = keysAtHand(own.notes, root);

@@ -42,7 +42,8 @@ export class TeamEntry {
     const isNew = ({ genesisHash }: ListedTeam): boolean =>
       !catalog.byGenesis(genesisHash) && !inventory.wasDeleted(storeIdOf(genesisHash));
     const isDue = (team: ListedTeam): boolean => {
-      const [absence, entry] = [absenceOf(own, team.genesisHash), catalog.byGenesis(team.genesisHash)];
+      const absence = absenceOf(own, team.genesisHash);
+      const entry = catalog.byGenesis(team.genesisHash);
       if (team.isGone && absence !== "asked-back") return false;
       if (absence === "") return isNew(team);
       return entry === undefined || (entry.store !== undefined && departures.isOutside(entry.store));

@@ -20,10 +20,8 @@ export class FetchProgress {
   /** Covers a store and those below it. Default: all stores. */
   of(top?: Entry): Fetched {
     const { catalog, connector, pruning } = this.#ports;
-    const [snapshot, writes] = [
-      { done: 0, total: 0 },
-      { done: 0, total: 0 },
-    ];
+    const snapshot = { done: 0, total: 0 };
+    const writes = { done: 0, total: 0 };
     let writeCount = 0;
     for (const { row, store } of top ? catalog.subtree(top) : catalog.entries()) {
       const parts = pruning.progress(row.id);

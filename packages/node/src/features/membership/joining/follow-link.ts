@@ -36,7 +36,8 @@ export async function followLink(
   { self, dialler, clock, signal, isNew }: FollowOptions,
 ): Promise<Named> {
   const members = otherMembers(link, self);
-  const [awaited, refusing] = [new Set(members), new Set<Named>()];
+  const awaited = new Set(members);
+  const refusing = new Set<Named>();
   const ask = async (member: Named, over: AbortSignal): Promise<Named> => {
     const relays = members.filter((other) => other !== member);
     for (;;) {

@@ -107,7 +107,8 @@ function findInvite(
   const { proof, secret } = request;
   if (proof === undefined) {
     // Older releases send the secret of any invite, and must hear that they are too old.
-    const [plain, ofKey] = [inviteId({ secret }), inviteId({ secret, isKey: true })];
+    const plain = inviteId({ secret });
+    const ofKey = inviteId({ secret, isKey: true });
     return system.invites().find(({ secretHash, key }) => equalBytes(secretHash, key ? ofKey : plain));
   }
   const invite = system.invites().find(({ secretHash }) => equalBytes(secretHash, proof.secretHash));
@@ -150,7 +151,8 @@ async function byInvite(joining: Joining, invite: InviteState): Promise<sync.Enr
 
 /** A new device of a former member must not found a second person, who could not edit the rows of the first. */
 function assertNewPerson(joining: Joining): void {
-  const [{ system }, { phraseTag }] = [joining.store, joining.request];
+  const { system } = joining.store;
+  const { phraseTag } = joining.request;
   if (phraseTag === undefined) return;
   const former = formerPhraseWith(system, phraseTag);
   if (former !== undefined) throw askAdmin(joining, former);

@@ -164,7 +164,8 @@ async function* runJoin(join: Join): AsyncIterable<JoinStep> {
       losses.push(faultReason(state.consent.fault, state.consent.contact));
     state = yield* advance(state, join);
   }
-  const [{ copy }, warnings] = [state, [...losses, ...state.warnings]];
+  const { copy } = state;
+  const warnings = [...losses, ...state.warnings];
   for (const loss of losses) join.onLoss?.(loss);
   yield { stage: "done", ...progressOf(copy, join), ...(warnings.length > 0 && { warnings }) };
 }

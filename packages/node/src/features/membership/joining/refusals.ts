@@ -14,7 +14,8 @@ import {
 } from "@lattice/model";
 import { INVITE_WITHDRAWN } from "@lattice/sync";
 
-const [INVALID, DENIED] = ["invite-invalid", "permission-denied"] as const;
+const INVALID = "invite-invalid";
+const DENIED = "permission-denied";
 const NEW_IDENTITY = "join with a new identity, in an empty data directory";
 
 const REFUSALS = {

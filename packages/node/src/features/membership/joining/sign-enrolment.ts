@@ -23,7 +23,8 @@ export type Offer = sync.Enrol & { readonly genesisId: IntentionId };
 /** The ticket admits one key. If that is a recovery key, it founds the person and admits the device, so that it outranks it. */
 export function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer): Offered[] {
   const { signer: device, name, phraseKey, random } = newcomer;
-  const [seat, end] = [seatOf(offer), offer.end!];
+  const seat = seatOf(offer);
+  const end = offer.end!;
   const storeId = storeIdOf(seat.genesisHash);
   const use = (member: Signer, { op }: Step): Offered[] => {
     const place = { genesisHash: seat.genesisHash, ticket: ticket.publicKey, timestamp: end.timestamp };
@@ -69,7 +70,9 @@ export function enrolByRecoveryKey(
   offer: Offer & { readonly heads: readonly Uint8Array[] },
   { signer, name }: Newcomer,
 ): Offered[] {
-  const [seat, { after, heads }, end] = [seatOf(offer), offer, offer.end!];
+  const seat = seatOf(offer);
+  const { after, heads } = offer;
+  const end = offer.end!;
   const step = {
     ...admission(signer, seat, { name, ...(after.length > 0 && { after }) }),
     cites: heads as IntentionId[],

@@ -11,7 +11,8 @@ export function devicelessPeople({ system, history }: Store, nowMs: number): Rea
   };
   return system.recoveryKeys().flatMap((key) => {
     if (system.devicesOf(key).length > 0 || !equalBytes(system.recoveryKeyOf(key)!, key)) return [];
-    const [device, member] = [system.keysOf(key).findLast(hasJustGone), system.personName(key)];
+    const device = system.keysOf(key).findLast(hasJustGone);
+    const member = system.personName(key);
     if (device === undefined) return [];
     const text = reason`${member || "a member"} has no device here any more, but can return with a phrase: if they have left for good, ${advice("revoke", "remove them", toHex(device).slice(0, 8))}`;
     return coded("member-without-device", { member }, text);

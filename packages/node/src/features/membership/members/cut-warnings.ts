@@ -106,7 +106,8 @@ export function cutErasures(
   for (const { id, author, op } of root.system.ops()) {
     const checkpoint = checkpointIn(op);
     if (checkpoint?.isErasure !== true || !plan.cutsAdminOp({ id, author })) continue;
-    const [child, hex] = [checkpoint.store as Hash, toHex(checkpoint.store)];
+    const child = checkpoint.store as Hash;
+    const hex = toHex(checkpoint.store);
     const entry = catalog.byGenesis(child);
     const name = (entry ? catalog.nameOf(entry) : root.system.child(child)?.alias) || hex.slice(0, 8);
     lines.set(
@@ -144,7 +145,8 @@ export function unseenWarnings(
   // Keepers come last, and matter most.
   const namesOf = (keys: readonly PubKey[]): string =>
     listNames(keys.map((key) => membership.labelOf(root, key)));
-  const [holders, names] = [namesOf(away.toReversed()), namesOf(writers)];
+  const holders = namesOf(away.toReversed());
+  const names = namesOf(writers);
   const keep = advice("keep-writes", "keep them", toHex(writers[0]!).slice(0, 8));
   return [
     coded(

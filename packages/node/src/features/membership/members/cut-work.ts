@@ -77,7 +77,8 @@ export class CutWork implements NodeFeature {
     return system.formerMembers().flatMap(({ key }) => {
       const { kind, by } = system.lastChangeOf(key)!;
       if (kind !== "cut" || system.standingOf(key)!.revocations.length > 0) return [];
-      const [name, admin] = [this.#membership.labelOf(store, key), this.#membership.labelOf(store, by)];
+      const name = this.#membership.labelOf(store, key);
+      const admin = this.#membership.labelOf(store, by);
       if (system.kindOf(by) === KeyKind.INVITE)
         return coded(
           "admission-cut",
@@ -149,10 +150,8 @@ export class CutWork implements NodeFeature {
     return blindGrants(root).flatMap(({ key, term, isOfDevice }) => {
       const isRecent = this.#clock.now() - writeOf(root, term.id).wallMs < CUT_WARNING_MS;
       if (!system.isMember(key) || !(isOfDevice || (isRecent && roster.can(root.author, "admin")))) return [];
-      const [name, admin] = [
-        this.#membership.labelOf(root, key),
-        this.#membership.labelOf(root, term.by as PubKey),
-      ];
+      const name = this.#membership.labelOf(root, key);
+      const admin = this.#membership.labelOf(root, term.by as PubKey);
       const remedy = isOfDevice
         ? `${admin} removes it when it hears of that`
         : reason`if you do not trust it, ${advice("revoke", "remove it", name)}`;

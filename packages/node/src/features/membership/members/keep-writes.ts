@@ -48,7 +48,8 @@ export async function keepWrites(root: Store, request: KeepRequest, ports: KeepP
     );
   const countOf = (all: readonly MissedWrites[]): number => all.reduce((sum, { count }) => sum + count, 0);
   const counts = stores.flatMap((store) => {
-    const [keptCount, allCount] = [countOf(missedIn(store, untilMs)), countOf(missedIn(store, ALWAYS_MS))];
+    const keptCount = countOf(missedIn(store, untilMs));
+    const allCount = countOf(missedIn(store, ALWAYS_MS));
     const name = catalog.nameOf(catalog.entryOf(store)!);
     return allCount === 0 ? [] : { store, name, keptCount, cutCount: allCount - keptCount };
   });

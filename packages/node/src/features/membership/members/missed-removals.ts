@@ -15,7 +15,8 @@ const found = new WeakMap<Store, { version: number | undefined; missed: MissedRe
 /** It leaves out members whose role has changed since. */
 export function missedRemovals(root: Store): MissedRemoval[] {
   const { system } = root;
-  const [revocations, version] = [revocationsIn(system), keySourceOf(root).version()];
+  const revocations = revocationsIn(system);
+  const version = keySourceOf(root).version();
   if (revocations.size === 0) return [];
   if (version !== undefined && found.get(root)?.version === version) return found.get(root)!.missed;
   const byMember = Map.groupBy(revocations.values(), ({ member }) => bytesKey(member));

@@ -26,7 +26,8 @@ const found = new WeakMap<Store, Found>();
 
 /** Those that have arrived lately, so that an admin may still want them. */
 export function recentlyMissed(store: Store, members: SystemState, nowMs: number): MissedWrites[] {
-  const [version, revocations] = [store.state?.cutWrites()?.version, revocationsIn(members)];
+  const version = store.state?.cutWrites()?.version;
+  const revocations = revocationsIn(members);
   if (version === undefined) return [];
   let known = found.get(store);
   if (known?.revocations !== revocations || !equalBytes(known.version, version))

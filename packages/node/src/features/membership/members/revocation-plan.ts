@@ -111,10 +111,8 @@ export class RevocationPlan {
       for (const { key, sponsors } of present) if (sponsors.every(isLost)) lost.add(bytesKey(key));
     }
     return present.flatMap(({ key, sponsors }) => {
-      const [isDirect, isCut] = [
-        sponsors.every(({ by }) => this.#tips.has(bytesKey(by))),
-        lost.has(bytesKey(key)),
-      ];
+      const isDirect = sponsors.every(({ by }) => this.#tips.has(bytesKey(by)));
+      const isCut = lost.has(bytesKey(key));
       return isDirect || isCut ? { key, isCut, isDirect } : [];
     });
   }

@@ -91,7 +91,8 @@ function readAll(members: SystemState): Map<string, Revocation> {
   for (const member of members.allKeys()) {
     const terms = members.standingOf(member)!.terms.filter(isOfDevice);
     for (const { name, cut, ...revocation } of terms.flatMap(({ revocations }) => revocations)) {
-      const [id, by] = [revocation.id as IntentionId, revocation.by as PubKey];
+      const id = revocation.id as IntentionId;
+      const by = revocation.by as PubKey;
       const op = cut && members.op(id)?.op?.op;
       if (op?.oneofKind !== "revoke") continue;
       const { children, seen, role, sinceMs, atMs } = op.revoke;

@@ -282,7 +282,8 @@ export class Revoker {
     const { system, roster, author } = root;
     if (roster.mayRevoke(actor.key, target)) return;
     const name = this.#options.membership.labelOf(root, target);
-    const [all, lost] = [system.recoveryKeysOf(author), this.#options.account.lostPhrases(root)];
+    const all = system.recoveryKeysOf(author);
+    const lost = this.#options.account.lostPhrases(root);
     const phrases = all.filter((key) => !lost.some((each) => equalBytes(each, key)));
     const refuse = (why: Reason): LatticeError => new LatticeError("permission-denied", why);
     if (!equalBytes(actor.key, author))

@@ -284,7 +284,8 @@ export class RoleChanges {
             `${system.personName(member) || "the person"} has no device left, but can return with a recovery phrase`,
           ]
         : [];
-    const [from, phrases] = [roster.roleOf(member), system.recoveryKeysOf(member).map(bytesKey)];
+    const from = roster.roleOf(member);
+    const phrases = system.recoveryKeysOf(member).map(bytesKey);
     const revoked = await this.#revoker.revoke(root, {
       ...request,
       targets,
@@ -348,7 +349,8 @@ async function raise(
 
 /** A device that has left alone and returned as a person of its own still goes with its first person. So must the keys that it has added. */
 function keysToRemove(system: SystemState, member: PubKey): PubKey[] {
-  const [person, own] = [system.personOf(member), lastingKeys(system, member)];
+  const person = system.personOf(member);
+  const own = lastingKeys(system, member);
   const hasSplitOff = (key: PubKey): boolean =>
     !equalBytes(key, person) &&
     equalBytes(system.personOf(key), key) &&

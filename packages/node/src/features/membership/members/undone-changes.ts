@@ -9,7 +9,8 @@ import type { RevocationPlan } from "./revocation-plan.ts";
 /** Names the removals, returns, lower roles and changes of keepers that a cut undoes. After a theft that is its purpose, but its time may be too early. */
 export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {
   const { system } = root;
-  const [members, changes] = [new Set<string>(), new Set<string>()];
+  const members = new Set<string>();
+  const changes = new Set<string>();
   for (const { id, author, op, void: why } of system.ops()) {
     const change = why === "" ? changeOfMember(op) : undefined;
     if ((change === undefined && !isKeeperOp(op)) || !plan.cutsAdminOp({ id, author })) continue;

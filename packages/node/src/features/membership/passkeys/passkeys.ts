@@ -40,7 +40,8 @@ export class Passkeys {
   /** Resolves once the keeper has given the phrase back, as at a sign-in. It can be repeated. */
   async add(passkey: Passkey, adding: Adding): Promise<void> {
     const { own, keepers } = this.#upkeep.parts;
-    const [root, phrase] = [own.active(), this.#phrase(adding.phrase)];
+    const root = own.active();
+    const phrase = this.#phrase(adding.phrase);
     if (!equalBytes(root.genesisHash, passkey.genesisHash)) {
       const text = reason`the device has changed its account meanwhile: ${advice("retry", "try again")}`;
       throw new LatticeError("failed-precondition", text);
@@ -90,7 +91,8 @@ export class Passkeys {
     { peer: inviter, addresses }: Named,
     signal: AbortSignal,
   ): Promise<string | undefined> {
-    const [{ own }, { genesisHash }] = [this.#upkeep.parts, passkey];
+    const { own } = this.#upkeep.parts;
+    const { genesisHash } = passkey;
     const { self, clock, reach } = own.ports;
     const shown = { secret: new Uint8Array(0), recoveryTag: genesisHash, passkeyClaim: claimOf(passkey) };
     const asker = { self, clock, dialler: reach.dialler, nodeName: "", addresses: [], signal };

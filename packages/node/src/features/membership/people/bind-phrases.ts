@@ -34,7 +34,8 @@ function endingsOf({ revocations }: weaver.Term): weaver.Revocation[] {
 
 /** Keeps what counts now, and has arrived up to its end. Any other op is a thief's, whose date could be false. */
 function binding(root: Store, member: PubKey, random: Random): Step {
-  const [{ system }, terms] = [root, unboundTerms(root, member)];
+  const { system } = root;
+  const terms = unboundTerms(root, member);
   // A readmission begins anew. A grant from its own person could be a thief's, to move the end.
   const isReadmission = ({ by }: weaver.Term): boolean =>
     !equalBytes(system.personOf(by as PubKey), system.personOf(member));

@@ -48,7 +48,8 @@ export function recoveryKeysWith(system: SystemState, tag: Uint8Array): Recovery
 
 /** Undefined unless the key is a recovery key with a box. It need not be present. */
 export function recoveryOf(system: SystemState, key: PubKey): Recovery | undefined {
-  const [{ recoveries }, name] = [foundIn(system), bytesKey(key)];
+  const { recoveries } = foundIn(system);
+  const name = bytesKey(key);
   if (!recoveries.has(name)) recoveries.set(name, readRecovery(system, key));
   return recoveries.get(name);
 }

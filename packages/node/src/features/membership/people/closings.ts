@@ -93,7 +93,9 @@ export function dueInvites(root: Store, nowMs: number, { lacksKeeper = false } =
   return system.invites().flatMap(({ key: stored, inviter, usedBy, expiresMs, revoked }) => {
     const key = stored as PubKey | undefined;
     if (key === undefined) return [];
-    const [isOwn, isUsed, isSynced] = [equalBytes(inviter, author), usedBy.length > 0, nowMs > 0];
+    const isOwn = equalBytes(inviter, author);
+    const isUsed = usedBy.length > 0;
+    const isSynced = nowMs > 0;
     const isLate = nowMs - Number(expiresMs) > INVITE_CLOSING_WAIT_MS;
     const tickets = ticketTermsOf(system, key);
     if (tickets.length === 0) {

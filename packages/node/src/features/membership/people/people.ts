@@ -257,7 +257,8 @@ export class People implements NodeFeature {
 
   /** After an upgrade. */
   #lacksPhrase(root: Store): boolean {
-    const [{ system, author }, phraseKey] = [root, this.#phraseKey];
+    const { system, author } = root;
+    const phraseKey = this.#phraseKey;
     if (!system.hasTickets() || phraseKey === undefined) return false;
     return (
       system.keysOf(author).every((key) => system.kindOf(key) !== KeyKind.RECOVERY) &&
@@ -269,7 +270,8 @@ export class People implements NodeFeature {
   async onSystemChanged(store: Store): Promise<void> {
     const { system, author } = store;
     if (!this.#mayWriteUnasked(store)) return;
-    const [isUnnamed, lacksPhrase] = [!system.isPersonNamed(author), this.#lacksPhrase(store)];
+    const isUnnamed = !system.isPersonNamed(author);
+    const lacksPhrase = this.#lacksPhrase(store);
     await Promise.all([
       isUnnamed && this.#publishName(store),
       lacksPhrase && this.cover(store),

@@ -36,7 +36,8 @@ export class PhraseReplacement {
   /** Makes this the only phrase of the person in all its stores. The old one is needed wherever it outranks this node. Returns what is left to do. */
   async run({ phrase, oldPhrase }: { phrase: string; oldPhrase?: string | undefined }): Promise<Reason[]> {
     const { catalog, clock, random, people } = this.#options;
-    const [{ publicKey: phraseKey }, old] = [keysOfPhrase(phrase), oldPhrase && keysOfPhrase(oldPhrase)];
+    const { publicKey: phraseKey } = keysOfPhrase(phrase);
+    const old = oldPhrase && keysOfPhrase(oldPhrase);
     people.assertMayUse(phraseKey);
     const roots = people.roots();
     if (old && !roots.some((root) => isCovered(root, old.publicKey)))
@@ -72,7 +73,8 @@ async function retirePhrases(root: Store, { actor, phraseKey, random }: Adding):
   for (const key of system
     .recoveryKeysOf(author)
     .filter((each) => !kept.some((own) => equalBytes(own, each)))) {
-    const [name, nonce] = [toHex(key).slice(0, 8), random.bytes(NONCE_BYTES)];
+    const name = toHex(key).slice(0, 8);
+    const nonce = random.bytes(NONCE_BYTES);
     if (roster.mayRevoke(author, key))
       await writeRevocation(root, {
         member: key,

@@ -25,9 +25,12 @@ export function spareFounding(
   const latestMs = hlcToMs(idTimestamp(ops[0]!.id)) + FOUNDING_MS;
   const firstRaise = ops.find(({ op }) => op.op.oneofKind === "setSchema");
   const seen = new Set<string>();
-  let [endMs, nextSeq] = [sinceMs, 1];
+  let endMs = sinceMs;
+  let nextSeq = 1;
   for (const { id, op } of ops.filter(({ author }) => equalBytes(author, first.author))) {
-    const [kind, atMs, { seq }] = [kindOf(op), hlcToMs(idTimestamp(id)), writeOf(root, id).intention];
+    const kind = kindOf(op);
+    const atMs = hlcToMs(idTimestamp(id));
+    const { seq } = writeOf(root, id).intention;
     const fits = REPEATED.has(kind) || (ONCE.has(kind) && !seen.has(kind));
     if (!fits || seq > nextSeq || atMs > latestMs) break;
     if (!seen.has(kind)) endMs = Math.max(endMs, atMs + 1);

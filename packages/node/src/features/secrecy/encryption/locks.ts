@@ -44,7 +44,8 @@ export class Locks implements NodeFeature {
   async unlock(store: Store): Promise<void> {
     const lock = this.#locks.get(store);
     if (lock === undefined || !store.isOpen) return;
-    const [nowMs, { rebuiltMs, pauseMs }] = [steadyNow(this.#options.clock), lock];
+    const nowMs = steadyNow(this.#options.clock);
+    const { rebuiltMs, pauseMs } = lock;
     if (await unlock(store).catch((error: unknown) => failIfBroken(store, error))) {
       const isRare = nowMs - rebuiltMs > 2 * UNLOCK_PAUSE_MS_MAX;
       lock.pauseMs = isRare ? UNLOCK_PAUSE_MS_MIN : Math.min(UNLOCK_PAUSE_MS_MAX, 2 * pauseMs);

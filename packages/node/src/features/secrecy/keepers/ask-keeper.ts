@@ -47,7 +47,8 @@ export function parseKeeperChoice({
   address = "",
   token = "",
 }: KeeperChoice): Partial<KeeperToken> & NamedAddresses {
-  const [ofAddress, ofToken] = [decodeKeeperToken(address), decodeKeeperToken(token)];
+  const ofAddress = decodeKeeperToken(address);
+  const ofToken = decodeKeeperToken(token);
   if (ofToken === undefined && (token !== "" || address === ""))
     throw new LatticeError(
       "invalid-argument",

@@ -101,14 +101,16 @@ export class KeeperList {
     const version = this.#source.version();
     if (version !== undefined && version === this.#read?.version) return this.#read;
     const { system, roster } = this.#root;
-    const [named, ever] = [new Map<string, Added>(), new Map<string, true | PubKey>()];
+    const named = new Map<string, Added>();
+    const ever = new Map<string, true | PubKey>();
     let changeId: IntentionId | undefined;
     for (const at of system.ops()) {
       if (at.op.op.oneofKind !== undefined) continue;
       if (!this.#decoded.has(bytesKey(at.id))) this.#decoded.set(bytesKey(at.id), changeIn(at.op));
       const change = this.#decoded.get(bytesKey(at.id));
       if (change === undefined) continue;
-      const [name, counts] = [bytesKey(change.identity), isByAdmin(this.#root, at)];
+      const name = bytesKey(change.identity);
+      const counts = isByAdmin(this.#root, at);
       ever.set(name, counts || ever.get(name) === true || (at.author.slice() as PubKey));
       if (counts) changeId = at.id.slice() as IntentionId;
       if (counts && change.isPresent)

@@ -366,7 +366,8 @@ export class Keepers implements NodeFeature {
   /** A keeper that this node has seen must hear of its removal, even if that comes before the next event. */
   #present(kept: Kept | undefined): readonly NamedKeeper[] {
     if (kept === undefined) return [];
-    const [present, before] = [kept.list.present(), kept.seen];
+    const present = kept.list.present();
+    const before = kept.seen;
     if (present === before) return present;
     kept.seen = present;
     kept.partings.review();

@@ -146,7 +146,8 @@ export class Quotas implements NodeFeature {
   #announceRemoval(session: SessionPort): void {
     const { store, peer } = session;
     if (store.parent !== undefined || this.#heard.get(session)?.quota?.isRefusing !== true) return;
-    const [{ local }, receipt] = [store.history, this.#options.receipts.of(store, peer)];
+    const { local } = store.history;
+    const receipt = this.#options.receipts.of(store, peer);
     const isLacked = ({ id, member }: { id: IntentionId; member: PubKey }): boolean =>
       store.system.kindOf(member) !== KeyKind.INVITE &&
       (receipt === undefined || !confirms(local, receipt, [local.get(id)!.intention]));

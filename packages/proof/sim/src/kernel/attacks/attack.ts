@@ -102,7 +102,8 @@ export function newStoreKey({ site, random }: Pick<Turn, "site" | "random">): St
 
 export async function writeToChild(attack: Attack, { payload, plain }: Payload): Promise<void> {
   const { cast, site, key } = attack;
-  const [store, steps] = [site.child, [dataStep(payload)]];
+  const store = site.child;
+  const steps = [dataStep(payload)];
   const end = endOf(attack, { what: "writes", to: "the child", steps, store });
   const [signed] = signChain(key.signer, steps, { storeId: store.id, end });
   await store.ingest([cast.chronicle.add(signed!, { author: key, plain }).signed]);

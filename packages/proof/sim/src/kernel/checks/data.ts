@@ -165,10 +165,8 @@ export function checkChains(cast: Cast, { child, name }: Site, random: Prng): vo
       .map(({ seq }) => seq)
       .toSorted((a, b) => a - b)
       .join()} and ${restCount} more`;
-  const [found, expected] = [
-    textOf(part.tips, part.restCount),
-    textOf(tipsOf(ends), own.length - common.length),
-  ];
+  const found = textOf(part.tips, part.restCount);
+  const expected = textOf(tipsOf(ends), own.length - common.length);
   // Where the spans of two branches overlap, a receipt may confirm too little, but never too much.
   const isExact = !cast.chronicle.hasOverlap;
   const isTooMuch = part.tips.some(({ seq }) => !common.some(({ intention }) => intention.seq === seq));

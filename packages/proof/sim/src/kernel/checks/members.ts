@@ -19,7 +19,8 @@ export function checkMembers(cast: Cast, site: Site): void {
     throw new Violation("devices", `${site.name} lists too many devices of one person`);
   const roles = cast.rolesAt(site);
   for (const { id, name, publicKey } of cast.keys) {
-    const [found, wanted] = [system.roleNow(publicKey), roles.roleOf(id)];
+    const found = system.roleNow(publicKey);
+    const wanted = roles.roleOf(id);
     if (found !== wanted)
       throw new Violation("roles", `at ${site.name}, ${name} has role ${found} instead of ${wanted}`);
   }

@@ -47,7 +47,8 @@ async function prune(turn: Turn, kind: "prune" | "erase" | "forge"): Promise<voi
   if (kind === "erase") await put(turn, { key: random.pick(KEYS), isRemoval: true });
   const untilMs = kind === "erase" ? Infinity : clock.now() - WINDOW_MS;
   const { lastWseq } = await coveredEnd(child, { untilMs });
-  const [before, covered] = [chronicle.verdictsIn(child), chronicle.verdictsIn(child, lastWseq - 1)];
+  const before = chronicle.verdictsIn(child);
+  const covered = chronicle.verdictsIn(child, lastWseq - 1);
   if (kind !== "erase") checkCoveredEnd(cast, site, { lastWseq, untilMs });
   const shown = valuesIn(child);
   const isGone = ({ change }: Write): boolean =>
@@ -141,7 +142,8 @@ async function announce(
     isReturn: false,
     nonce: random.bytes(16),
   };
-  const [name, label] = [checkpointName(author.publicKey, given), `C${checkpoints.size + 1}`];
+  const name = checkpointName(author.publicKey, given);
+  const label = `C${checkpoints.size + 1}`;
   const [write] = site.sign(author.signer, [
     { op: { oneofKind: "system", system: checkpointOp(given) } },
   ]) as [Write];

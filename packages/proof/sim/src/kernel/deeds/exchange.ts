@@ -103,7 +103,8 @@ export async function disturb({ cast, site, other, random, upset }: Turn): Promi
 /** Passes on some writes of one store in any order, so that others float, and none of the other store. */
 export async function trickle({ cast, site, other, random }: Turn, name: "root" | "child"): Promise<void> {
   if (name === "child" && !areTogether(cast, site, other)) return;
-  const [from, to] = [other[name], site[name]];
+  const from = other[name];
+  const to = site[name];
   const ids = random.shuffled([...from.log.ids()].filter((id) => !to.log.has(id) && random.chance(0.8)));
   const writes = ids.map((id) => cast.chronicle.get(id)!);
   cast.tell(

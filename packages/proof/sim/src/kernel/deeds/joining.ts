@@ -78,7 +78,8 @@ async function raise({ cast, random }: Turn): Promise<void> {
 
 async function addPerson(turn: Turn): Promise<void> {
   const { cast, random } = turn;
-  const [role, hasPhrase] = [random.pick(ROLES), random.chance(PHRASE_CHANCE)];
+  const role = random.pick(ROLES);
+  const hasPhrase = random.chance(PHRASE_CHANCE);
   const admin = anyOf(random, adminsOf(cast, role));
   if (admin !== undefined) await admit(turn, admin, { role, hasPhrase });
 }

@@ -111,7 +111,8 @@ async function redate(turn: Turn): Promise<void> {
   if (random.chance(0.5) && site.child.log.head !== head) await follow(turn);
   site.clockError.correct();
   const { root, child, clock, hlc } = site;
-  const [after, writes] = [latestAccepted(clock.now()), cast.chronicle.logOf(child)];
+  const after = latestAccepted(clock.now());
+  const writes = cast.chronicle.logOf(child);
   const newestOf = ({ log }: typeof root): bigint => log.head.maxTimestamp;
   await child.history.unsent.redate({ after, shift: newestOf(child) - hlcFromMs(clock.now()) });
   cast.tell(site, "corrects its clock");

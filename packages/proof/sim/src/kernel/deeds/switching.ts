@@ -33,7 +33,8 @@ export async function runSwitch(turn: Turn, how: Switching): Promise<LatticeErro
     } else if (store.isOpen) sideWork.push(refusal(how.meanwhile(), ["closed"]));
   });
   const before = store.history.snapshot?.ref.name.join();
-  const [from, had] = [cast.chronicle.checkpointOf(store), cast.chronicle.verdictsIn(store)];
+  const from = cast.chronicle.checkpointOf(store);
+  const had = cast.chronicle.verdictsIn(store);
   const live = { store, close: () => store.close() };
   const options = { live, type: store.type, roles, clock, self: store.author, source: how.source };
   const switching = switchStore(store.place!, random, options).catch((error: unknown) => {

@@ -102,10 +102,8 @@ export async function cutAgain(turn: Turn): Promise<void> {
   const { root, child } = site;
   for (const { op, intention } of cast.chronicle.heldBy(root)) {
     if (op?.oneofKind !== "revoke" || child.gate.check("system-write")) continue;
-    const [member, revocation] = [
-      op.revoke.member as PubKey,
-      revocationName(intention.author, op.revoke.nonce),
-    ];
+    const member = op.revoke.member as PubKey;
+    const revocation = revocationName(intention.author, op.revoke.nonce);
     if (child.system.cutOf(revocation) === undefined) continue;
     await writeCut(child, {
       revocation,

@@ -12,13 +12,15 @@ import { isDone, type Team } from "../team.ts";
 
 export async function prune(step: Step): Promise<void> {
   const { team, pick, insists: force } = step;
-  const [person, store] = [pick % 2 === 0 ? step.person : team.owner, windowed(step)];
+  const person = pick % 2 === 0 ? step.person : team.owner;
+  const store = windowed(step);
   await team.ask(person, `prune ${store.path}`, (client) => client.store.prune({ ...about(store), force }));
 }
 
 export async function erase(step: Step): Promise<void> {
   const { team, insists: force } = step;
-  const [owner, store] = [team.owner, windowed(step)];
+  const owner = team.owner;
+  const store = windowed(step);
   const item = anyItem({ ...step, store });
   if (item === undefined) return;
   // An edit that the deletion has not seen keeps the row, and then the owner sees it in the table.

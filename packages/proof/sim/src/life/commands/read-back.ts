@@ -40,12 +40,10 @@ export function checkVerdicts(step: Step, receipts: readonly daemon.MemberReceip
 /** One such holder loses power. A copy of its disk then runs in a world in which no other is left. */
 export async function readBack(step: Step): Promise<void> {
   const { team, person, store, pick } = step;
-  const [reply, linked] = [
-    await team.ask(person, `status ${store.path}`, (client) =>
-      client.store.receipts({ ...about(store), refresh: true }),
-    ),
-    await team.ask(person, "link", (client) => client.store.link(about(rootOf(team)))),
-  ];
+  const reply = await team.ask(person, `status ${store.path}`, (client) =>
+    client.store.receipts({ ...about(store), refresh: true }),
+  );
+  const linked = await team.ask(person, "link", (client) => client.store.link(about(rootOf(team))));
   const claims = isDone(reply) ? checkVerdicts(step, reply.members) : [];
   const claim = (pick % 3 > 0 && claims.find(({ holder }) => holder === team.keeper)) || picked(claims, pick);
   if (claim === undefined || claim.items.length === 0 || !isDone(linked)) return;

@@ -16,7 +16,8 @@ export async function revoke(step: Step): Promise<void> {
 
 export async function removePerson(step: Step, member: Person, { sinceMs, loot }: Theft = {}): Promise<void> {
   const { team } = step;
-  const [{ user }, owner] = [member, team.owner];
+  const { user } = member;
+  const owner = team.owner;
   const request = {
     ...about(rootOf(team)),
     member: toHex(member.machine.key),
@@ -58,7 +59,8 @@ function standAlone(device: Person): void {
 
 export async function setRole(step: Step): Promise<void> {
   const { team, pick } = step;
-  const [member, owner] = [otherThanOwner(step), team.owner];
+  const member = otherThanOwner(step);
+  const owner = team.owner;
   const system = rootOn(team, owner)?.system;
   if (member === undefined || system === undefined) return;
   const role = picked([Role.ADMIN, Role.WRITER, Role.ADMIN, Role.WRITER, Role.READER], pick)!;
@@ -84,7 +86,8 @@ export async function setRole(step: Step): Promise<void> {
 /** The former owner's devices become admins, so all their writes still count. */
 export async function handOver(step: Step): Promise<void> {
   const { team } = step;
-  const [heir, owner] = [otherThanOwner(step), team.owner];
+  const heir = otherThanOwner(step);
+  const owner = team.owner;
   if (heir === undefined || heir.user === team.liar?.user) return;
   if (team.outsiders.has(heir) || team.outsiders.has(owner)) return;
   const request = { ...about(rootOf(team)), member: toHex(heir.machine.key) };

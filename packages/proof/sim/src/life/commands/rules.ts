@@ -22,12 +22,11 @@ export async function upgradeTables({ team, store }: Step): Promise<void> {
 
 export async function putOwnRow(step: Step): Promise<void> {
   const { team, person, store } = step;
-  const [own, fresh] = [personOf(person, store), newCell(step)];
+  const own = personOf(person, store);
+  const fresh = newCell(step);
   if (own === undefined) return;
-  const [cell, content] = [
-    { ...fresh, row: authorsId(own, fresh.row!) },
-    utf8(`secret ${team.queue.stepCount}.`),
-  ];
+  const cell = { ...fresh, row: authorsId(own, fresh.row!) };
+  const content = utf8(`secret ${team.queue.stepCount}.`);
   const reply = await team.ask(person, `putOwnRow ${cellText(cell)}`, () =>
     writeCell(person, cell, { content }),
   );

@@ -62,7 +62,8 @@ export async function leakInvite(step: Step): Promise<void> {
     client.store.invite({ ...about(rootOf(team)), role: pick % 3 === 0 ? "admin" : "writer" }),
   );
   if (!isDone(invite)) return;
-  const [thief, invitee] = [await team.newcomer("thief"), await team.newcomer("invitee")];
+  const thief = await team.newcomer("thief");
+  const invitee = await team.newcomer("invitee");
   const join = (person: Person, what: string): Promise<unknown> =>
     team.ask(person, what, (client) => allOf(client.node.join({ token: invite.token })));
   await team.pause(500);

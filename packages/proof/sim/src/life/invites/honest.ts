@@ -18,7 +18,8 @@ const WANTED = [
 
 export async function invite({ team, person, pick }: Step): Promise<void> {
   const wanted = picked(WANTED, pick);
-  const [maker, store] = [wanted ? team.owner : person, about(rootOf(team))];
+  const maker = wanted ? team.owner : person;
+  const store = about(rootOf(team));
   const name = `invite${team.invites.length + 1}`;
   const uses = rootOn(team, maker)?.system.hasTickets() === true ? wanted?.uses : undefined;
   const reply = await team.ask(
@@ -84,7 +85,8 @@ export async function replacePhrase({ team, person }: Step): Promise<void> {
   const root = rootOn(team, person);
   if (client === undefined || root?.system.hasTickets() !== true || team.outsiders.has(person)) return;
   const before = root.system.recoveryKeysOf(machine.key).map(toHex);
-  const [{ phrase }, oldPhrase] = [await client.node.newPhrase({}), user.phrase];
+  const { phrase } = await client.node.newPhrase({});
+  const oldPhrase = user.phrase;
   const reply = await team.ask(person, "replacePhrase", () =>
     client.node.replacePhrase({ phrase, ...(oldPhrase && { oldPhrase }) }),
   );

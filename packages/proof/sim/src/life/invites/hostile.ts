@@ -92,7 +92,8 @@ const ABUSES: Readonly<Record<string, (abuse: Abuse) => Offered[] | Promise<Offe
 
 export async function abuseInvite(step: Step): Promise<void> {
   const { team, person, pick } = step;
-  const [known, root] = [inviteOf(step), rootOn(team, person)];
+  const known = inviteOf(step);
+  const root = rootOn(team, person);
   const admitted = known && root?.system.admissionOf(known.signer.publicKey);
   if (known === undefined || root === undefined || admitted === undefined) return;
   const nowMs = person.machine.clock!.now();
@@ -141,7 +142,8 @@ async function makeOwnTicket({ root, known }: Abuse): Promise<void> {
 /** An honest member takes no part of an enrolment. */
 async function askWithPart(abuse: Abuse, clock: Parameters<typeof grantJoin>[2]["clock"]): Promise<void> {
   const { root, known, random, offer } = abuse;
-  const [peer, planted] = [signerFromSeed(random.bytes(32)), signerFromSeed(random.bytes(32))];
+  const peer = signerFromSeed(random.bytes(32));
+  const planted = signerFromSeed(random.bytes(32));
   const { genesisHash } = root;
   const proof = {
     secretHash: inviteId(known.token),

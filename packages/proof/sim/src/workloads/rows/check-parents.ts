@@ -22,7 +22,8 @@ export async function checkParents(
 }
 
 export async function visibleRows(store: Store, order = "id"): Promise<Rows> {
-  const [all, step]: [Rows, rowsV1.FollowEvent[]] = [new Map(), []];
+  const all: Rows = new Map();
+  const step: rowsV1.FollowEvent[] = [];
   const queries = WHOLE_TABLES.map((query) => ({ ...query, orderBy: [order] }));
   for await (const event of methodsOf(store, rows).followRelated({ queries, relations: RELATIONS }))
     if (step.push(event) > 0 && event.position.length > 0) break;

@@ -39,7 +39,8 @@ export function naiveRows(
       return { ...writes[0]!, ...head, versions: [...new Set(told.map(({ value }) => value ?? ""))] };
     });
     const of = (wanted: Cell["kind"]) => registers.filter(({ kind }) => kind === wanted);
-    const [[existence], [birth]] = [of("existence"), of("birth")];
+    const [existence] = of("existence");
+    const [birth] = of("birth");
     if (existence === undefined) continue;
     const sets = Map.groupBy(of("element"), ({ field }) => field);
     sets.delete("~seen");

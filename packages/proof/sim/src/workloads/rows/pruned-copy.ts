@@ -114,7 +114,8 @@ async function prune({ ann, ben, random }: Story, keptCount = random.below(3)): 
 async function erase(story: Story): Promise<void> {
   const { ann, ben, random } = story;
   await ben.pull(ann);
-  const [visible, orphans] = [await visibleRows(ben.child), await orphansOf(ben.child)];
+  const visible = await visibleRows(ben.child);
+  const orphans = await orphansOf(ben.child);
   if (random.chance(0.5)) await methodsOf(ben.child, rows).deleteHidden({ relations: RELATIONS });
   await forgetDeleted(ben.child);
   await prune(story, 0);

@@ -217,6 +217,7 @@ function shownRow({ fields, conflicts, author, createdMs, updatedMs }: rowsV1.Ro
 }
 
 function assertSame(what: string, found: unknown, wanted: unknown): void {
-  const [a, b] = [JSON.stringify(found), JSON.stringify(wanted)];
+  const a = JSON.stringify(found);
+  const b = JSON.stringify(wanted);
   if (a !== b) throw new Violation("index", `${what} gives ${a}, but a scan gives ${b}`);
 }

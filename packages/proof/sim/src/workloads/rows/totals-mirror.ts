@@ -48,10 +48,8 @@ export class TotalsMirror {
   }
 
   async #follow(store: Store, at: number, signal: AbortSignal): Promise<void> {
-    const [totals, request] = [
-      this.#totals[at]!,
-      { table: "issues", sum: "rank", ...QUESTIONS[at]!.request },
-    ];
+    const totals = this.#totals[at]!;
+    const request = { table: "issues", sum: "rank", ...QUESTIONS[at]!.request };
     for (let isGap = true; isGap;) {
       isGap = false;
       for await (const event of methodsOf(store, rows).followTotals(request, { signal })) {

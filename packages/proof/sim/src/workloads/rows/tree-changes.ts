@@ -11,7 +11,8 @@ export const FOLDERS = ["a", "b", "c", "d"] as const;
 export function treeChanges(store: Store, random: Prng, word: string): rowsV1.Change[] {
   const kinds = [Kind.UPSERT, Kind.UPSERT, Kind.UPSERT, Kind.UPSERT, Kind.DELETE, Kind.DELETE, Kind.RESTORE];
   const changes = Array.from({ length: random.between(1, 4) }, () => {
-    const [edit, kind] = [treeEdit(store, random, word), random.pick(kinds)];
+    const edit = treeEdit(store, random, word);
+    const kind = random.pick(kinds);
     return kind === Kind.UPSERT ? edit : { ...edit, kind, fields: "" };
   });
   return [...new Map(changes.map((change) => [change.id, change])).values()];

@@ -77,7 +77,8 @@ function anyId(random: Prng): string {
 /** A Yjs update in which a new client inserts the word into the `Y.Text` "text". */
 function textUpdate(random: Prng, word: string): Uint8Array {
   const client = [...random.bytes(3).map((byte) => byte | 0x80), random.between(1, 127)];
-  const [stringItem, inRoot] = [4, 1];
+  const stringItem = 4;
+  const inRoot = 1;
   return Uint8Array.of(
     1,
     1,

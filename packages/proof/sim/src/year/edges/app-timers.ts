@@ -2,7 +2,8 @@
 import type { Scheduler } from "../../scheduler.ts";
 
 export function simulateTimers(scheduler: Scheduler, wallMs: () => number): () => void {
-  const [real, now] = [{ setTimeout, clearTimeout, console }, Date.now];
+  const real = { setTimeout, clearTimeout, console };
+  const now = Date.now;
   Date.now = wallMs;
   Object.assign(globalThis, {
     console: { ...console, warn: () => undefined },

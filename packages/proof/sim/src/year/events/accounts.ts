@@ -15,7 +15,9 @@ export async function losePaper(turn: Turn): Promise<void> {
   const device = random.pick(human.devices);
   await town.visit(device, () => savePhrase(town, device));
   town.world.tell(human, "has lost the paper");
-  [human.paper, human.isSaved, human.hasLostPaper] = [undefined, false, true];
+  human.paper = undefined;
+  human.isSaved = false;
+  human.hasLostPaper = true;
   for (const each of human.devices) each.outranksPaper = true;
   const club = town.clubsOf(human).find((each) => rankOf(each, human) <= 2);
   if (club !== undefined && town.clubsOf(human).length > 1 && random.chance(0.5))
@@ -53,8 +55,10 @@ export async function startSecondAccount(turn: Turn): Promise<void> {
   await edge.rename(club.id, invite ? `second ${human.name}` : human.name);
   await insert(turn, { device, club, table: "costs" });
   await town.world.pause(3_000);
-  for (const row of club.rows.filter((each) => each.device === device))
-    [row.isConfirmed, row.isOrphan] = [true, !!invite];
+  for (const row of club.rows.filter((each) => each.device === device)) {
+    row.isConfirmed = true;
+    row.isOrphan = !!invite;
+  }
   await move(turn, { device, maker, oldPhrase: random.chance(0.5) ? await edge.savePhrase() : undefined });
   if (inviter !== undefined) club.merges.push({ device, inviter, atMs: town.world.wallMs });
   await town.visit(device, () =>

@@ -87,7 +87,8 @@ export async function loseDevice(turn: Turn): Promise<void> {
 }
 
 async function awaitSecondCopy(turn: Turn, device: Device): Promise<void> {
-  const [{ town }, { human }] = [turn, device];
+  const { town } = turn;
+  const { human } = device;
   if (human.devices.length === 1) await linkDevice(turn, human);
   await everybodyDropsBy(town);
   for (const club of town.clubsOf(human))
@@ -148,7 +149,8 @@ export async function signOut(turn: Turn): Promise<void> {
   );
   if (human === undefined) return;
   if (human.uses === "plain app" && town.clubs.length === 1 && random.chance(0.7)) await create(turn);
-  const [device, clubs] = [random.pick(human.devices), town.clubsOf(human)];
+  const device = random.pick(human.devices);
+  const clubs = town.clubsOf(human);
   if (random.chance(0.2)) town.goOffline(device);
   const done = await pursue({
     town,
@@ -210,7 +212,8 @@ async function recoverByLinks(
   turn: Turn,
   { device, phrase }: { device: Device; phrase: string },
 ): Promise<Device | undefined> {
-  const [{ town }, { human }] = [turn, device];
+  const { town } = turn;
+  const { human } = device;
   const helperIn = (club: Club): Device | undefined =>
     membersOf(club)
       .flatMap(({ devices }) => devices)

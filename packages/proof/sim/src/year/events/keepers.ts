@@ -9,7 +9,8 @@ import { askAdmin, write } from "./teams.ts";
 /** All teams move, perhaps because the old keeper is dead, and perhaps while somebody is away. */
 export async function moveKeeper(turn: Turn): Promise<void> {
   const { town, random } = turn;
-  const [old, isDead] = [town.keeper, random.chance(0.2)];
+  const old = town.keeper;
+  const isDead = random.chance(0.2);
   const dispensable = town.humans.filter(
     (human) => town.clubsOf(human).length > 0 && town.clubs.every((club) => membersOf(club)[0] !== human),
   );

@@ -54,7 +54,8 @@ export async function remove(turn: Turn): Promise<void> {
 
 export async function handOver(turn: Turn): Promise<void> {
   const club = turn.random.pick(turn.town.clubs);
-  const [[admin], member] = [membersOf(club, "owner"), heirOf(club)];
+  const [admin] = membersOf(club, "owner");
+  const member = heirOf(club);
   if (admin === undefined || member === undefined || admin.hasLostPaper) return;
   await unaware(turn, { club, admin, member }, `handOver ${member.name}`, async (edge, choices) => {
     const warnings = await edge.handOver(club.id, { ...choices, member: member.name });
@@ -115,7 +116,9 @@ export async function depart(turn: Turn, club: Club, device: Device): Promise<vo
 export async function blunder({ town, random }: Turn): Promise<void> {
   const club = random.pick(town.clubs);
   const device = random.pick(random.pick(membersOf(club)).devices);
-  const [edge, { id }, { name: member, paper = "" }] = [await town.goOnline(device), club, device.human];
+  const edge = await town.goOnline(device);
+  const { id } = club;
+  const { name: member, paper = "" } = device.human;
   const blunders: Record<string, () => Promise<unknown>> = {
     "half a link": () => edge.join((club.groupLink ?? "").slice(0, 80), {}),
     "a token as an invite": () => edge.join(town.token(), {}),
@@ -147,7 +150,8 @@ async function unaware(
   attempt: (edge: Edge, choices: Choices) => Promise<unknown>,
 ): Promise<void> {
   const { town, random } = turn;
-  const [device, hasNewcomer] = [random.pick(admin.devices), random.chance(member ? 0.3 : 0.8)];
+  const device = random.pick(admin.devices);
+  const hasNewcomer = random.chance(member ? 0.3 : 0.8);
   if (hasNewcomer) await askForInvite(turn, club);
   await town.visit(device, () => look(town, device));
   await town.close(device);

@@ -15,7 +15,8 @@ export async function create(turn: Turn): Promise<void> {
   const human =
     random.pick(town.humans.filter(({ uses }) => uses !== "plain app")) ??
     town.newHuman(random.pick(["app", "app", "command"]));
-  const [device, name] = [random.pick(human.devices), town.next("team")];
+  const device = random.pick(human.devices);
+  const name = town.next("team");
   const made = await pursue({
     town,
     device,
@@ -80,7 +81,8 @@ export async function enter(
   { club, human, uses }: { club: Club; human: Human; uses: number },
 ): Promise<void> {
   const { town, random } = turn;
-  const [device, former] = [random.pick(human.devices), club.former.get(human)];
+  const device = random.pick(human.devices);
+  const former = club.former.get(human);
   const role = uses === 1 && !former && human.uses !== "plain app" && random.chance(0.5) ? "admin" : "writer";
   const ask = (): Promise<string> => askForInvite(turn, club, { role, uses });
   const askForOwn = (): Promise<string> => askForInvite(turn, club, { role, uses: 1 });

@@ -82,7 +82,8 @@ export class ApiServer implements AsyncDisposable {
   }
 
   #credentialFlags(): string[] {
-    const [tokens, key] = [join(this.#directory, "tokens.csv"), join(this.#directory, "accounts.key")];
+    const tokens = join(this.#directory, "tokens.csv");
+    const key = join(this.#directory, "accounts.key");
     mkdirSync(this.#directory, { recursive: true });
     writeFileSync(tokens, `${this.#token},admin,1,system:masters\n`);
     const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });

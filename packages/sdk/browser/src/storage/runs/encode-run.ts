@@ -23,7 +23,9 @@ export async function encodeRun(
   save: (chunk: ChunkContent) => Promise<void>,
 ): Promise<ChunkContent> {
   const last = new ChunkWriter(pageBytes);
-  let [chunk, count, turnMs] = [new ChunkWriter(pageBytes), 0, performance.now()];
+  let chunk = new ChunkWriter(pageBytes);
+  let count = 0;
+  let turnMs = performance.now();
   for (const [table, entries] of tables) {
     const waiting: Entry[] = [];
     let tableBytes = 0;
@@ -75,7 +77,10 @@ class ChunkWriter {
   add(table: string, entries: readonly Entry[]): void {
     if (table !== this.#table) this.#endSegment();
     for (const entry of entries) {
-      if (this.#hashes.length === 0) [this.#table, this.#first] = [table, entry[0]];
+      if (this.#hashes.length === 0) {
+        this.#table = table;
+        this.#first = entry[0];
+      }
       this.#hashes.push(hashKey(entry[0]));
       this.#entries.push(entry);
       this.#pageBytes += bytesOf(entry);
@@ -100,13 +105,15 @@ class ChunkWriter {
     if (this.#index.length === 0) return;
     const index = this.#put([["", encodeFilter(this.#hashes)], ...this.#index]);
     this.#segments.push({ table: this.#table, first: this.#first, last: this.#index.at(-1)![0], index });
-    [this.#index, this.#hashes] = [[], []];
+    this.#index = [];
+    this.#hashes = [];
   }
 
   #endPage(): void {
     const extent = Uint32Array.from(this.#put(this.#entries));
     this.#index.push([this.#entries.at(-1)![0], new Uint8Array(extent.buffer)]);
-    [this.#entries, this.#pageBytes] = [[], 0];
+    this.#entries = [];
+    this.#pageBytes = 0;
   }
 
   #put(entries: readonly Entry[]): Extent {

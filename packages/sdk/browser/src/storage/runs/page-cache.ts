@@ -30,7 +30,8 @@ export class PageCache {
   }
 
   readonly read: ReadPage = (chunk, extent) => {
-    const [id, offset] = [chunk.seq[0], chunk.seq[1] + extent[0]];
+    const id = chunk.seq[0];
+    const offset = chunk.seq[1] + extent[0];
     const known = this.#byRun.get(id)?.get(offset);
     if (known !== undefined) return known;
     const page = this.copies?.read(chunk, extent) ?? new Page(this.#slice(chunk, extent));
@@ -54,11 +55,15 @@ export class PageCache {
 
   /** For one pass over a run: reads whole chunks, and keeps only the current one. */
   scanner(): ReadPage {
-    let [current, bytes]: [Chunk?, Uint8Array?] = [];
+    let current: Chunk | undefined;
+    let bytes: Uint8Array | undefined;
     return (chunk, extent) => {
       const page = this.copies?.read(chunk, extent);
       if (page !== undefined) return page;
-      if (chunk !== current) [current, bytes] = [chunk, this.#slice(chunk, [0, chunk.bytes])];
+      if (chunk !== current) {
+        current = chunk;
+        bytes = this.#slice(chunk, [0, chunk.bytes]);
+      }
       return new Page(bytes!.subarray(...extent));
     };
   }

@@ -65,7 +65,9 @@ export function encodePage(entries: readonly Entry[]): Uint8Array {
   const keysAt = entries.reduce((sum, [, value]) => sum + (value?.length ?? 0), valuesAt);
   const words = new Uint32Array(Math.ceil((keysAt + keys.length) / 4));
   const bytes = new Uint8Array(words.buffer);
-  let [at, keyEnd, valueEnd] = [HEADER_WORDS, 0, 0];
+  let at = HEADER_WORDS;
+  let keyEnd = 0;
+  let valueEnd = 0;
   for (const [key, value] of entries) {
     if (value !== undefined) bytes.set(value, valuesAt + valueEnd);
     words[at++] = keyEnd += key.length;

@@ -15,7 +15,8 @@ import type { AccountPorts } from "../account-ports.ts";
 
 /** The present recovery keys of a phrase, in any person. */
 export function actorsOf(root: Store, phrase: string, { clock }: AccountPorts): Actor[] {
-  const [keys, { system, genesisHash }] = [keysOfPhrase(phrase), root];
+  const keys = keysOfPhrase(phrase);
+  const { system, genesisHash } = root;
   return recoveryKeysWith(system, boxTag(keys.publicKey, genesisHash)).flatMap(({ key, sealed }) => {
     const signer = openBox(keys, sealed, genesisHash);
     return signer && equalBytes(signer.publicKey, key) ? keyActor(root, signer, clock) : [];
@@ -30,7 +31,9 @@ export async function mergePersons(
 ): Promise<Reason[]> {
   const { system, roster, author, genesisHash } = root;
   const { signer, random, catalog, clock } = ports;
-  const [role, team, name] = [roster.roleOf(second.key), teamName(root), system.personName(second.key)];
+  const role = roster.roleOf(second.key);
+  const team = teamName(root);
+  const name = system.personName(second.key);
   const firstName = system.isPersonNamed(first.key) ? system.personName(first.key) : undefined;
   const isAdmin = mayAdminister(role);
   if (isAdmin) {
@@ -93,7 +96,8 @@ export function mayMerge(root: Store, { first, second }: Record<"first" | "secon
 }
 
 export function twoMembers(root: Store, second: PubKey): Reason {
-  const [team, member] = [teamName(root), root.system.personName(second)];
+  const team = teamName(root);
+  const member = root.system.personName(second);
   const first = isOwnPerson(root, second)
     ? "when all has synced, empty this device and link it again"
     : `move the other devices of "${member}" too, if they still exist`;

@@ -90,7 +90,8 @@ export class Move {
     const own = this.#own;
     const { custody, membership } = own.ports;
     if (own.isMoving) throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
-    const [account, oldPhrase] = [own.open(), request.oldPhrase ?? own.unsavedPhrase];
+    const account = own.open();
+    const oldPhrase = request.oldPhrase ?? own.unsavedPhrase;
     if (oldPhrase !== undefined) own.assertPhrase(oldPhrase);
     const [isSynced] = await Promise.all(
       [account, ...own.teams()].map((root) => custody.catchUp(root, signal)),
@@ -146,7 +147,8 @@ export class Move {
   async #finish({ phrase, signal }: Request): Promise<Reason[]> {
     const own = this.#own;
     const { inventory, people } = own.ports;
-    const [move, { former }] = [pendingMove(inventory), own];
+    const move = pendingMove(inventory);
+    const { former } = own;
     if (move === undefined) return [];
     own.active();
     await people.usePhrase(keysOfPhrase(phrase).publicKey);

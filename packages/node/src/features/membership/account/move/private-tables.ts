@@ -36,7 +36,9 @@ export async function copyPrivateTables(
     const text = reason`the private tables of the new account have not synced: ${advice("retry", "try again")} when its keeper is online`;
     throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
   }
-  const [from, to, warnings] = [tablesOf(own, former)!, tablesOf(own, own.open())!, [] as Reason[]];
+  const from = tablesOf(own, former)!;
+  const to = tablesOf(own, own.open())!;
+  const warnings = [] as Reason[];
   const source = await files?.ifUsed(from);
   const both = source && { source, target: await files!.of(to) };
   const rewrite = both && (await recodeFiles(both, signal));
