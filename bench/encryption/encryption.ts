@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { admit, type Store } from "@lattice/kernel";
 import { CHUNK_BYTES, signerFromSeed, sizeText, utf8, type FileRef } from "@lattice/model";
+import { HOUR_MS } from "@lattice/model/internal/time-units";
 import type { Node } from "@lattice/node";
 import { keeperToken, openKeeper } from "@lattice/runtime/keeper";
 import { Role } from "@lattice/systemstore";
@@ -116,7 +117,7 @@ async function passFile(
     file = await files.addFile(BigInt(MEBIBYTES * CHUNK_BYTES), hashes);
     await root.call("put", { key: utf8("file"), file });
     const shortfall = ({ length }: readonly unknown[]): number => Math.max(0, 2 - length);
-    await sender.node.custody.wait(root, { shortfall, scope: "family", timeoutMs: 3_600_000 });
+    await sender.node.custody.wait(root, { shortfall, scope: "family", timeoutMs: HOUR_MS });
   });
   await sender.close();
   for await (const _step of reader.node.join(token));

@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { sizeText, utf8 } from "@lattice/model";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import type { Runtime } from "@lattice/runtime";
 import { keeperToken } from "@lattice/runtime/keeper";
 import type { Page } from "playwright-core";
@@ -20,7 +21,7 @@ const ACTIVE_COUNT = Number(process.env["BENCH_ACTIVE_TEAMS"] ?? 200);
 const TEAMS_PER_MEMBER = 50;
 const PAGE_TEAM_COUNT = 5;
 const PUT_COUNT = 20;
-const WINDOW_MS = 30 * 86_400_000;
+const WINDOW_MS = 30 * DAY_MS;
 
 export function benchKeeper(): Promise<void> {
   return withScratch((directory) => withPage(join(directory, "browser"), (page) => measure(directory, page)));

@@ -1,4 +1,5 @@
 /** The rows that all libraries hold: eight fields, and about 300 bytes of JSON. */
+import { DAY_MS } from "@lattice/model/internal/time-units";
 
 export const STATUSES = ["open", "waiting", "solved", "closed"] as const;
 export const ASSIGNEE_COUNT = 40;
@@ -24,7 +25,6 @@ const WORDS =
   today yesterday morning weekend warehouse office phone email supplier contract price discount receipt number label`.split(
     /\s+/,
   );
-const DAY_MS = 86_400_000;
 
 /** Yields the same ones each time. */
 export function* makeTickets(count: number): Generator<Ticket> {

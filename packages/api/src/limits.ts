@@ -1,10 +1,11 @@
 /** Limits of a node's services. */
+import { DAY_MS } from "@lattice/model/internal/time-units";
 
 /** A pipeline stops after the reply that exceeds this, which leaves room for a page of any store. */
 export const PIPELINE_REPLY_BYTES = 256 << 10;
 /** How long `Wait` waits for other members: by default, and at most. */
 export const WAIT_MS = 30_000;
-export const WAIT_MS_MAX = 7 * 24 * 3_600_000;
+export const WAIT_MS_MAX = 7 * DAY_MS;
 /** `Attention` stops counting the conflicts of a store at this number, or after this many pages. */
 export const CONFLICT_COUNT_MAX = 100;
 export const CONFLICT_PAGES_MAX = 10;
@@ -27,7 +28,7 @@ export const ACTIVITY = {
 /** A history is worth a note from this size, if it is this many times the size of the state, and has grown within this time. */
 export const LONG_HISTORY_BYTES_MIN = 64 << 20;
 export const LONG_HISTORY_RATIO_MIN = 10;
-export const LONG_HISTORY_IDLE_MS = 30 * 24 * 3_600_000;
+export const LONG_HISTORY_IDLE_MS = 30 * DAY_MS;
 /** An error about an ambiguous prefix names so many. */
 export const CANDIDATES_MAX = 8;
 /** How long an invite waits for a connected keeper to confirm it, and then for any admitter if the caller needs one. */

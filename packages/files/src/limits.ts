@@ -1,4 +1,5 @@
 /** Limits of files. Those of the format are in model. */
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 
 /** Blobs travel in frames of this size, so that a slow peer can be distinguished from a stalled one. */
 export const PIECE_BYTES = 128 << 10;
@@ -12,10 +13,10 @@ export const SERVED_PER_PEER_COUNT_MAX = 64;
 /** A peer that owes an answer and makes no progress for this long is skipped. */
 export const STALL_MS = 15_000;
 /** How long a peer that stalled or sent wrong bytes is not asked. */
-export const BAN_MS = 60_000;
+export const BAN_MS = MINUTE_MS;
 /** A channel without requests is closed after this time, and by the serving side after `SERVE_IDLE_MS`. */
 export const IDLE_MS = 5_000;
-export const SERVE_IDLE_MS = 60_000;
+export const SERVE_IDLE_MS = MINUTE_MS;
 /** How long a reader waits for members that are not connected. */
 export const CONNECT_MS = 5_000;
 /** How long a listing waits for members to say what they hold. */
@@ -34,11 +35,11 @@ export const RESERVE_BYTES_MAX = 1 << 30;
 export const SETTLE_MS = 250;
 /** Pauses between attempts to fetch files in the background. */
 export const RETRY_MS_MIN = 2_000;
-export const RETRY_MS_MAX = 3_600_000;
+export const RETRY_MS_MAX = HOUR_MS;
 
 /** Content that nothing refers to is kept this long, for members that are behind and for writes that a revocation brings back. */
-export const GRACE_MS = 7 * 24 * 3_600_000;
+export const GRACE_MS = 7 * DAY_MS;
 /** Interval of the check for that, while there is such content. */
-export const SWEEP_MS = 6 * 3_600_000;
+export const SWEEP_MS = 6 * HOUR_MS;
 /** An upload counts as running for this long after its last chunk. */
-export const UPLOAD_MS = 60_000;
+export const UPLOAD_MS = MINUTE_MS;

@@ -1,7 +1,5 @@
 /** Limits and intervals of a keeper on several machines (keeper-fleet.md). */
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 
 /** After this silence of a process, others may take its teams. */
 export const LEASE_MS = 10_000;
@@ -41,7 +39,7 @@ export const FRAMES_BYTES_MIN: number = 1 << 20;
 export const FRAMES_SHARE_MIN: number = 1 / 16;
 /** The size of a part of a snapshot, and of the frames that are read at once. */
 export const PART_BYTES: number = 1 << 20;
-export const SNAPSHOT_RETRY_MS = 60_000;
+export const SNAPSHOT_RETRY_MS = MINUTE_MS;
 
 /** Each team is tended this often, even if no member comes. */
 export const TEND_MS: number = DAY_MS;

@@ -1,10 +1,9 @@
 /** Limits and intervals of a keeper (keepers.md). */
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 
-const HOUR_MS = 3_600_000;
-export const DAY_MS: number = 24 * HOUR_MS;
 
 /** A team closes after this time without a session. */
-export const IDLE_MS = 60_000;
+export const IDLE_MS = MINUTE_MS;
 export const OPEN_TEAMS_MAX = 500;
 /** The root counts too. */
 export const STORES_PER_TEAM_MAX = 64;
@@ -50,7 +49,7 @@ export const CHECKED_BYTES_PER_MS = 128;
 /** That check leaves out the files of a larger team, which would keep its members waiting. */
 export const CHECKED_FILES_BYTES_MAX: number = 32 << 20;
 /** The backup gets a new generation this often, and keeps so many. */
-export const GENERATION_MS: number = 24 * HOUR_MS;
+export const GENERATION_MS: number = DAY_MS;
 export const GENERATION_COUNT = 7;
 /** For this long after a restore, the keeper mentions it to those who recover, or whom it does not know. */
 export const RESTORE_NOTICE_MS: number = 30 * DAY_MS;

@@ -1,9 +1,10 @@
 /** What a keeper does without being asked by a member: it drops, scrubs and backs up teams (keepers.md). Service. */
 import { LatticeError } from "@lattice/model";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import { isAbandoned, withHost } from "./accounts/guests.ts";
 import type { Registry } from "./accounts/registry.ts";
 import type { Fleet } from "./fleet/fleet.ts";
-import { DAY_MS, GENERATION_MS, RELEASED_KEEP_MS, SCRUB_MS } from "./limits.ts";
+import { GENERATION_MS, RELEASED_KEEP_MS, SCRUB_MS } from "./limits.ts";
 import type { Teams, TeamsOptions } from "./teams.ts";
 
 /** What is wrong with one team. */

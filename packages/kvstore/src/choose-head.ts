@@ -1,11 +1,11 @@
 /** Finds heads by the first hex digits of their hashes. */
 import type { Head } from "./registers/head.ts";
 import { idHash, LatticeError, toHex } from "@lattice/model";
+import { shortHash } from "@lattice/model/internal/short-form";
 import { isSameContent } from "./content.ts";
 import { formatBytes } from "./format-bytes.ts";
 import { HEAD_COUNT_MAX } from "./limits.ts";
 
-const SHORT_DIGITS = 12;
 
 /** The condition that the key must not exist. */
 const NONE = "none";
@@ -89,5 +89,5 @@ function ambiguous(of: HeadsOfKey, prefix: string): LatticeError {
 
 function formatHeads(heads: readonly Head[]): string {
   if (heads.length === 0) return "none";
-  return heads.map((head) => toHex(idHash(head.id)).slice(0, SHORT_DIGITS)).join(", ");
+  return heads.map((head) => shortHash(idHash(head.id))).join(", ");
 }

@@ -15,6 +15,7 @@ import {
   readU64be,
   u64be,
 } from "@lattice/model";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import {
   damagedState,
   Refusal,
@@ -37,7 +38,6 @@ import { TAIL_COUNT_MAX } from "./limits.ts";
 import { tailRange, timeKey } from "./read-entries.ts";
 
 const RULE_PREFIX = u64be(0);
-const DAY_MS = 86_400_000;
 
 interface StoredRule extends KeepRule {
   readonly key: Uint8Array;

@@ -2,6 +2,7 @@
  * Limits of the transports, in bytes unless the name says otherwise. `FRAME_BYTES_MAX` is in model, as part
  * of the protocol.
  */
+import { DAY_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 
 /** `send` makes its caller wait while this much is queued. */
 export const SEND_QUEUE_BYTES_MAX = 256 << 10;
@@ -72,10 +73,10 @@ export const CLOSE_GRACE_MS = 1_000;
 export const STOP_TIMEOUT_MS = 5_000;
 
 /** How long a WebTransport certificate is used. With the slack for wrong clocks at both ends, browsers allow 14 days. */
-export const CERTIFICATE_PERIOD_MS = 11 * 86_400_000;
-export const CERTIFICATE_SLACK_MS = 86_400_000;
-export const CERTIFICATE_CHECK_MS = 60_000;
-export const GATEWAY_START_TIMEOUT_MS = 60_000;
+export const CERTIFICATE_PERIOD_MS = 11 * DAY_MS;
+export const CERTIFICATE_SLACK_MS = DAY_MS;
+export const CERTIFICATE_CHECK_MS = MINUTE_MS;
+export const GATEWAY_START_TIMEOUT_MS = MINUTE_MS;
 /** The first and the longest pause before a gateway is started again. */
 export const GATEWAY_PAUSE_MS_MIN = 100;
 export const GATEWAY_PAUSE_MS_MAX = 10_000;

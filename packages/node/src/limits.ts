@@ -1,8 +1,9 @@
 /** Limits and intervals of one node (weaver.md §6, §7). */
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 
 /** The first and the longest delay before an unreachable peer is dialed again. */
 export const REDIAL_MS_MIN = 500;
-export const REDIAL_MS_MAX = 60_000;
+export const REDIAL_MS_MAX = MINUTE_MS;
 /**
  * Before it looks for due dials, a node waits one millisecond for every so many peerings, so that more dials share one
  * scan.
@@ -11,7 +12,7 @@ export const PEERINGS_PER_MS = 8;
 /** Dials that start in one turn. Each takes a fraction of a millisecond. */
 export const DIALS_AT_ONCE_MAX = 32;
 /** How long a peer that broke the protocol is ignored. */
-export const FAULT_PAUSE_MS = 60_000;
+export const FAULT_PAUSE_MS = MINUTE_MS;
 /** Longer than the transport needs to give up on a dead connection and a dial, so that it can say why. */
 export const DIAL_WAIT_MS = 16_000;
 /**
@@ -28,18 +29,18 @@ export const STEADY_MS = 10_000;
 /** The interval at which waiting intentions, failed stores and agreed levels are checked. */
 export const RECONSIDER_MS = 15_000;
 /** After this time without a batch or a further file, an import counts as over. */
-export const IMPORT_PAUSE_MS = 5 * 60_000;
+export const IMPORT_PAUSE_MS = 5 * MINUTE_MS;
 /** How long automatic writes to a child store wait for its first sync with a member that has connected. */
-export const CHILD_SYNC_WAIT_MS = 60_000;
+export const CHILD_SYNC_WAIT_MS = MINUTE_MS;
 /** This many wrong secrets within this time block a peer for this long. */
 export const WRONG_SECRETS_MAX = 5;
-export const WRONG_SECRETS_WITHIN_MS = 60_000;
-export const INVITES_BLOCKED_MS = 10 * 60_000;
+export const WRONG_SECRETS_WITHIN_MS = MINUTE_MS;
+export const INVITES_BLOCKED_MS = 10 * MINUTE_MS;
 /** Peers whose wrong secrets are counted. */
 export const LIMITED_PEERS_MAX = 4096;
 /** How many lost sessions `store sync` tolerates, and how long it waits for a silent peer. */
 export const SYNC_ATTEMPTS_MAX = 5;
-export const SYNC_WAIT_MS = 60_000;
+export const SYNC_WAIT_MS = MINUTE_MS;
 export const NODE_NAME_CHARS_MAX = 64;
 /** Events that are queued for a slow listener. */
 export const EVENTS_PENDING_MAX = 256;
@@ -50,7 +51,7 @@ export const FIRST_SYNC_PROGRESS_MS = 500;
 /** Peers whose addresses are sent in one session. */
 export const ADDRESS_BOOK_PEERS_MAX = 64;
 /** Clocks that differ by at least this much count as different. Writes are accepted up to five minutes ahead. */
-export const CLOCK_WRONG_MS = 60_000;
+export const CLOCK_WRONG_MS = MINUTE_MS;
 /** A jump of at least this much means that the clock was set, not that it runs slightly fast or slow. */
 export const CLOCK_SET_MS = 1_000;
 /** How long a peer's time is used. Sessions compare clocks every 30 seconds. */
@@ -61,7 +62,7 @@ export const CLOCK_ANSWER_MS = 2_000;
  * The longest reasonable wait for writes that are dated ahead. Beyond it, newcomers are rejected and users
  * are told to copy the store.
  */
-export const WAIT_MS_MAX = 24 * 3_600_000;
+export const WAIT_MS_MAX = DAY_MS;
 /** How long a call waits while a rebuild switches the files of its store. */
 export const SWITCH_WAIT_MS = 10_000;
 /** Receipts that arrive within this time are saved together. */
@@ -75,33 +76,33 @@ export const CONFIRM_MS = 3_000;
 /** How long a node syncs before it writes a cut. After that, it acts as if it were offline. */
 export const CUT_SYNC_MS = 15_000;
 /** The writes that create a team are at most this far apart. The keeper must answer in between. */
-export const FOUNDING_MS = 60_000;
+export const FOUNDING_MS = MINUTE_MS;
 /** How long one attempt waits for a member to take the files of a node that leaves. */
-export const FILES_OFFER_MS = 60_000;
+export const FILES_OFFER_MS = MINUTE_MS;
 /** How long a node warns that it has not left a store, because it had become the last owner. */
-export const STAY_WARNING_MS = 7 * 24 * 3_600_000;
+export const STAY_WARNING_MS = 7 * DAY_MS;
 /** How long a node warns of its own writes that a revocation has cut. Their files are freed after the same time. */
-export const CUT_WARNING_MS = 7 * 24 * 3_600_000;
+export const CUT_WARNING_MS = 7 * DAY_MS;
 /** How long admins are shown that a former member asks to come back. */
-export const ASKS_BACK_MS = 3 * 86_400_000;
+export const ASKS_BACK_MS = 3 * DAY_MS;
 /** The first and the longest pause before a waiting node asks for receipts again. */
 export const HURRY_AGAIN_MS = 1_000;
 export const HURRY_AGAIN_MS_MAX = 30_000;
 /** By default, the stable frontier leaves out members that have been silent for this long. */
-export const AWAY_MS = 30 * 24 * 3_600_000;
+export const AWAY_MS = 30 * DAY_MS;
 /** After a crash, the time at which a peer was last seen may be too early by this much. */
-export const SEEN_SAVE_MS = 3_600_000;
+export const SEEN_SAVE_MS = HOUR_MS;
 /** A step of an import ends at the first signature after this many intentions or bytes. */
 export const IMPORT_STEP_COUNT = 100;
 export const IMPORT_STEP_BYTES = 16 << 10;
 /** How long the switch to an imported snapshot waits for its next part. */
-export const IMPORT_PART_WAIT_MS = 60_000;
+export const IMPORT_PART_WAIT_MS = MINUTE_MS;
 /** How long `store leave` waits for a member to confirm it. */
 export const LEAVE_WAIT_MS = 10_000;
 /** How long a node keeps its copy of a store that it has left. */
-export const LEFT_KEEP_MS = 30 * 24 * 3_600_000;
+export const LEFT_KEEP_MS = 30 * DAY_MS;
 /** How long a child store sends nothing to a member after a cut for it has arrived without its revocation. */
-export const REVOCATION_WAIT_MS = 5 * 60_000;
+export const REVOCATION_WAIT_MS = 5 * MINUTE_MS;
 /** How long a former member with a valid appeal may send writes. If that is too short, it appeals again. */
 export const APPEAL_SESSION_MS = 20_000;
 /** Members are warned if no admin has confirmed a write for this many days. */
@@ -113,7 +114,7 @@ export const START_DELAY_MS = 400;
 
 /** A node looks this often in each window for a checkpoint to write and for archives to delete, and at least once a minute. */
 export const TENDS_PER_WINDOW = 4;
-export const TEND_MS_MAX = 60_000;
+export const TEND_MS_MAX = MINUTE_MS;
 /** Fewer bytes of old writes are not worth a checkpoint, which the root keeps for ever. */
 export const CHECKPOINT_BYTES_MIN = 64 << 10;
 /** Members that a node tries to sync with before it writes a checkpoint. */
@@ -122,11 +123,11 @@ export const FIRST_SYNCS_MAX = 4;
 export const ARCHIVE_WAIT_MS = 15_000;
 /** The pause after a switch that has failed, and after one that is unlikely to work next time. */
 export const SWITCH_RETRY_MS = 10_000;
-export const REFUSED_SWITCH_MS = 10 * 60_000;
+export const REFUSED_SWITCH_MS = 10 * MINUTE_MS;
 /** The time to undo an erasure, unless the window is shorter. */
-export const ERASURE_DELAY_MS = 7 * 86_400_000;
+export const ERASURE_DELAY_MS = 7 * DAY_MS;
 /** Files that a node finds unused within this time after its switch to an erasure count as erased. */
-export const ERASED_FILES_LAG_MS = 60_000;
+export const ERASED_FILES_LAG_MS = MINUTE_MS;
 /** The intentions of an enrolment: the recovery key, the device, the name and the step down. */
 export const ENROLMENT_STEPS_MAX = 4;
 /** A keeper takes enrolments beyond its quota. */
@@ -134,10 +135,10 @@ export const ENROLMENT_STEP_BYTES_MAX = 4_096;
 /** The child stores whose writes one revocation can list, so that it fits into an intention. */
 export const SEEN_CHILDREN_MAX = 512;
 /** How long after its expiry the use of an invite may still be on its way. */
-export const INVITE_CLOSING_WAIT_MS = 7 * 24 * 60 * 60_000;
+export const INVITE_CLOSING_WAIT_MS = 7 * DAY_MS;
 
 /** After a recovery or a removal with the phrase, its keys stay in memory for this long, to open what the next syncs bring. */
-export const PHRASE_LOAN_MS = 5 * 60_000;
+export const PHRASE_LOAN_MS = 5 * MINUTE_MS;
 
 /** A person is warned from this many devices on. */
 export const MANY_DEVICES = 24;
@@ -147,7 +148,7 @@ export const SPARE_PLACES = 2;
 export const RECENT_DEVICES = 12;
 export const QUIET_DEVICES = 8;
 /** How long the status of an account names the devices that a recovery has removed. */
-export const RETIRED_NOTICE_MS = 10 * 60_000;
+export const RETIRED_NOTICE_MS = 10 * MINUTE_MS;
 
 /** A member leaves a due key to others for at least this long. The more of them are online, the longer it may wait. */
 export const KEY_DELAY_MS = 1_000;
@@ -159,16 +160,16 @@ export const SCREENED_KEYS_MAX = 4_096;
 
 /** The first and the longest pause between two rebuilds for keys that have come late. */
 export const UNLOCK_PAUSE_MS_MIN = 250;
-export const UNLOCK_PAUSE_MS_MAX = 60_000;
+export const UNLOCK_PAUSE_MS_MAX = MINUTE_MS;
 
 export const KEEPERS_MAX = 4;
 
 /** How long a node tries to tell a keeper that it is none any more. */
-export const PARTING_MS = 7 * 86_400_000;
+export const PARTING_MS = 7 * DAY_MS;
 /** A keeper that goes on refusing a root is shown its token only this often. */
-export const RENEWAL_PAUSE_MS = 60_000;
+export const RENEWAL_PAUSE_MS = MINUTE_MS;
 /** The pause between two requests to an app for a token doubles up to this. */
-export const TOKEN_PAUSE_MS_MAX = 3_600_000;
+export const TOKEN_PAUSE_MS_MAX = HOUR_MS;
 
 /** How long a call waits for a keeper that it can do without. */
 export const KEEPER_WAIT_MS = 5_000;
@@ -176,10 +177,10 @@ export const KEEPER_WAIT_MS = 5_000;
 /** The port of a keeper whose address names none. */
 export const KEEPER_PORT = 7420;
 /** An admin that is online withdraws an expired invite well before this. */
-export const EXPIRED_INVITE_WARNING_MS = 3_600_000;
+export const EXPIRED_INVITE_WARNING_MS = HOUR_MS;
 
 /** How long the data of a team and the private tables of an account keep their writes. */
-export const TEAM_WINDOW_MS = 30 * 24 * 60 * 60_000;
+export const TEAM_WINDOW_MS = 30 * DAY_MS;
 /** The teams of an account that a device follows. A thief can list any number. */
 export const ACCOUNT_TEAMS_MAX = 256;
 /** The links to one team that a recovery tries, and the members that a link in an account names besides the keepers. */
@@ -189,8 +190,8 @@ export const LISTED_MEMBERS_MAX = 3;
 export const HOLDER_SILENT_DAYS = 7;
 /** The first and the longest pause before a device tries again to fetch a team, or to give its account to a keeper. */
 export const ACCOUNT_RETRY_MS_MIN = 1_000;
-export const ACCOUNT_RETRY_MS_MAX = 5 * 60_000;
+export const ACCOUNT_RETRY_MS_MAX = 5 * MINUTE_MS;
 /** How often a device tells a keeper again which team its account is a guest of. */
-export const GUEST_RENEWAL_MS = 7 * 24 * 60 * 60_000;
+export const GUEST_RENEWAL_MS = 7 * DAY_MS;
 /** How long both devices wait for the teams to follow a link. */
 export const LINK_WAIT_MS = 30_000;

@@ -4,10 +4,10 @@ import { existsSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import type { Certificate } from "@lattice/http";
 import { isOutOfRoom, LatticeError, systemClock, systemErrorName } from "@lattice/model";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import { replaceFile } from "@lattice/storage";
 import { system } from "@lattice/system";
 
-const DAY_MS = 24 * 60 * 60_000;
 /** Apple's systems refuse certificates that are valid for more than 825 days. */
 const VALID_MS = 820 * DAY_MS;
 const RENEW_BEFORE_MS = 7 * DAY_MS;

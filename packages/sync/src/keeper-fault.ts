@@ -5,11 +5,11 @@ import {
   coded,
   LatticeError,
   reason,
-  toHex,
   type ErrorCode,
   type PubKey,
   type Reason,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { sync } from "@lattice/proto";
 
 const DATE_MS_MAX = 8.64e15;
@@ -33,7 +33,7 @@ export function lossText({ restoredFromMs }: sync.KeeperFault): string {
 
 /** The problem of a refusal with this text. Without one, the warning for a newcomer that the keeper has admitted. */
 export function faultReason(fault: sync.KeeperFault, peer: PubKey, refusal?: string): Reason {
-  const keeper = `keeper ${toHex(peer).slice(0, 8)}`;
+  const keeper = `keeper ${shortForm(peer)}`;
   const fromMs = fault.restoredFromMs;
   const [before, ...after] = refusal?.split("try again") ?? [];
   const text =

@@ -1,6 +1,8 @@
+import { DAY_MS } from "@lattice/model/internal/time-units";
+
 /** Limits of system ops and invites. */
 export const NAME_BYTES_MAX = 256;
-export const INVITE_DEFAULT_MS = 7 * 24 * 60 * 60 * 1000;
+export const INVITE_DEFAULT_MS = 7 * DAY_MS;
 /** The latest time that a `Date` supports, so that every expiry can be displayed. */
 export const EXPIRES_MS_MAX = 8_640_000_000_000_000;
 export const SECRET_BYTES = 32;

@@ -1,4 +1,5 @@
 import { counted, LatticeError } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { daemon } from "@lattice/proto";
 import { UsageError } from "../errors.ts";
 import { ENCRYPT_FLAG, encryptField } from "../keepers/encrypt-flag.ts";
@@ -316,7 +317,7 @@ async function adviseMove(context: Context, copy: daemon.Store): Promise<void> {
   if (original.parentId.length > 0) return;
   const client = await context.client();
   const { peers } = await client.store.listPeers({ store: storeKey(original) }, { signal: context.signal });
-  const [from, to] = [original, copy].map((each) => storeKey(each).slice(0, 8));
+  const [from, to] = [original, copy].map((each) => shortForm(storeKey(each)));
   if (peers.length > 1)
     context.output.note(
       `if the team moves, add any keepers to the copy, then invite the others, and tell them with "store archive ${from!} --moved-to ${to!}"`,

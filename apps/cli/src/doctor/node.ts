@@ -12,6 +12,7 @@ import { shortHex } from "../print/value.ts";
 import { storeKey } from "../session/store-key.ts";
 import { packageVersion } from "../version.ts";
 import { ok, problem, warning, type Finding } from "@lattice/model/internal/finding";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { system } from "@lattice/system";
 import { labelOf, toFinding } from "./steps.ts";
 
@@ -76,7 +77,7 @@ function findingOf(check: string, concern: daemon.Concern): Finding<string> {
 
 /** The faults of the node are among its concerns. Only the command can compare the versions. */
 function examineStatus(status: daemon.NodeStatus): Finding<string>[] {
-  const key = toHex(status.publicKey).slice(0, 8);
+  const key = shortForm(status.publicKey);
   const own = packageVersion();
   const reachable = reachableAddresses(status.addresses);
   return [

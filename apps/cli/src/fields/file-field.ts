@@ -1,10 +1,9 @@
 /** Recognizes messages that carry either a value or a file: `bytes value` beside `file { size, hash }` (docs/use/files.md). */
 import { isBytes, isRepeated } from "@lattice/rpc/reflecting";
-import { sizeText, toHex, type FileRef } from "@lattice/model";
+import { sizeText, type FileRef } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { FieldInfo } from "@protobuf-ts/runtime";
 import type { MessageType } from "./message.ts";
-
-const SHORT_HEX_DIGITS = 8;
 
 export interface FileFields {
   readonly value: FieldInfo;
@@ -42,5 +41,5 @@ export function fileOf(type: Pick<MessageType, "fields">, message: object): File
 }
 
 export function fileText({ size, hash }: FileRef): string {
-  return `(file ${toHex(hash).slice(0, SHORT_HEX_DIGITS)}, ${sizeText(size)})`;
+  return `(file ${shortForm(hash)}, ${sizeText(size)})`;
 }

@@ -1,5 +1,6 @@
 /** Implements `keeper teams`. */
 import { adviceIn, reasonOf, sizeText } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { keeperTeams, reachKeeper, type KeptTeam } from "@lattice/runtime/keeper";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Json } from "../fields/json.ts";
@@ -33,7 +34,7 @@ async function teamsIn(directory: string): Promise<ReturnType<typeof keeperTeams
 function rowOf(team: KeptTeam, { verbose }: { verbose: boolean }): string[] {
   const { id, account, storeCount, bytes, activeMs, isOpen, releasedMs } = team;
   return [
-    verbose ? id : id.slice(0, 8),
+    verbose ? id : shortForm(id),
     escapeText(account),
     String(storeCount),
     sizeText(bytes),

@@ -1,5 +1,6 @@
 /** Implements the commands that change or check a keeper. */
 import { counted, LatticeError, sizeText } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import {
   reachKeeper,
   verifyKeeper,
@@ -51,7 +52,7 @@ export async function deleteTeams(context: Context, args: CommandArguments): Pro
   const ids = await (team === undefined ? keeper.deleteAccount(account) : keeper.deleteTeam(account, team));
   const { output } = context;
   if (output.json) output.document({ deleted: ids });
-  else output.lines(ids.map((id) => `deleted team ${output.verbose ? id : id.slice(0, 8)}`));
+  else output.lines(ids.map((id) => `deleted team ${output.verbose ? id : shortForm(id)}`));
   if (/^[0-9a-f]{64}$/.test(account))
     output.warn("take that key off the allow list before the next start, or it adds its teams again");
 }
@@ -149,7 +150,5 @@ export function printProblems(
 ): void {
   if (output.json)
     return output.document({ ...more, problems: problems.map(({ team, text }) => ({ team, text })) });
-  output.lines(
-    problems.map(({ team, text }) => `${team && `team ${team.slice(0, 8)}: `}${escapeText(text)}`),
-  );
+  output.lines(problems.map(({ team, text }) => `${team && `team ${shortForm(team)}: `}${escapeText(text)}`));
 }

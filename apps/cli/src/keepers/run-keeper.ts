@@ -1,5 +1,6 @@
 /** Implements `lattice keeper`, which runs a keeper until a signal. */
 import { resolve } from "node:path";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { openKeeper, type OpenKeeperOptions, type RunningKeeper } from "@lattice/runtime/keeper";
 import { system } from "@lattice/system";
 import type { CommandArguments } from "../commands/command.ts";
@@ -82,7 +83,7 @@ function announce(
     });
   const place = args.value("data") === undefined ? "" : ` --data ${system.quote(data)}`;
   const lines = [
-    `keeper ${output.verbose ? identity : identity.slice(0, 8)} ready, data ${data}`,
+    `keeper ${output.verbose ? identity : shortForm(identity)} ready, data ${data}`,
     ...addresses.map((each) => `address ${each}`),
     ...(metricsUrl === undefined ? [] : [`metrics ${metricsUrl}`]),
     ...(args.values("allow").length === 0 ? [] : [`allowed nodes run: lattice keeper add ${address}`]),

@@ -2,13 +2,13 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { toHex } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { streamConsole } from "../terminal/console.ts";
 import type { Invocation } from "../line/invocation.ts";
 import { aborted, stopOnSignal } from "../process/signals.ts";
 import type { World } from "../world.ts";
 import { openNode } from "./open-node.ts";
 
-const SHORT_KEY_DIGITS = 8;
 /**
  * With more stores than this, the heap is limited before they open, because it would not shrink again. That is worth
  * losing V8's code cache.
@@ -23,7 +23,7 @@ export async function runDaemon(world: World, invocation: Invocation): Promise<n
   try {
     await using _commands = await world.serveCommands?.(node.dataDirectory);
     const { publicKey } = node;
-    const name = toHex(publicKey).slice(0, SHORT_KEY_DIGITS);
+    const name = shortForm(publicKey);
     const link = node.web?.link();
     const lines = invocation.json
       ? [JSON.stringify({ node: toHex(publicKey), data: node.dataDirectory, web: link })]

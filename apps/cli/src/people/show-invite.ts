@@ -1,4 +1,5 @@
 /** Prints an invite, for a member or for a device. */
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { daemon } from "@lattice/proto";
 import type { CommandArguments } from "../commands/command.ts";
 import { warnIfRemoved } from "../commands/root-write.ts";
@@ -27,7 +28,7 @@ export async function showInvite(context: Context, { args, hasQrCode, create }: 
   const reply = await create(store);
   warnIfRemoved(context, await (await context.client()).store.resolve({ store }, { signal }));
   await showToken(context, reply, { before, hasQrCode });
-  const invite = Buffer.from(reply.invite).toString("hex").slice(0, 8);
+  const invite = shortForm(reply.invite);
   const limit = reply.local
     ? "; it works only within this network, unless you forward a port and use --announce"
     : "";

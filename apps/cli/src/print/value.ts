@@ -11,14 +11,13 @@ import {
 } from "@lattice/rpc/reflecting";
 import { ScalarType, type FieldInfo } from "@protobuf-ts/runtime";
 import { hlcToMs, ID_BYTES, sizeText, toHex } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { wordOfValue } from "../fields/json-words.ts";
 import { elementToJson, isObject, type Json } from "../fields/json.ts";
 import { briefFieldsOf, enumName } from "../fields/names.ts";
 import { enumLabel } from "./labels.ts";
 import { decodePrintable, escapeText } from "./text.ts";
 
-/** Enough to distinguish a million ids. All commands accept shortened ids. */
-const SHORT_HEX_DIGITS = 8;
 /**
  * An intention's id starts with a timestamp. Shortened ids omit it, because it is similar for all recent
  * intentions.
@@ -56,7 +55,7 @@ export type BytesForm = "text" | "hex" | "base64";
 
 export function shortHex(bytes: Uint8Array): string {
   const distinct = bytes.length === ID_BYTES ? bytes.subarray(ID_TIME_BYTES) : bytes;
-  return toHex(distinct).slice(0, SHORT_HEX_DIGITS);
+  return shortForm(distinct);
 }
 
 /** The name of a member, or else the start of its key. */

@@ -1,4 +1,5 @@
 import { LatticeError } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { daemon } from "@lattice/proto";
 import type { Context } from "../line/context.ts";
 import type { Session } from "./session.ts";
@@ -28,7 +29,7 @@ async function noteChildData(context: Context, root: daemon.Store): Promise<void
   const { session, storeQuery, signal, output } = context;
   const id = storeKey(root);
   const client = await context.client();
-  const pathOf = (name: string): string => `${id.slice(0, 8)}/${name}`;
+  const pathOf = (name: string): string => `${shortForm(id)}/${name}`;
   const has = async (name: string): Promise<boolean> => {
     try {
       const child = await client.store.resolve({ store: pathOf(name) }, { signal });

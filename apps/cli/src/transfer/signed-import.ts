@@ -9,8 +9,8 @@ import {
   reasonOf,
   sha256,
   storeIdOf,
-  toHex,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { daemon } from "@lattice/proto";
 import type { Context } from "../line/context.ts";
 import { escapeText } from "../print/text.ts";
@@ -132,7 +132,7 @@ export async function describeSigned(context: Context, files: readonly InputFile
       : missing.length > 0
         ? "incomplete"
         : "full";
-    const origin = `signed by ${toHex(exporter).slice(0, 8)} at ${new Date(Number(createdMs)).toJSON()}`;
+    const origin = `signed by ${shortForm(exporter)} at ${new Date(Number(createdMs)).toJSON()}`;
     const text = `${verified.file.name} is intact: ${kind} export, ${contentOf(verified.header)}, ${origin}`;
     show(context, verified, { text, newCount: 0 });
     for (const each of missing) context.output.warn(`${verified.file.name} lacks ${each}`);

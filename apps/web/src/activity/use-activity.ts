@@ -1,6 +1,7 @@
 /** Reads the changes of a store that match a filter, and keeps them up to date. */
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { LatticeError } from "@lattice/model/errors";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
 import { keys, useStoreStatus } from "../data/queries.ts";
@@ -24,7 +25,7 @@ const PAGE_COUNT = 50;
 /** The node reads a limited part of the log for each call. A page that few changes match ends after this many calls. */
 const CALLS_PER_PAGE = 10;
 const POLL_MS = 2_000;
-const UNIT_MS: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 };
+const UNIT_MS: Readonly<Record<string, number>> = { m: MINUTE_MS, h: HOUR_MS, d: DAY_MS };
 
 export function useActivity(
   store: string,

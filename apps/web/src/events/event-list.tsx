@@ -1,3 +1,4 @@
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { ReactNode } from "react";
 import { useStores } from "../data/queries.ts";
 import { storeTitle } from "../stores/store-tree.ts";
@@ -29,7 +30,7 @@ export function EventList({ events }: { readonly events: readonly FeedEvent[] })
             </span>
             {store === "" ? null : (
               <Link className="event-store" to={storePath(store)}>
-                <UserText text={titles.get(store) ?? store.slice(0, 8)} clip />
+                <UserText text={titles.get(store) ?? shortForm(store)} clip />
               </Link>
             )}
           </li>

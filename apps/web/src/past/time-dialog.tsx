@@ -1,4 +1,5 @@
 /** Asks for the time at which to show a store. */
+import { DAY_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 import { useState, type FormEvent, type ReactNode } from "react";
 import { TextField } from "../inputs/text-field.tsx";
 import { Button } from "../parts/button.tsx";
@@ -6,12 +7,11 @@ import { Dialog } from "../parts/dialog.tsx";
 import { timeText } from "../text/times.ts";
 import { showTime } from "./at-param.ts";
 
-const MINUTE_MS = 60_000;
 const SHORTCUTS = {
   "10 minutes ago": 10 * MINUTE_MS,
   "1 hour ago": 60 * MINUTE_MS,
-  "1 day ago": 24 * 60 * MINUTE_MS,
-  "1 week ago": 7 * 24 * 60 * MINUTE_MS,
+  "1 day ago": DAY_MS,
+  "1 week ago": 7 * DAY_MS,
 };
 
 interface TimeDialogProps {

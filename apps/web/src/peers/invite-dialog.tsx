@@ -1,4 +1,5 @@
 /** Creates an invite with a role and a lifetime. */
+import { DAY_MS, HOUR_MS } from "@lattice/model/internal/time-units";
 import { useMutation } from "@tanstack/react-query";
 import { useState, type FormEvent, type ReactNode } from "react";
 import { lattice } from "../connection/lattice.ts";
@@ -14,9 +15,6 @@ import { toHex } from "../text/hex.ts";
 import { MadeInvite } from "./made-invite.tsx";
 import { rolesUpTo } from "./roles.ts";
 import "./members.css";
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 
 const PERIODS = [
   { value: String(HOUR_MS), label: "an hour" },

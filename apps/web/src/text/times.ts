@@ -1,9 +1,6 @@
 /** Formats times and durations. */
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "@lattice/model/internal/time-units";
 
-const SECOND_MS = 1_000;
-const MINUTE_MS = 60 * SECOND_MS;
-const HOUR_MS = 60 * MINUTE_MS;
-const DAY_MS = 24 * HOUR_MS;
 /** A hybrid logical clock has a counter in its lower bits and milliseconds since 1970 above. */
 const HLC_COUNTER_BITS = 16n;
 

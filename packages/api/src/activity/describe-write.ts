@@ -13,6 +13,7 @@ import {
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { Node } from "@lattice/node";
 import { binaryExcess, type weaver } from "@lattice/proto";
 import type { Effect } from "@lattice/store";
@@ -237,7 +238,7 @@ function describeSystemOp(
       return sentence(
         "members",
         change.isPresent ? "added" : "removed",
-        `keeper ${toHex(change.identity).slice(0, 8)}`,
+        `keeper ${shortForm(change.identity)}`,
       );
     }
   }

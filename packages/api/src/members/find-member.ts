@@ -9,6 +9,7 @@ import {
   toHex,
   type PubKey,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { hasGoneAlone, returningKeyOf } from "@lattice/node";
 import { KeyKind, type Member, type SystemState } from "@lattice/systemstore";
 
@@ -146,7 +147,7 @@ export function findDevice(
 }
 
 export function memberLabel({ name, key }: Pick<Member, "name" | "key">): string {
-  return name || toHex(key).slice(0, 8);
+  return name || shortForm(key);
 }
 
 function fullNameOf(system: SystemState, key: PubKey): string {

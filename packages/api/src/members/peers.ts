@@ -8,11 +8,11 @@ import {
   LatticeError,
   reason,
   sizeText,
-  toHex,
   type PubKey,
 } from "@lattice/model";
 import { ok, warning, type Finding, type WholeFinding } from "@lattice/model/internal/finding";
 import type { Store } from "@lattice/kernel";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { Node } from "@lattice/node";
 import { daemon } from "@lattice/proto";
 import { keyInviteId, roleName, type Member, type SystemState } from "@lattice/systemstore";
@@ -101,7 +101,7 @@ function grantOf(members: SystemState, member: PubKey): Pick<daemon.Peer, "since
   const by = (members.invite(keyInviteId(key))?.inviter as PubKey | undefined) ?? key;
   return {
     sinceMs: BigInt(hlcToMs(idTimestamp(id))),
-    by: equalBytes(by, member) ? "" : members.memberName(by) || toHex(by).slice(0, 8),
+    by: equalBytes(by, member) ? "" : members.memberName(by) || shortForm(by),
   };
 }
 

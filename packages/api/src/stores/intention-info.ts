@@ -17,6 +17,7 @@ import {
   isMerge,
   type HistoryRecord,
 } from "@lattice/kernel/internal";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { Node } from "@lattice/node";
 import { binaryExcess, type daemon, type weaver } from "@lattice/proto";
 import { describeVoid, isLevel, KeyKind, LEVEL_BASE, roleName, VoidReason } from "@lattice/systemstore";
@@ -103,7 +104,7 @@ function systemSummary(store: Store, system: weaver.SystemOp): string {
       if (op.admit.consent?.kind === KeyKind.INVITE) return `invite for a new ${roleName(op.admit.role)}`;
       if (op.admit.consent?.kind === KeyKind.RECOVERY)
         return `admit a recovery key as ${roleName(op.admit.role)}`;
-      return `admit ${openName(op.admit.name) || short(op.admit.member)} as ${roleName(op.admit.role)}`;
+      return `admit ${openName(op.admit.name) || shortForm(op.admit.member)} as ${roleName(op.admit.role)}`;
     case "invite":
       return `invite for a new ${roleName(op.invite.role)}`;
     case "uninvite":
@@ -121,16 +122,16 @@ function systemSummary(store: Store, system: weaver.SystemOp): string {
     case "revoke":
       if (store.system.kindOf(op.revoke.member as PubKey) === KeyKind.INVITE) return "close an invite";
       return op.revoke.role > 0
-        ? `lower ${short(op.revoke.member)} to ${roleName(op.revoke.role)}`
-        : `remove ${short(op.revoke.member)}`;
+        ? `lower ${shortForm(op.revoke.member)} to ${roleName(op.revoke.role)}`
+        : `remove ${shortForm(op.revoke.member)}`;
     case "stepDown":
-      return `${short(op.stepDown.member)} ${op.stepDown.role > 0 ? `steps down to ${roleName(op.stepDown.role)}` : "leaves"}`;
+      return `${shortForm(op.stepDown.member)} ${op.stepDown.role > 0 ? `steps down to ${roleName(op.stepDown.role)}` : "leaves"}`;
     case "redeem":
-      return `admit ${openName(op.redeem.name) || short(op.redeem.member)} as reader, with an invite`;
+      return `admit ${openName(op.redeem.name) || shortForm(op.redeem.member)} as reader, with an invite`;
     case "cut":
       return "cut off a revoked member";
     case "setStatus":
-      return `${STATUS_VERBS[op.setStatus.status] ?? "change"} store ${short(op.setStatus.genesisHash)}`;
+      return `${STATUS_VERBS[op.setStatus.status] ?? "change"} store ${shortForm(op.setStatus.genesisHash)}`;
     case undefined:
       return checkpointSummary(system) ?? encryptionSummary(system) ?? "unknown system operation";
   }
@@ -139,14 +140,15 @@ function systemSummary(store: Store, system: weaver.SystemOp): string {
 function checkpointSummary(system: weaver.SystemOp): string | undefined {
   const checkpoint = checkpointIn(system);
   return (
-    checkpoint && `${checkpoint.isErasure ? "erase the past of" : "prune"} store ${short(checkpoint.store)}`
+    checkpoint &&
+    `${checkpoint.isErasure ? "erase the past of" : "prune"} store ${shortForm(checkpoint.store)}`
   );
 }
 
 function encryptionSummary(system: weaver.SystemOp): string | undefined {
   if (isKeyOp(system)) return "share a new key";
   const change = keeperChangeIn(system);
-  return change && `${change.isPresent ? "add" : "remove"} keeper ${short(change.identity)}`;
+  return change && `${change.isPresent ? "add" : "remove"} keeper ${shortForm(change.identity)}`;
 }
 
 function payloadSummary({ type }: Store, app: weaver.AppOp | undefined): string {
@@ -169,11 +171,7 @@ function readable(_key: string, value: unknown): unknown {
     return new TextDecoder("utf-8", { fatal: true }).decode(value);
   } catch {
     // The bytes are not text.
-    if (value.length === ID_BYTES) return short(idHash(value as IntentionId));
+    if (value.length === ID_BYTES) return shortForm(idHash(value as IntentionId));
     return `0x${toHex(value.subarray(0, SUMMARY_BYTES_MAX))}${value.length > SUMMARY_BYTES_MAX ? "…" : ""}`;
   }
-}
-
-function short(key: Uint8Array): string {
-  return toHex(key).slice(0, 8);
 }

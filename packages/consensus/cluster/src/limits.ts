@@ -1,4 +1,5 @@
 /** Limits of a member and its services. Clients may rely on those that are etcd's. */
+import { HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 
 /** etcd's `--max-request-bytes`, for the proposed request. */
 export const REQUEST_BYTES_MAX = 1.5 * 1024 * 1024;
@@ -66,14 +67,14 @@ export const CLOSED_STATE_POLL_MS = 10;
 /** A member admits this many watches for each call that it admits. A watch takes much less memory. */
 export const WATCHES_PER_CALL = 8;
 /** Interval of progress reports for watches without events, as in etcd. */
-export const WATCH_PROGRESS_MS = 10 * 60_000;
+export const WATCH_PROGRESS_MS = 10 * MINUTE_MS;
 /** Streams that require a leader end after this many election timeouts without one, as in etcd. */
 export const NO_LEADER_TIMEOUTS = 3;
 
 /** Connections to the addresses for metrics, all together. They do not count as those of clients. */
 export const MONITORING_CONNECTIONS_MAX = 64;
 /** A limit that is met again is logged again after this time. */
-export const LIMIT_LOG_MS = 60_000;
+export const LIMIT_LOG_MS = MINUTE_MS;
 
 /** After this many election timeouts without a leader, a member logs what to do. */
 export const LEADERLESS_TIMEOUTS = 5;
@@ -85,7 +86,7 @@ export const EXPIRING_LEASES_MAX = 500;
 /** Concurrent lease renewals of one stream. */
 export const RENEWALS_MAX = 1_000;
 /** Interval at which the remaining time of long leases is saved, as in etcd. */
-export const LEASE_CHECKPOINT_MS = 5 * 60_000;
+export const LEASE_CHECKPOINT_MS = 5 * MINUTE_MS;
 /** Checkpoints wait this long for others, and for the first renewal of a new lease. */
 export const LEASE_CHECKPOINT_SLOT_MS = 250;
 /** Maximum number of leases in one such request, as in etcd. */
@@ -106,11 +107,11 @@ export const STATE_STAGED_BYTES_MAX = 8 << 20;
 /** Changes that one request checks when it removes compacted history: a few milliseconds. */
 export const SWEPT_CHANGES_MAX = 2_000;
 /** The interval at which members compare their states, and at which each verifies its file. */
-export const STATE_CHECK_MS = 60 * 60_000;
+export const STATE_CHECK_MS = HOUR_MS;
 /** A member that is damaged more often than this within `DAMAGES_MS` gives up. */
 export const DAMAGES_MAX = 5;
-export const DAMAGES_MS = 60_000;
+export const DAMAGES_MS = MINUTE_MS;
 /** How long a damaged member waits for the others to repair or replace it. */
-export const REPLACE_TIMEOUT_MS = 60_000;
+export const REPLACE_TIMEOUT_MS = MINUTE_MS;
 /** How long to wait for members that may not have started yet. */
 export const ASK_MS = 2_000;

@@ -1,4 +1,5 @@
 /** Limits of a member. */
+import { MINUTE_MS } from "@lattice/model/internal/time-units";
 
 /** A request must fit in a frame of the network, with room to spare. */
 export const REQUEST_BYTES_MAX = 32 << 20;
@@ -69,7 +70,7 @@ export const FETCHED_BYTES = 4 << 20;
 /** How long both sides wait for such a call. */
 export const FETCH_CALL_MS = 20_000;
 /** How long to wait for a member that is still computing its hash. */
-export const HASH_WAIT_MS = 10 * 60_000;
+export const HASH_WAIT_MS = 10 * MINUTE_MS;
 
 /** In election timeouts: how often members exchange and save their timelines. */
 export const TIMELINE_TIMEOUTS = 5;

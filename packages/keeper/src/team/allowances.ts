@@ -1,7 +1,7 @@
 /** Counts what is spent of a team's daily allowances. That is in its record, so that it outlasts the closing of the team. */
 import type { Clock } from "@lattice/model";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import type { Registry } from "../accounts/registry.ts";
-import { DAY_MS } from "../limits.ts";
 
 export class Allowances {
   readonly #id: string;

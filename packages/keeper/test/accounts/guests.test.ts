@@ -1,7 +1,7 @@
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import { expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { createChild, put } from "../../../../test/harness/nodes/steps.ts";
-import { DAY_MS } from "../../src/limits.ts";
 import { started } from "../scene.ts";
 import { accountOf, findingsOf, founder, invited, savePhrase } from "./account-scene.ts";
 

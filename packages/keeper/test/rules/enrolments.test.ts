@@ -1,11 +1,12 @@
 /** Enrolments pass a full quota, so a keeper counts them. */
 import type { Store } from "@lattice/kernel";
 import { sha256, utf8, type PubKey } from "@lattice/model";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import { FakeClock } from "@lattice/testkit";
 import { expect, it } from "vitest";
 import { partOf } from "../../../../test/harness/part-of.ts";
 import { Registry } from "../../src/accounts/registry.ts";
-import { DAY_MS, ENROLMENTS_PER_PERSON_MAX, ENROLMENTS_PER_TEAM_MAX } from "../../src/limits.ts";
+import { ENROLMENTS_PER_PERSON_MAX, ENROLMENTS_PER_TEAM_MAX } from "../../src/limits.ts";
 import { Allowances } from "../../src/team/allowances.ts";
 import { countEnrolment } from "../../src/team/enrolment-rate.ts";
 import { recordOf } from "./records.ts";

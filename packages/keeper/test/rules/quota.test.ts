@@ -1,12 +1,12 @@
 /** What a keeper takes from a team whose account is full (keepers.md). */
 import type { Store, StorePlace } from "@lattice/kernel";
 import { sha256, utf8, type Intention, type StoreId } from "@lattice/model";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import type { SyncSession } from "@lattice/sync";
 import { FakeClock } from "@lattice/testkit";
 import { expect, it } from "vitest";
 import { partOf } from "../../../../test/harness/part-of.ts";
 import {
-  DAY_MS,
   GUEST_BYTES_MAX,
   OVERDRAFT_BYTES,
   REMOVAL_ALLOWANCE_BYTES,

@@ -1,4 +1,5 @@
 /** Limits of one store (weaver.md §3, §5). */
+import { MINUTE_MS } from "@lattice/model/internal/time-units";
 
 /** Limits of the floating buffer. Newcomers beyond them are dropped, and anti-entropy brings them back. */
 export const FLOATING_PER_AUTHOR_MAX = 2048;
@@ -9,7 +10,7 @@ export const FLOATING_BYTES_MAX = 64 << 20;
  * without sending any of it. After that, its claims are ignored until the store is reopened or part of the
  * chain arrives.
  */
-export const OWN_CHAIN_CLAIM_MS_MAX = 5 * 60_000;
+export const OWN_CHAIN_CLAIM_MS_MAX = 5 * MINUTE_MS;
 /** Changes that are queued for a slow consumer. */
 export const CHANGES_PENDING_MAX = 1024;
 /** Intentions that are projected in one transaction while the projection catches up. */
@@ -30,7 +31,7 @@ export const UNSAVED_COUNT_MAX = 16_384;
 
 /** States of earlier times that exist at once, and how long an unused one is kept for the next page of a list. */
 export const PAST_STATE_COUNT_MAX = 4;
-export const PAST_KEPT_MS = 60_000;
+export const PAST_KEPT_MS = MINUTE_MS;
 /** A log of up to this size is replayed in memory. */
 export const PAST_IN_MEMORY_BYTES_MAX = 1 << 20;
 /** The changes and the missing files that a restore names. It counts all of them. */

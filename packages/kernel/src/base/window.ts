@@ -3,13 +3,14 @@
  * that cannot prune takes it for an unknown type, and so neither reads nor writes the store.
  */
 import { LatticeError } from "@lattice/model";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import type { StoreType } from "@lattice/store";
 import { genesisName } from "./cipher.ts";
 
 const PREFIXED = /^(?:pruned:([1-9]\d{0,14}):)?(encrypted:)?(.+)$/;
 
 const WINDOW_MS_MIN = 1_000;
-const WINDOW_MS_MAX = 100 * 365 * 86_400_000;
+const WINDOW_MS_MAX = 100 * 365 * DAY_MS;
 
 export interface TypeName {
   readonly type: string;

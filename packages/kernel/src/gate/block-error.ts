@@ -9,6 +9,7 @@ import {
   type ErrorCode,
   type Reason,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { Block, BlockOf } from "./block.ts";
 
 const CODES: Record<Block["kind"], ErrorCode> = {
@@ -75,7 +76,7 @@ function describeArchived({ movedTo, cause, byName, above }: BlockOf<"archived">
   const who = byName || "a member";
   const what = above === undefined ? "the store" : `the store "${above}" above this one`;
   if (movedTo !== undefined)
-    return `${who} has moved the team to the store ${movedTo.slice(0, 8)}, and has archived this one: use that, or ask ${who} for an invite`;
+    return `${who} has moved the team to the store ${shortForm(movedTo)}, and has archived this one: use that, or ask ${who} for an invite`;
   if (cause === "destroyed")
     return reason`${who} has destroyed ${what}: ${advice("delete-copy", "deleting it")} removes this node's copy`;
   const why =

@@ -6,11 +6,11 @@ import {
   hlcToMs,
   idHash,
   parentsOf,
-  toHex,
   type Intention,
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
+import { shortHash } from "@lattice/model/internal/short-form";
 import { mayBeWitnessed, type RoleSource } from "@lattice/systemstore";
 import type { WitnessLog } from "../log/log.ts";
 
@@ -40,5 +40,5 @@ export function holdReason(
 }
 
 function shortId(id: IntentionId): string {
-  return toHex(idHash(id)).slice(0, 12);
+  return shortHash(idHash(id));
 }

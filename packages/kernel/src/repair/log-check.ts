@@ -6,7 +6,6 @@ import {
   idHash,
   isGenesis,
   SetSum,
-  toHex,
   verifyIntention,
   type Hash,
   type Intention,
@@ -14,6 +13,7 @@ import {
   type PubKey,
   type Reason,
 } from "@lattice/model";
+import { shortHash } from "@lattice/model/internal/short-form";
 import { isAtCovered, type Coverage } from "../log/coverage.ts";
 import type { WitnessLog } from "../log/log.ts";
 import { chainHashAfter, EMPTY_HEAD, type LogHead, type Witnessed } from "../log/records.ts";
@@ -80,7 +80,7 @@ export class LogCheck {
 }
 
 function indexFault(log: WitnessLog, { intention, wseq }: Witnessed): string | undefined {
-  const name = (): string => toHex(idHash(intention.id)).slice(0, 12);
+  const name = (): string => shortHash(idHash(intention.id));
   if (log.wseqOf(intention.id) !== wseq) return `index: ${name()} does not point to witness ${wseq}`;
   for (const entry of log.chain(intention.author, intention.seq)) {
     if (entry.seq !== intention.seq) break;

@@ -15,6 +15,7 @@ import {
   type Hash,
   type IntentionId,
 } from "@lattice/model";
+import { shortHash } from "@lattice/model/internal/short-form";
 import type { Storage } from "@lattice/storage";
 import type { Offered } from "../ingest/ingest-context.ts";
 import { FLOATING_BYTES_MAX } from "../base/limits.ts";
@@ -130,7 +131,7 @@ export class SoundRecords {
     const kept: SoundRecord[] = [];
     for (const record of this.#batch.records.toReversed()) {
       if (record.signature === undefined && !vouched.has(bytesKey(record.id))) {
-        this.#onLost(`${toHex(idHash(record.id)).slice(0, 12)}: its signature was lost`);
+        this.#onLost(`${shortHash(idHash(record.id))}: its signature was lost`);
         continue;
       }
       if (record.vouches) vouched.add(bytesKey(record.storePrev));

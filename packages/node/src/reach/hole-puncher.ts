@@ -8,6 +8,7 @@
  * This fails if a router uses another outside port for each destination (symmetric NAT).
  */
 import { bytesKey, LatticeError, withTimeout, type Clock, type PubKey } from "@lattice/model";
+import { HOUR_MS } from "@lattice/model/internal/time-units";
 import {
   isForBrowsers,
   parseEndpoint,
@@ -44,7 +45,7 @@ export class HolePuncher {
 
   constructor(options: HolePuncherOptions) {
     this.#options = options;
-    this.#holes = new Allowance({ clock: options.clock, max: HOLES_PER_HOUR_MAX, periodMs: 3_600_000 });
+    this.#holes = new Allowance({ clock: options.clock, max: HOLES_PER_HOUR_MAX, periodMs: HOUR_MS });
   }
 
   /** Opens a direct channel. Rejects with the reason for people. */

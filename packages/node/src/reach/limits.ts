@@ -1,4 +1,5 @@
 /** Limits and intervals for reaching members (docs/run/network.md). */
+import { DAY_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 
 /** Addresses of one member in one attempt, beside those that have worked. */
 export const PUBLIC_ADDRESSES_MAX = 8;
@@ -20,7 +21,7 @@ export const NEWS_DELAY_MS_MAX = 1_000;
 
 /** The first and the longest pause between two beacons. */
 export const BEACON_MS_MIN = 500;
-export const BEACON_MS_MAX = 60_000;
+export const BEACON_MS_MAX = MINUTE_MS;
 /** How long the address in a beacon is used. */
 export const NEARBY_MS = 150_000;
 /** Keeps a beacon within one packet. */
@@ -39,7 +40,7 @@ export const RELAYS_COUNT_MAX = 3;
 export const REQUEST_WAIT_MS = 10_000;
 /** What a relay carries in a day for each member that asks, by default. */
 export const RELAY_QUOTA_BYTES = 2 ** 30;
-export const RELAY_PERIOD_MS = 24 * 3_600_000;
+export const RELAY_PERIOD_MS = DAY_MS;
 /** Tunnels that one member may have opened through a relay. */
 export const TUNNELS_COUNT_MAX = 128;
 

@@ -1,7 +1,8 @@
 /** Lists the stores directly below a store, whether this node holds them or not. */
 import { storeIdOf, type Hash, type StoreId } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { weaver } from "@lattice/proto";
-import { shortId, type Entry, type StoreCatalog } from "./store-catalog.ts";
+import { type Entry, type StoreCatalog } from "./store-catalog.ts";
 
 export type LifecycleStatus = "active" | "archived" | "destroyed";
 
@@ -23,7 +24,7 @@ export function childrenOf(parent: Entry, catalog: StoreCatalog): ChildStore[] {
   const childOf = (hash: Hash, name: string, entry?: Entry): ChildStore => {
     const id = storeIdOf(hash);
     const status = statusOf(members?.hasLevelOps() === true ? members.statusOf(hash)?.status : undefined);
-    return { id, genesisHash: hash, name, path: `${above}/${name || shortId(id)}`, status, entry };
+    return { id, genesisHash: hash, name, path: `${above}/${name || shortForm(id)}`, status, entry };
   };
   const absent = (parent.store?.system.children() ?? []).filter(
     ({ genesisHash }) => catalog.byGenesis(genesisHash) === undefined,

@@ -2,8 +2,9 @@
  * Knows the other members of each store: which peers to sync with, and whom to ask if the
  * store has lost its list of members.
  */
-import { bytesKey, type Clock, equalBytes, type PubKey, toHex } from "@lattice/model";
+import { bytesKey, type Clock, equalBytes, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { Role, type Member, KeyKind, type SystemState } from "@lattice/systemstore";
 import { REVOCATION_WAIT_MS } from "../limits.ts";
 import type { StoreRow } from "./inventory.ts";
@@ -163,7 +164,7 @@ export class Membership {
   /** A member's name, or the start of its key. */
   labelOf(store: Store, member: PubKey): string {
     const prefix = this.isKeeper(store, member) ? "keeper " : "";
-    return this.of(store).memberName(member) || prefix + toHex(member).slice(0, 8);
+    return this.of(store).memberName(member) || prefix + shortForm(member);
   }
 
   #hasLeft(root: Store, keeper: PubKey): boolean {

@@ -22,11 +22,9 @@ import {
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { lostLog } from "@lattice/kernel/internal";
+import { SHORT_FORM_DIGITS, shortForm } from "@lattice/model/internal/short-form";
 import { weaver } from "@lattice/proto";
 import type { StoreRow } from "./inventory.ts";
-
-/** With fewer digits, a part of a path could be both a name and an id. */
-const SHORT_ID_DIGITS = 8;
 
 type IsDestroyed = (entry: Entry) => boolean;
 
@@ -203,7 +201,7 @@ export class StoreCatalog {
 
   /** The names from the root down to the store, such as `team/photos`. A store without a name has the start of its id. */
   pathOf(entry: Entry): string {
-    const own = this.nameOf(entry) || shortId(entry.row.id);
+    const own = this.nameOf(entry) || shortForm(entry.row.id);
     const parent = this.parentOf(entry.row);
     return parent === undefined ? own : `${this.pathOf(parent)}/${own}`;
   }
@@ -254,7 +252,8 @@ export class StoreCatalog {
   #hasPath(entry: Entry, path: string, isStart: (above: Entry | undefined) => boolean): boolean {
     const parent = this.parentOf(entry.row);
     const last = path.slice(path.lastIndexOf("/") + 1);
-    const parts = [this.nameOf(entry), startsId(last, entry.row.id, SHORT_ID_DIGITS) ? last : ""];
+    // With fewer digits than the short form, a part of a path could be both a name and an id.
+    const parts = [this.nameOf(entry), startsId(last, entry.row.id, SHORT_FORM_DIGITS) ? last : ""];
     return parts.some((part) => {
       if (part === "") return false;
       if (path === part) return isStart(parent);
@@ -281,11 +280,6 @@ export class StoreCatalog {
 
 function whyClosed(root: Entry | undefined): Reason {
   return reason`the root store is not open: ${root?.problem ?? "it was deleted"}`;
-}
-
-/** Stands in for the name of a store that has none. */
-export function shortId(id: StoreId): string {
-  return toHex(id).slice(0, SHORT_ID_DIGITS);
 }
 
 function startsId(text: string, id: StoreId, digitCountMin: number): boolean {

@@ -1,12 +1,12 @@
 import { assertEffect, type Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
 import { LatticeError, utf8 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { NAME_BYTES_MAX } from "@lattice/systemstore";
-import { shortId } from "./store-catalog.ts";
 
 /** What messages call a root store. Commands accept it too. */
 export function teamName({ system, id }: Store): string {
-  return system.name() || shortId(id);
+  return system.name() || shortForm(id);
 }
 
 /** Renames a store for all members. Other nodes would ignore a new name from anyone but an admin or an owner. */

@@ -17,7 +17,6 @@ import {
   reason,
   reasonOf,
   storeIdOf,
-  toHex,
   type Clock,
   type Hash,
   type PubKey,
@@ -30,6 +29,7 @@ import type { weaver } from "@lattice/proto";
 import { openStoreAt, parseGenesis, type Offered, type Store, type StorePlace } from "@lattice/kernel";
 import type { StoreType } from "@lattice/store";
 import { lostLog, RootRoles } from "@lattice/kernel/internal";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { NodeEventKind, NodeEvents } from "../events.ts";
 import { typeOfRow, type Inventory, type StoreRow } from "./inventory.ts";
 import type { Keeping } from "../keeping.ts";
@@ -362,7 +362,7 @@ export class Stores {
       // People who use one ticket at the same time fork its log.
       forked: (peer) =>
         !store.system.isTicket(peer) &&
-        this.#publish("fork", `${toHex(peer).slice(0, 8)} has forked its log`, { ...about, peer }),
+        this.#publish("fork", `${shortForm(peer)} has forked its log`, { ...about, peer }),
       projectionPaused: (reason) => reason !== "" && this.#publish("projection-paused", reason, about),
       diskFull: (problem) => this.#publish("disk-full", problem, about),
       diskRecovered: () => this.#publish("disk-recovered", "the disk accepts writes again", about),

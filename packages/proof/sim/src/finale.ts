@@ -2,9 +2,11 @@
  * The end of a simulation: all faults stop, and the nodes must agree within a number of rounds. A round is
  * the time after which two nodes compare their sets (weaver.md §6).
  */
-import { bytesKey, equalBytes, parentsOf, say, toHex, type Intention, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, parentsOf, say, type Intention, type PubKey } from "@lattice/model";
 import { verifyStore, type Floating, type Store } from "@lattice/kernel";
 import { stateOf, blockReason } from "@lattice/kernel/internal";
+import { shortForm } from "@lattice/model/internal/short-form";
+import { MINUTE_MS } from "@lattice/model/internal/time-units";
 import { mayAdminister, mayWrite, Role } from "@lattice/systemstore";
 import { wrongReceipt } from "./checks/receipts.ts";
 import { Standings } from "./checks/standings.ts";
@@ -32,7 +34,7 @@ const ROUND_MS = 30_000;
 /** Nodes wait up to 60 s between two dials, so each comparison may take three rounds. */
 const ROUNDS_MAX = 40;
 /** Nodes do not yet accept timestamps further ahead than this (weaver.md §3). */
-const AHEAD_MS_MAX = 5 * 60_000;
+const AHEAD_MS_MAX = 5 * MINUTE_MS;
 const LOOK_EVERY_MS = 5_000;
 /** With churn, a join can be refused for good, for example by an archived store. */
 const REJOINS_MAX = 3;
@@ -345,7 +347,7 @@ function wronglyFloating(world: World, store: Store, root: WorldStore): string |
     const isMember = mayWrite(system.highestRole(intention.author));
     const isWhole = parentsOf(intention).every((parent) => store.log.has(parent));
     if (isTimely && isMember && isWhole && isProven(store, { intention, authentication }, world.wallMs)) {
-      return toHex(intention.hash).slice(0, 8);
+      return shortForm(intention.hash);
     }
   }
   return undefined;

@@ -1,11 +1,12 @@
 import { makeToken } from "@lattice/keeper";
 import { checkOptions, LatticeError, signerFromSeed } from "@lattice/model";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import { readAddress, TOKEN_KEY_FILE } from "./keeper-files.ts";
 import { readTokenSeed } from "./keeper-keys.ts";
 
 const DEFAULT_QUOTA_BYTES = 1 << 30;
 const DEFAULT_TEAM_COUNT = 10;
-const DEFAULT_LIFE_MS = 30 * 86_400_000;
+const DEFAULT_LIFE_MS = 30 * DAY_MS;
 
 export interface KeeperTokenOptions {
   /** That of the keeper, or one with copies of its `keeper.json` and `token.key`. */

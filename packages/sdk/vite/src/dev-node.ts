@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { LatticeError } from "@lattice/model";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import { rows } from "@lattice/rows";
 import { checkedSocketPath, connect, type LatticeClient } from "@lattice/rpc";
 import type { Runtime, RuntimeOptions } from "@lattice/runtime";
@@ -11,7 +12,7 @@ const TAKE_OVER_MS = 500;
 /** The other process may have locked the folder, but not yet created its socket or the team. */
 const ATTEMPT_COUNT_MAX = 40;
 /** Most links are never used, because each start prints one. */
-const INVITE_LIFE_MS = 24 * 60 * 60 * 1000;
+const INVITE_LIFE_MS = DAY_MS;
 
 export interface DevNodeOptions {
   readonly runtime: RuntimeOptions;

@@ -1,5 +1,6 @@
 /** Groups the keys of a root store by person, and names them (people.md §1). Core. */
-import { assert, bytesKey, compareBytes, equalBytes, toHex, type PubKey } from "@lattice/model";
+import { assert, bytesKey, compareBytes, equalBytes, type PubKey } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { weaver } from "@lattice/proto";
 import { DEVICES_MAX } from "../limits.ts";
 import { Role } from "../roles.ts";
@@ -152,7 +153,7 @@ export class People {
     const isOnly = !this.#group(key).some((each) => each !== place && isDevice(each));
     const device = this.#source.openName(known.name);
     if (name === "" || name === device) return device;
-    return isOnly ? name : `${name} (${device || toHex(key).slice(0, 8)})`;
+    return isOnly ? name : `${name} (${device || shortForm(key)})`;
   }
 
   /** The first grant of the oldest key of its person that has admitted it, or its own. A thief can copy a consent, and date it back. */

@@ -1,12 +1,13 @@
 /** Units of the header `grpc-timeout`, which follow up to eight digits (gRPC over HTTP/2, "Timeout"). */
+import { HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 
 const MS_OF_UNIT: Readonly<Record<string, number>> = {
   n: 1e-6,
   u: 1e-3,
   m: 1,
   S: 1_000,
-  M: 60_000,
-  H: 3_600_000,
+  M: MINUTE_MS,
+  H: HOUR_MS,
 };
 
 const TIMEOUT = /^([0-9]{1,8})([numSMH])$/u;

@@ -1,4 +1,5 @@
 /** Limits of the HTTP server. */
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 import { MESSAGE_BYTES_MAX } from "@lattice/rpc";
 
 /** Largest binary body: the largest message. */
@@ -17,17 +18,17 @@ export const UPLOADS_MAX = 16;
 /** Backups that are being prepared or downloaded, together with those whose outcome is remembered. */
 export const BACKUPS_MAX = 16;
 /** Timeout for receiving a whole request. */
-export const REQUEST_ARRIVES_MS = 60_000;
+export const REQUEST_ARRIVES_MS = MINUTE_MS;
 /** How long an idle connection stays open. */
 export const KEEP_ALIVE_MS = 30_000;
 /** Longest timeout that a caller can request. */
-export const TIMEOUT_MS_MAX = 24 * 60 * 60_000;
+export const TIMEOUT_MS_MAX = DAY_MS;
 /** How long browsers wait before they reconnect to a stream. */
 export const RECONNECT_MS = 1_000;
 /** How long `close` waits for clients to receive pending responses. */
 export const CLOSE_GRACE_MS = 1_000;
 /** How long a login link is valid, and how many can be valid at the same time. */
-export const LINK_MS = 24 * 60 * 60_000;
+export const LINK_MS = DAY_MS;
 export const LINKS_MAX = 64;
 /** Lifetime of the browser's cookie. */
 export const COOKIE_S = 90 * 24 * 60 * 60;
@@ -35,16 +36,16 @@ export const COOKIE_S = 90 * 24 * 60 * 60;
 export const SECRET_BYTES = 32;
 /** A pairing code: its length, its lifetime, and the wrong tries that end it. */
 export const PAIRING_DIGITS = 8;
-export const PAIRING_MS = 5 * 60_000;
+export const PAIRING_MS = 5 * MINUTE_MS;
 export const PAIRING_TRIES_MAX = 5;
 /** Largest body of a request to pair. */
 export const PAIRING_BYTES_MAX = 1024;
 export const DEVICES_MAX = 64;
 export const DEVICE_NAME_LENGTH_MAX = 64;
 /** How often an active device's cookie is renewed and its last visit is saved. */
-export const DEVICE_RENEWAL_MS = 60 * 60_000;
+export const DEVICE_RENEWAL_MS = HOUR_MS;
 /** How often the TLS certificate is loaded again. */
-export const CERTIFICATE_CHECK_MS = 60 * 60_000;
+export const CERTIFICATE_CHECK_MS = HOUR_MS;
 /** Maximum total size of the web page's files, which are kept in memory. */
 export const PAGE_BYTES_MAX = 64 << 20;
 

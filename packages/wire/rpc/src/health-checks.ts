@@ -4,6 +4,7 @@
  */
 import { advice, counted, durationText, reason, say, toHex, type Reason } from "@lattice/model";
 import type { Finding } from "@lattice/model/internal/finding";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "./server/say-reasons.ts";
 
@@ -173,5 +174,5 @@ function ofConnections({ isRoot, peers }: StoreFacts): Finding[] {
 }
 
 function labelOf({ self, name, peer }: PeerFacts): string {
-  return self ? "this node" : name || toHex(peer).slice(0, 8);
+  return self ? "this node" : name || shortForm(peer);
 }

@@ -1,8 +1,9 @@
 /** Parses values as Go writes them. Each function returns undefined for an invalid text. */
+import { HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 
 const UNIT_MS: Readonly<Record<string, number>> = {
   ...{ ns: 1e-6, us: 1e-3, µs: 1e-3, μs: 1e-3 },
-  ...{ ms: 1, s: 1_000, m: 60_000, h: 3_600_000 },
+  ...{ ms: 1, s: 1_000, m: MINUTE_MS, h: HOUR_MS },
 };
 const DURATION_PART = /(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h)/g;
 

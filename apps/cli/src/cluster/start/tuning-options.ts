@@ -5,14 +5,14 @@ import {
   type ClusterMemberOptions,
   type StateChecks,
 } from "@lattice/cluster";
+import { HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 import { parseGoBoolean, parseGoDurationMs } from "./go-values.ts";
 import type { Settings } from "./settings.ts";
 
-const HOUR_MS = 3_600_000;
 const VALUE_BYTES_MAX = 2 << 20;
 /** As in etcd. */
 const PROGRESS_MS_MIN = 100;
-const COMPACT_CHECK_MS = 60_000;
+const COMPACT_CHECK_MS = MINUTE_MS;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export function tuningOptions(settings: Settings): Partial<ClusterMemberOptions> {

@@ -1,4 +1,5 @@
 /** Limits of users, roles, tokens and passwords. */
+import { MINUTE_MS } from "@lattice/model/internal/time-units";
 
 /** Maximum length of the name of a user or role, which is a storage key. etcd's limit is higher. */
 export const NAME_BYTES_MAX = 4_096;
@@ -11,7 +12,7 @@ export const ROW_BYTES_MAX = 1 << 20;
 /** Length of a token's random part. The log index at which it was issued follows. */
 export const TOKEN_LETTERS = 16;
 /** A member accepts a token for this long after its last use there, as in etcd. */
-export const TOKEN_TTL_MS = 5 * 60_000;
+export const TOKEN_TTL_MS = 5 * MINUTE_MS;
 /**
  * Beyond this, the least recently used token is dropped and its owner logs in again. A token takes about 200
  * bytes.

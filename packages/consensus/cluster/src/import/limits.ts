@@ -1,4 +1,5 @@
 /** Limits of an import. */
+import { MINUTE_MS } from "@lattice/model/internal/time-units";
 
 /** The cluster version from which members know the steps of an import. */
 export const IMPORT_VERSION = 2;
@@ -16,12 +17,12 @@ export const ROUND_MS = 1_000;
 /** The importer has caught up when it is behind by less than this. */
 export const CAUGHT_UP_MS = 1_000;
 /** If a watch that is behind is silent for this long, the importer opens another. */
-export const SILENCE_MS_MAX = 60_000;
+export const SILENCE_MS_MAX = MINUTE_MS;
 /** A new cluster needs a moment until its version is in force. */
 export const VERSION_WAIT_MS = 10_000;
 export const VERSION_POLL_MS = 100;
 /** The timeout of `HashKV`, which reads all data. */
-export const HASH_TIMEOUT_MS = 10 * 60_000;
+export const HASH_TIMEOUT_MS = 10 * MINUTE_MS;
 /** etcd can return a wrong hash while it compacts. */
 export const HASH_TRIES = 3;
 /** Hashes that take longer are not compared again while etcd refuses writes. */

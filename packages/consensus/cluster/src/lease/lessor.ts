@@ -11,6 +11,7 @@
  *
  * Times are milliseconds of a monotonic clock.
  */
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import type { Term } from "@lattice/raft";
 import { EXPIRING_LEASES_MAX, LEASE_CHECKPOINT_MS } from "../limits.ts";
 import { Checkpointer, type LeaseCheckpoint } from "./checkpointer.ts";
@@ -54,7 +55,7 @@ const RETRY_MS = 500;
 /** The part of its TTL that a renewal waits for the log. Clients renew after a third, so they have another one left. */
 const WITHDRAWAL_PART = 1 / 3;
 /** System timers cannot be longer than 24 days. */
-const TIMER_MS_MAX = 86_400_000;
+const TIMER_MS_MAX = DAY_MS;
 
 export class Lessor {
   readonly #ports: LessorPorts;

@@ -1,5 +1,6 @@
 /** Looks for damage that no read has met: compares the state with those of the other members, and verifies its file. */
 import { LatticeError } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { Comparison } from "@lattice/raft-node";
 import { STATE_CHECK_MS } from "../limits.ts";
 import { idText } from "../member/start/identity.ts";
@@ -73,7 +74,7 @@ export function actOnComparison({ verdict, index, hashes }: Comparison, parts: M
   damages.verdictCounts[verdict] += 1;
   if (verdict === "agreed") damages.isRebuilt = false;
   if (verdict === "agreed" || new Set(hashes.values()).size === 1) return;
-  const listed = Array.from(hashes, ([member, hash]) => `${idText(member)} has ${hash.slice(0, 8)}`);
+  const listed = Array.from(hashes, ([member, hash]) => `${idText(member)} has ${shortForm(hash)}`);
   const found = `at entry ${index} (${listed.join(", ")})`;
   if (verdict === "outvoted" && damages.isRebuilt) {
     // Another repair from the same log would give the same state, also after a restart.

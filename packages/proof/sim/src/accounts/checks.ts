@@ -1,11 +1,12 @@
 /** The rules of `simulateAccounts`, after a calm time. */
+import { MINUTE_MS } from "@lattice/model/internal/time-units";
 import { Violation } from "../violation.ts";
 import type { Person } from "../life/person.ts";
 import type { Household } from "./household.ts";
 
 const READ_STEP_MS = 5_000;
 /** After a cut that has turned out void, a keeper withholds a child for five minutes. */
-const READ_MS_MAX = 6 * 60_000;
+const READ_MS_MAX = 6 * MINUTE_MS;
 
 /** Rule 1. A device that lacks a team enters it with the phrase, as its warning says. */
 export async function assertTeamsReached(household: Household): Promise<void> {

@@ -1,12 +1,12 @@
 /** Attacks: intentions with an impossible position in the DAG or an invalid time. */
 import { hlcFromMs, HLC_MAX, idTimestamp, type IntentionId } from "@lattice/model";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 import { placeOf, type Forgery } from "./forger.ts";
 import type { Attacks, Liar } from "./liar.ts";
 
 const SEQ_AT = 1 + 16 + 32;
-const HOUR_MS = 3_600_000;
 /** Nodes do not yet accept timestamps further ahead than this (weaver.md §3). */
-const AHEAD_MS_MAX = 5 * 60_000;
+const AHEAD_MS_MAX = 5 * MINUTE_MS;
 
 export const CHAINS: Attacks = {
   "wrong numbers": async (liar) => {
@@ -81,7 +81,7 @@ export const CHAINS: Attacks = {
   "times far ahead": async (liar) => {
     const { forger } = liar;
     const now = forger.now();
-    const years = hlcFromMs(20 * 365 * 24 * HOUR_MS);
+    const years = hlcFromMs(20 * 365 * DAY_MS);
     const never = [now + years, 2n ** 63n, HLC_MAX - 2n, HLC_MAX].map((timestamp) =>
       forger.forge({ timestamp }),
     );

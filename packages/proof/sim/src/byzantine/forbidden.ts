@@ -1,9 +1,10 @@
 /** Intentions made by liars that no honest log may ever contain. */
 import { bytesKey, type IntentionId } from "@lattice/model";
+import { MINUTE_MS } from "@lattice/model/internal/time-units";
 import type { Arena } from "./arena.ts";
 
 /** How far a clock may be wrong: a node with a wrong clock may accept intentions early. */
-const CLOCK_ERROR_MS = 20 * 60_000;
+const CLOCK_ERROR_MS = 20 * MINUTE_MS;
 
 interface Forbidden {
   readonly id: IntentionId;

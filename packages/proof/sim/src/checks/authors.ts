@@ -1,6 +1,7 @@
 /** Records who really wrote what. No node can know that. */
-import { bytesKey, toHex, type Intention, type PubKey } from "@lattice/model";
+import { bytesKey, type Intention, type PubKey } from "@lattice/model";
 import { decodeOps, type Store } from "@lattice/kernel";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { weaver } from "@lattice/proto";
 import { KeyKind } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
@@ -135,7 +136,7 @@ export class Authors {
       !known.has(bytesKey(id)) &&
       [...known].some((before) => !this.#mayWriteAgain(author, storeKey, before))
     )
-      throw new Violation("fork", `${toHex(author).slice(0, 8)} used sequence number ${seq} twice`);
+      throw new Violation("fork", `${shortForm(author)} used sequence number ${seq} twice`);
     if (!known.has(bytesKey(id)) && admissionIn(intention) !== undefined)
       this.#admissions.push({ storeKey, intention });
     known.add(bytesKey(id));

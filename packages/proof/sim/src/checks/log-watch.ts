@@ -11,8 +11,9 @@
  *  6. Writes of others were durable on their disks before they arrived here (§4).
  *  7. They were at most five minutes ahead of this machine's clock, unless it gets back what it had lost (§3).
  */
-import { bytesKey, equalBytes, FUTURE_MS_MAX, parentsOf, toHex, type Intention } from "@lattice/model";
+import { bytesKey, equalBytes, FUTURE_MS_MAX, parentsOf, type Intention } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { Violation } from "../violation.ts";
 import type { Authors } from "./authors.ts";
 
@@ -269,7 +270,7 @@ export class LogWatch {
   #checkNext(store: Store, wseq: number, latestMs: number): void {
     const { log } = store;
     const { intention } = log.at(wseq);
-    const name = toHex(intention.hash).slice(0, 8);
+    const name = shortForm(intention.hash);
     if (wseq > 1) {
       for (const parent of parentsOf(intention)) {
         const at = log.wseqOf(parent);
@@ -293,7 +294,7 @@ export class LogWatch {
     if (!this.#options.authors.knows(intention)) {
       this.#fail(
         "forgery",
-        `${name} of ${toHex(intention.author).slice(0, 8)} was accepted, but its author did not write it`,
+        `${name} of ${shortForm(intention.author)} was accepted, but its author did not write it`,
       );
     }
     const aheadMs = Number(intention.timestamp >> 16n) - latestMs;

@@ -7,8 +7,9 @@
  *  4. A store refuses calls exactly if it or a store above it is archived, or was added beyond a cut.
  *  5. The node has no session with a former member.
  */
-import { bytesKey, equalBytes, isIdentityKey, toHex, type Intention, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, isIdentityKey, type Intention, type PubKey } from "@lattice/model";
 import { decodeOps, type Store } from "@lattice/kernel";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { weaver } from "@lattice/proto";
 import { isLevel, Role } from "@lattice/systemstore";
 import type { Machine } from "../machine.ts";
@@ -68,7 +69,7 @@ export class Standings {
     for (const key of keys.filter(isIdentityKey)) {
       const found = system.roleNow(key);
       const wanted = this.#roles.roleOf(bytesKey(key));
-      if (found !== wanted) return `${short(key)} has the role ${Role[found]} instead of ${Role[wanted]}`;
+      if (found !== wanted) return `${shortForm(key)} has the role ${Role[found]} instead of ${Role[wanted]}`;
     }
     return "";
   }
@@ -81,7 +82,7 @@ export class Standings {
       const reason = projection.poisonReason(at.id) ?? "";
       if (op?.oneofKind !== "app" || isLevel(op.app.schema) || (reason !== "" && reason !== "cut")) continue;
       if (this.#counts(at, cuts) === (reason === "")) continue;
-      return `${short(at.hash)} by ${short(at.author)} ${reason === "" ? "counts but is beyond a cut" : "is cut but should count"}`;
+      return `${shortForm(at.hash)} by ${shortForm(at.author)} ${reason === "" ? "counts but is beyond a cut" : "is cut but should count"}`;
     }
     return "";
   }
@@ -109,7 +110,7 @@ export class Standings {
     const former = this.#machine
       .node!.livePeers(store)
       .find((peer) => this.#root.system.isFormerMember(peer));
-    return former === undefined ? "" : `it has a session with the former member ${short(former)}`;
+    return former === undefined ? "" : `it has a session with the former member ${shortForm(former)}`;
   }
 
   /** The admission of an author can be lost with a disk. Its writes in child stores then keep their effect. */
@@ -152,8 +153,4 @@ export class Standings {
     if (!this.#cuts.has(store)) this.#cuts.set(store, this.#roles.cutsIn(new NaiveHistory([store])));
     return this.#cuts.get(store)!;
   }
-}
-
-function short(bytes: Uint8Array): string {
-  return toHex(bytes).slice(0, 8);
 }

@@ -3,9 +3,10 @@
  * seen the causal past of its intention (weaver.md §2), which is computed naively from the log. Writes of
  * untrusted authors may be void, so nobody has to supersede them, but they may have superseded others.
  */
-import { bytesKey, parentsOf, toHex, type Intention, type PubKey } from "@lattice/model";
+import { bytesKey, parentsOf, type Intention, type PubKey } from "@lattice/model";
 import { kvstoreV1 } from "@lattice/kvstore";
 import { decodeOps } from "@lattice/kernel";
+import { shortForm } from "@lattice/model/internal/short-form";
 
 interface KeyWrite {
   readonly at: number;
@@ -40,7 +41,7 @@ export function headLeft(
         (each) => each.isTrusted && ![write, ...seen].some((by) => by.supersedes.has(each.id)),
       );
       if (left === undefined) continue;
-      const [name, other] = [intention, log[left.at]!].map(({ hash }) => toHex(hash).slice(0, 8));
+      const [name, other] = [intention, log[left.at]!].map(({ hash }) => shortForm(hash));
       return `${name} writes a key but does not supersede ${other}, which its author had seen`;
     }
   }
@@ -59,8 +60,7 @@ export function unseenReplaced(
     const named = new Set([...writesOf(intention).values()].flatMap((ids) => [...ids]));
     for (const [place, { id }] of log.entries())
       if ((pasts[at]! >> BigInt(place)) & 1n) named.delete(bytesKey(id));
-    if (named.size > 0)
-      return `${toHex(intention.hash).slice(0, 8)} supersedes a write that its author had not seen`;
+    if (named.size > 0) return `${shortForm(intention.hash)} supersedes a write that its author had not seen`;
   }
   return "";
 }

@@ -11,6 +11,7 @@
  */
 import { bytesKey, compareBytes, equalBytes, toHex, type Intention } from "@lattice/model";
 import { decodeOps, type Store } from "@lattice/kernel";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { Role } from "@lattice/systemstore";
 import type { weaver } from "@lattice/proto";
 import { isForbidden } from "../byzantine/forbidden.ts";
@@ -153,7 +154,7 @@ function checkMembers(machine: Machine, store: Store, roles: ReadonlyMap<string,
     if (role <= granted) continue;
     throw new Violation(
       "membership",
-      `${machine.name} wrongly gives ${toHex(key).slice(0, 8)} the role ${Role[role]}`,
+      `${machine.name} wrongly gives ${shortForm(key)} the role ${Role[role]}`,
     );
   }
 }
@@ -169,7 +170,7 @@ function checkAuthors(
     if ((roles.get(bytesKey(author)) ?? 0) >= least || isCreator(store, author)) continue;
     throw new Violation(
       "authority",
-      `${machine.name} accepted an intention by ${toHex(author).slice(0, 8)}, which may not write`,
+      `${machine.name} accepted an intention by ${shortForm(author)}, which may not write`,
     );
   }
 }

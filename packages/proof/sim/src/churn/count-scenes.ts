@@ -1,10 +1,11 @@
 /** Counts the scenes that have left their traces in the logs. A scene in a plan may fail to happen, because of other faults. */
 import { bytesKey, equalBytes, hlcToMs } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import type { NaiveRoles } from "../checks/naive-roles.ts";
 import type { Trace } from "../trace.ts";
 
-const MONTH_MS = 30 * 24 * 3_600_000;
+const MONTH_MS = 30 * DAY_MS;
 
 /** `members` must come from the union of the `copies` of a root store. */
 export function countScenes(trace: Trace, members: NaiveRoles, copies: readonly Store[]): void {

@@ -1,6 +1,7 @@
 /** Performs the changes of members and of the status of stores, through the node's API. */
 import { Role, roleName } from "@lattice/systemstore";
 import type { Store } from "@lattice/kernel";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import type { Machine } from "../machine.ts";
 import { attempt } from "../plan/attempt.ts";
 import { kill, startMachine, stopMachine } from "../plan/machine-life.ts";
@@ -100,7 +101,7 @@ export async function performHoliday(world: World, { forMs }: Holiday): Promise<
   if (!world.isRepaired) {
     for (const machine of restarted) kill(world, machine, { machine: false });
     world.skipTime(forMs);
-    world.tell("all", `are off for ${Math.round(forMs / 86_400_000)} days`);
+    world.tell("all", `are off for ${Math.round(forMs / DAY_MS)} days`);
   }
   await Promise.all([...running, ...restarted].map((machine) => startMachine(world, machine)));
 }

@@ -1,4 +1,5 @@
 /** Sequences of actions that random changes would rarely produce. They run in store 0, which machine 0 has created. */
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import { Role } from "@lattice/systemstore";
 import type { Action } from "../plan/action.ts";
 import type { Prng } from "../prng.ts";
@@ -23,7 +24,7 @@ export interface Scene {
 
 /** No scene takes longer. */
 export const SCENE_MS = 7_000;
-const MONTH_MS = 31 * 24 * 3_600_000;
+const MONTH_MS = 31 * DAY_MS;
 const { UNSPECIFIED: NONE, READER, WRITER, ADMIN, OWNER } = Role;
 
 export const SCENES: readonly Scene[] = [

@@ -1,4 +1,5 @@
 /** The figures of a search of simulated meshes. */
+import { HOUR_MS } from "@lattice/model/internal/time-units";
 import { CHANGE_KINDS } from "../plan/action.ts";
 import type { Outcome } from "../simulate.ts";
 import { countsText, type Totals } from "./totals.ts";
@@ -6,7 +7,7 @@ import { countsText, type Totals } from "./totals.ts";
 const DEEDS: ReadonlySet<string> = new Set(["write", "create", "join", "sync", "verify", ...CHANGE_KINDS]);
 
 export function meshReport(totals: Totals<Outcome>): string[] {
-  const hours = totals.sum(({ simulatedMs }) => simulatedMs) / 3_600_000;
+  const hours = totals.sum(({ simulatedMs }) => simulatedMs) / HOUR_MS;
   const { median, max } = totals.spread(({ rounds }) => rounds);
   const lists = {
     faults: totals.named("action ").filter(([name]) => !DEEDS.has(name)),

@@ -1,4 +1,5 @@
 /** The figures of a search of simulated clusters. */
+import { HOUR_MS } from "@lattice/model/internal/time-units";
 import type { RaftOutcome } from "../raft/simulate-raft.ts";
 import { countsText, type Totals } from "./totals.ts";
 
@@ -7,7 +8,7 @@ const DEEDS: ReadonlySet<string> = new Set(["write", "read", "change", "transfer
 export type RaftFigures = Pick<RaftOutcome, "eventCount" | "simulatedMs" | "settledAfter" | "counts">;
 
 export function raftReport(totals: Totals<RaftFigures>): string[] {
-  const hours = totals.sum(({ simulatedMs }) => simulatedMs) / 3_600_000;
+  const hours = totals.sum(({ simulatedMs }) => simulatedMs) / HOUR_MS;
   const { median, max } = totals.spread(({ settledAfter }) => settledAfter);
   return [
     `${hours.toFixed(1)} simulated hours, ${totals.sum(({ eventCount }) => eventCount)} events`,

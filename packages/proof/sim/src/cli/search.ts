@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
+import { MINUTE_MS } from "@lattice/model/internal/time-units";
 
 export interface SeedAnswer {
   readonly seed: string;
@@ -24,7 +25,7 @@ export interface SearchOptions<P, R extends SeedAnswer> {
   readonly onCrash: (plan: P, message: string) => void;
 }
 
-const PLAN_TIMEOUT_MS = 15 * 60_000;
+const PLAN_TIMEOUT_MS = 15 * MINUTE_MS;
 /** Most of a simulated world then dies before it is copied. */
 const YOUNG_GENERATION_MB = 384;
 

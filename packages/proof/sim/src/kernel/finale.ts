@@ -3,6 +3,7 @@
  * attacker that they can see. The attackers try again, and a new site that never prunes gets all writes.
  */
 import { verifyStore } from "@lattice/kernel";
+import { HOUR_MS } from "@lattice/model/internal/time-units";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
 import { KEY_ATTACKS } from "./attacks/keys.ts";
@@ -41,7 +42,7 @@ const LAST_KEY_ATTACKS = [
   KEY_ATTACKS.wrongKey,
   KEY_ATTACKS.privateKey,
 ];
-const OWN_WRITES_WAIT_MS = 3_600_000;
+const OWN_WRITES_WAIT_MS = HOUR_MS;
 const SHUFFLE_CHANCE = 0.15;
 const SHUFFLED_PARTS = 4;
 const VERIFY_ROOT_CHANCE = 0.05;

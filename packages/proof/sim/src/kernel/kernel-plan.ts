@@ -1,4 +1,5 @@
 /** The plan of a team on the kernel's stores: its features, and what its devices and attackers do, one after the other. */
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import { Role } from "@lattice/systemstore";
 import { Prng } from "../prng.ts";
 
@@ -96,7 +97,7 @@ const SWITCH_STEPS_MAX = 24;
 const FLOOD_CHANCE = 0.02;
 /** Plans share their first members, because making recovery keys takes as long as a whole plan. */
 const TEAM_COUNT = 24;
-const LONG_PAUSES_MS = [1, 7, 21, 365].map((days) => days * 86_400_000);
+const LONG_PAUSES_MS = [1, 7, 21, 365].map((days) => days * DAY_MS);
 
 export interface Deed {
   /** Only orders the deeds. Each starts when the one before has ended. */

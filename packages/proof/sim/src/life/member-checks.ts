@@ -1,6 +1,7 @@
 /** Rule 5: in the end the members agree on who they are and on the data, removed devices are out, and nothing that a thief has written counts. */
 import type { Store } from "@lattice/kernel";
 import { codeIn, equalBytes, say, toHex } from "@lattice/model";
+import { MINUTE_MS } from "@lattice/model/internal/time-units";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
 import { calm } from "./commands/mishaps.ts";
@@ -13,7 +14,7 @@ import { assertVoid } from "./theft-checks.ts";
 
 const AGREEMENT_STEP_MS = 5_000;
 /** If a child has a cut whose revocation was lost or is void, that member gets nothing there for five minutes. */
-const AGREEMENT_MS_MAX = 6 * 60_000;
+const AGREEMENT_MS_MAX = 6 * MINUTE_MS;
 
 /** A device that has the root, and is a member in its own view. */
 interface View {

@@ -1,6 +1,7 @@
 /** The people of a simulated team, their network and their time. */
 import type { LatticeClient } from "@lattice/api";
 import { equalBytes, LatticeError, type IntentionId } from "@lattice/model";
+import { MINUTE_MS } from "@lattice/model/internal/time-units";
 import { PEOPLE_LEVEL } from "@lattice/systemstore";
 import type { Arena, Victim } from "../byzantine/arena.ts";
 import { watchDials } from "../checks/dial-watch.ts";
@@ -20,7 +21,7 @@ import { Person, type User } from "./person.ts";
 
 const NAMES = ["ann", "ben", "cara", "dan"];
 /** No command may take longer. */
-const STUCK_MS = 10 * 60_000;
+const STUCK_MS = 10 * MINUTE_MS;
 
 /** A chain of exports, the full one first. */
 export interface Backup {

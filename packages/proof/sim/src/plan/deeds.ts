@@ -1,7 +1,8 @@
 /** Performs what users do: write, create, invite and join, sync, verify. */
-import { equalBytes, LatticeError, toHex } from "@lattice/model";
+import { equalBytes, LatticeError } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { assertAdmin, blockError } from "@lattice/kernel/internal";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { REVOCATION_LEVEL, Role } from "@lattice/systemstore";
 import type { Machine } from "../machine.ts";
 import { Prng } from "../prng.ts";
@@ -73,7 +74,7 @@ async function write(
     other.storeOf(store.parent!)?.gate.find("archived") !== undefined;
   if (store.parent !== undefined && world.honest.some(isArchivedAt))
     world.trace.count("scene write below an archive");
-  world.tell(machine, `wrote ${hashes.map((hash) => toHex(hash).slice(0, 8)).join()} in store ${number}`);
+  world.tell(machine, `wrote ${hashes.map((hash) => shortForm(hash)).join()} in store ${number}`);
 }
 
 async function create(

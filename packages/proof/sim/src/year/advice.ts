@@ -1,10 +1,11 @@
 /** How a person reaches a goal: they try, and do what each error or warning advises. They look only at codes and advice. */
 import { problemOf, type Advice, type Problem } from "@lattice/app";
 import { LatticeError } from "@lattice/model";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import { Violation } from "../violation.ts";
 import type { Choices, Edge } from "./edges/edge.ts";
 import { giveUp, membersOf, type Club, type Device } from "./model.ts";
-import { DAY_MS, type Town } from "./town.ts";
+import { type Town } from "./town.ts";
 import { YearViolation } from "./year-violation.ts";
 
 const STEPS_MAX = 3;

@@ -9,6 +9,7 @@
  *  5. After a calm week, a healthy setup has no warnings.
  */
 import { cacheSignatureVerdicts } from "@lattice/model";
+import { HOUR_MS } from "@lattice/model/internal/time-units";
 import { assertNoWarnings } from "../life/simulate-life.ts";
 import type { LifeOutcome } from "../life/team.ts";
 import type { Events } from "../pairs.ts";
@@ -70,7 +71,7 @@ const NEED_KEEPERS: readonly YearEvent[] = [
   "fillKeeper",
 ];
 /** Keepers run for an hour whenever days pass. */
-const STUCK_MS = 4 * 3_600_000;
+const STUCK_MS = 4 * HOUR_MS;
 
 export const YEAR_EVENTS: Events = {
   names: [

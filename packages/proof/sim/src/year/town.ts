@@ -1,5 +1,6 @@
 /** The people of a year, with their devices, two keepers, the network and the time. */
 import { equalBytes, idText, toHex } from "@lattice/model";
+import { DAY_MS, HOUR_MS } from "@lattice/model/internal/time-units";
 import { TICKET_LEVEL } from "@lattice/systemstore";
 import { SimKeeper } from "../life/keeper/sim-keeper.ts";
 import { Person } from "../life/person.ts";
@@ -11,8 +12,6 @@ import type { Edge } from "./edges/edge.ts";
 import type { Club, Device, Human } from "./model.ts";
 
 const NAMES = ["ann", "ben", "cara", "dan", "eve", "finn", "gus", "hana"];
-const HOUR_MS = 3_600_000;
-export const DAY_MS: number = 24 * HOUR_MS;
 /** How long a person looks at a device. */
 const GLANCE_MS = 3_000;
 /** How long a keeper keeps a team that has removed it, and tells its devices of the change. */

@@ -3,6 +3,7 @@
  * truncated.
  */
 import { sha256, toHex } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 
 const SHOWN_CHARS_MAX = 60;
 
@@ -22,7 +23,7 @@ export function bytesInWords(bytes: Uint8Array): string {
   const shown = bytes.every(isPrintable) ? `"${cut(String.fromCharCode(...head))}"` : `0x${cut(toHex(head))}`;
   // Truncated values need a hash to be distinguishable.
   return shown.includes("…")
-    ? `${shown} (${bytes.length} bytes, SHA-256 ${toHex(sha256(bytes)).slice(0, 8)}…)`
+    ? `${shown} (${bytes.length} bytes, SHA-256 ${shortForm(sha256(bytes))}…)`
     : shown;
 }
 

@@ -2,6 +2,7 @@
  * Describes everything that must be equal on all replicas with the same operations, and compares two of them.
  */
 import { toHex } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { bytesInWords, inWords } from "../message/in-words.ts";
 import { ContractViolation } from "./contract-violation.ts";
 import type { MemoryReplica } from "./memory-replica.ts";
@@ -20,7 +21,7 @@ export function pictureOf(replica: MemoryReplica, of: string): Picture {
     const reason = replica.refused.get(toHex(op.id));
     return reason === undefined
       ? []
-      : `rejected ${toHex(op.hash).slice(0, 8)} ${inWords(op.payload ?? bytes)}: ${reason}`;
+      : `rejected ${shortForm(op.hash)} ${inWords(op.payload ?? bytes)}: ${reason}`;
   });
   return { of, digest: toHex(replica.state.digest()), lines: [...rows, ...refusals.toSorted()] };
 }

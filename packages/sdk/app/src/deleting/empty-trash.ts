@@ -1,5 +1,6 @@
 import type { Holding } from "@lattice/handle";
 import { advice, checkOptions, coded, LatticeError, reason, toHex } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { RECEIPTS_WAIT_MS } from "../limits.ts";
 import type { TeamParts } from "../team-parts.ts";
 import type { Team } from "../team.ts";
@@ -68,5 +69,5 @@ async function missingDevices(
   };
   return (await store.members({ signal }))
     .filter(({ key, role, isMe }) => !isMe && role !== undefined && role !== "reader" && lacksAny(key))
-    .map(({ name, key }) => name || key.slice(0, 8));
+    .map(({ name, key }) => name || shortForm(key));
 }

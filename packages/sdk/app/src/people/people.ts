@@ -1,6 +1,7 @@
 /** Gives keys their people and names. The object for a key stays the same until one of its fields changes. */
 import { peopleOf, type MemberInfo, type Role } from "@lattice/handle";
 import { toHex } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { shortAuthor } from "@lattice/rows/client";
 
 /** A person, and the device with which they have acted. */
@@ -43,8 +44,6 @@ export interface Me extends Person, Pick<Member, "hasPhrase" | "devices"> {
   /** Whether this device may invite, change roles and remove. */
   readonly isAdmin: boolean;
 }
-
-const SHORT_KEY_LENGTH = 8;
 
 export class People {
   readonly #byKey = new Map<string, Person>();
@@ -105,7 +104,7 @@ export class People {
 
   addKeeper(key: string): void {
     if (this.#byKey.get(key)?.isKeeper) return;
-    const name = `keeper ${key.slice(0, SHORT_KEY_LENGTH)}`;
+    const name = `keeper ${shortForm(key)}`;
     this.#byKey.set(key, Object.freeze({ id: key, name, isMe: false, key, device: name, isKeeper: true }));
   }
 
@@ -147,9 +146,9 @@ function personOf(
 ): Person {
   return Object.freeze({
     id,
-    name: name || id.slice(0, SHORT_KEY_LENGTH),
+    name: name || shortForm(id),
     isMe,
     key,
-    device: device || key.slice(0, SHORT_KEY_LENGTH),
+    device: device || shortForm(key),
   });
 }

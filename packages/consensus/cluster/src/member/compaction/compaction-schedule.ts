@@ -1,4 +1,5 @@
 /** Decides when to compact the history automatically, and up to which revision. The rules are etcd's. Pure. */
+import { HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 
 export type AutoCompaction =
   /** Keeps the history of this period. */
@@ -19,8 +20,8 @@ export interface CompactionSchedule {
   compacted(nowMs: number): void;
 }
 
-const REVISION_INTERVAL_MS = 5 * 60_000;
-const PERIODIC_INTERVAL_MS_MAX = 60 * 60_000;
+const REVISION_INTERVAL_MS = 5 * MINUTE_MS;
+const PERIODIC_INTERVAL_MS_MAX = HOUR_MS;
 const SAMPLES_PER_INTERVAL = 10;
 const SAMPLE_MS_MIN = 10;
 

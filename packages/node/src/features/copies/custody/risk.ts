@@ -1,6 +1,7 @@
 /** Data that a step could lose, and how messages name it. */
 import type { Reference } from "@lattice/files";
-import { counted, cutText, decodeText, toHex } from "@lattice/model";
+import { counted, cutText, decodeText } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 
 /** `store` stands for everything in the store and below it. */
 export type Risk =
@@ -29,6 +30,6 @@ export function riskText(risk: Risk): string {
 /** Other members choose the names, so they may be long, binary or have several lines. */
 function nameOf({ file, names: [name] }: Reference): string {
   const text = name && decodeText(name);
-  if (!text || /\p{Cc}/u.test(text)) return toHex(file.hash).slice(0, 8);
+  if (!text || /\p{Cc}/u.test(text)) return shortForm(file.hash);
   return cutText(text, NAME_CHARS_MAX, () => 1);
 }

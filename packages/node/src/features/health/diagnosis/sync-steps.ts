@@ -7,7 +7,6 @@ import {
   FUTURE_MS_MAX,
   joinReasons,
   reason,
-  toHex,
   type PubKey,
   type Reason,
 } from "@lattice/model";
@@ -16,6 +15,7 @@ import { blockReason } from "@lattice/kernel/internal";
 import { roleName, type Role } from "@lattice/systemstore";
 import { CLOCK_WRONG_MS } from "../../../limits.ts";
 import { ok, problem, warning, type WholeFinding } from "@lattice/model/internal/finding";
+import { shortHash } from "@lattice/model/internal/short-form";
 
 const EXAMPLES_MAX = 3;
 
@@ -63,7 +63,7 @@ export function parentsStep({ history: { floating } }: Store, author?: PubKey): 
   const details = Iterator.from(floating.all())
     .filter((intention) => author === undefined || equalBytes(intention.author, author))
     .take(EXAMPLES_MAX)
-    .map((intention) => `${toHex(intention.hash).slice(0, 12)}: ${floating.reason(intention)}`)
+    .map((intention) => `${shortHash(intention.hash)}: ${floating.reason(intention)}`)
     .toArray();
   const remedy = reason`connect to a member that has what they wait for, or correct the clock; ${advice("list-held-writes", "see the floating writes")}`;
   return { ...problem("parents", `${counted(count, "write is", "writes are")} held back`, remedy), details };

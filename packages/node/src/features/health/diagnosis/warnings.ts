@@ -1,6 +1,7 @@
 /** Gathers what needs attention on a node: a wrong clock, stores that do not work, and the findings of all features. */
 import { blockReason } from "@lattice/kernel/internal";
 import { coded, formatStoreId, reason, type Reason } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { Features } from "../../../feature.ts";
 import type { NameClashes } from "../../../stores/name-clashes.ts";
 import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
@@ -16,7 +17,7 @@ interface WarningSources {
 export function nodeWarnings(sources: WarningSources): Reason[] {
   const { catalog, clockWarnings, nameClashes } = sources;
   const ofStores = catalog.entries().flatMap((entry) => {
-    const name = catalog.nameOf(entry) || formatStoreId(entry.row.id).slice(0, 8);
+    const name = catalog.nameOf(entry) || shortForm(formatStoreId(entry.row.id));
     return entryWarnings(entry, sources).map((problem) => reason`store ${name}: ${problem}`);
   });
   return [...clockWarnings.ofNode(), ...ofStores, ...nameClashes.amongSiblings()];

@@ -1,6 +1,7 @@
 /** Gives a copy of a store the content of its files, and finds those that no member online has. */
 import { isUnavailable, type FileStatus, type StoreFiles } from "@lattice/files";
-import { bytesKey, HASH_BYTES, LatticeError, toHex, type FileRef } from "@lattice/model";
+import { bytesKey, HASH_BYTES, LatticeError, type FileRef } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { Rewrite } from "./copy-content.ts";
 
 interface Pair {
@@ -68,7 +69,7 @@ async function namesOfLost(
     } catch (error) {
       if (!isUnavailable(error)) throw error;
       for (const name of names) lost.push(new TextDecoder().decode(name));
-      if (names.length === 0) lost.push(toHex(file.hash).slice(0, 8));
+      if (names.length === 0) lost.push(shortForm(file.hash));
     }
   }
   return lost.sort();

@@ -9,7 +9,6 @@ import {
   idTimestamp,
   LatticeError,
   reason,
-  toHex,
   withTimeout,
   type Hash,
   type PubKey,
@@ -27,6 +26,7 @@ import {
   type Checkpoint,
   type SnapshotSource,
 } from "@lattice/kernel/internal/pruning";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { compareRanks, rankOf, type Rank } from "@lattice/systemstore";
 import { CHECKPOINT_BYTES_MIN, FIRST_SYNCS_MAX, SYNC_WAIT_MS } from "../../../limits.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
@@ -282,7 +282,7 @@ export class Checkpointer {
     const { clock, membership } = this.#options;
     const [missed] = recentlyMissed(store, membership.of(store), clock.now());
     if (missed === undefined) return;
-    const keep = advice("keep-writes", "keep them", toHex(missed.member).slice(0, 8));
+    const keep = advice("keep-writes", "keep them", shortForm(missed.member));
     throw new LatticeError(
       "failed-precondition",
       reason`a revocation has cut writes of ${membership.labelOf(store, missed.member)} unseen, and a checkpoint can make that final: first ${keep}, or ${advice("force", "force it")}`,

@@ -2,6 +2,7 @@
 import { bytesKey, LatticeError, toHex, type Hash } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { Checkpoints, checkpointsIn, systemVersion, type Checkpoint } from "@lattice/kernel/internal/pruning";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 
 /** Names the beginning of a history, as if it were a checkpoint. */
@@ -50,5 +51,5 @@ export class KnownCheckpoints {
 
 /** The name of a checkpoint for people. */
 export function shortName(name: Uint8Array | undefined): string {
-  return name === undefined ? START : toHex(name).slice(0, 8);
+  return name === undefined ? START : shortForm(name);
 }

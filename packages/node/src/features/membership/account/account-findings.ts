@@ -1,6 +1,7 @@
 /** What needs attention in an account, and in each of its teams. */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { teamName } from "../../../stores/store-name.ts";
 import { hasGoneAlone } from "../people/has-gone-alone.ts";
 import { isCovered, UPGRADE } from "../people/phrases.ts";
@@ -34,7 +35,7 @@ export function accountFindings(parts: AccountParts): Reason[] {
     return coded("team-missing", { team }, text);
   });
   const others = strangersIn(root).map((key) => {
-    const name = toHex(key).slice(0, 8);
+    const name = shortForm(key);
     const text = reason`${name} can read the account, but is not a device of its person: ${advice("remove-from-account", "remove it", name)}`;
     return coded("account-has-stranger", { name }, text);
   });
@@ -132,7 +133,7 @@ function wordFor(own: OwnAccount, key: PubKey): string {
     .open()
     .system.allKeys()
     .filter((each) => own.nameOf(each) === name);
-  return namesakes.length > 1 ? toHex(key).slice(0, 8) : name;
+  return namesakes.length > 1 ? shortForm(key) : name;
 }
 
 /** A device that has signed out was not. */

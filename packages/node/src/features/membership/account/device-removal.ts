@@ -18,10 +18,10 @@ import {
   reason,
   reasonOf,
   say,
-  toHex,
   type PubKey,
   type Reason,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { KeyKind } from "@lattice/systemstore";
 import { teamName } from "../../../stores/store-name.ts";
 import { assertNoEviction } from "../members/cut-warnings.ts";
@@ -206,7 +206,7 @@ async function removeFromTeam(own: OwnAccount, root: Store, step: Plan): Promise
   }
   const wasCovered = phraseKey !== undefined && isCovered(root, phraseKey);
   // The account's phrase is added again below, so a warning that it goes would be wrong.
-  const phraseIds = (wasCovered ? recoveryKeysFor(root, phraseKey) : []).map((key) => toHex(key).slice(0, 8));
+  const phraseIds = (wasCovered ? recoveryKeysFor(root, phraseKey) : []).map((key) => shortForm(key));
   const isTrue = (said: Reason): boolean => !phraseIds.some((id) => say(said).includes(`phrase ${id}`));
   const done: TeamRemoval[] = [];
   for (const device of step.devices) {

@@ -13,6 +13,7 @@ import {
   type PubKey,
   type Reason,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { TICKET_LEVEL } from "@lattice/systemstore";
 import { TEAM_WINDOW_MS } from "../../../limits.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
@@ -171,7 +172,7 @@ export class OwnAccount {
 
   /** That of a device alone, without its person's. */
   nameOf(device: PubKey): string {
-    return this.open().system.deviceName(device) || toHex(device).slice(0, 8);
+    return this.open().system.deviceName(device) || shortForm(device);
   }
 
   /** Whether a root is in use, and this node is one of its members. */

@@ -1,5 +1,6 @@
 /** Serves the channels of newcomers, and tells the node of those that it has admitted. */
-import { equalBytes, toHex, type Clock } from "@lattice/model";
+import { equalBytes, type Clock } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { Channel } from "@lattice/net";
 import type { sync } from "@lattice/proto";
 import { serveJoin, type JoinGrant } from "@lattice/sync";
@@ -47,7 +48,7 @@ export function answerJoins(ports: AnswerPorts, returners: Returners): (channel:
     await features.emit("onAdmitted", store!, { peer, level: request.level });
     reach.book.learn(peer, addresses, sourceOf(channel));
     if (timeMs !== undefined) clocks.checkOf(store!)?.note(peer, timeMs - clock.now());
-    const text = `${nodeName || toHex(peer).slice(0, 8)} has joined`;
+    const text = `${nodeName || shortForm(peer)} has joined`;
     events.publish({ kind: "member-joined", text, storeId: store!.id, peer });
     return grant;
   }

@@ -8,12 +8,12 @@ import {
   LatticeError,
   reason,
   reasonOf,
-  toHex,
   type Clock,
   type Hash,
   type PubKey,
   type Reason,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { attemptsText, UnreachableError, type Channel } from "@lattice/net";
 import { requestJoin, JOIN_PROTOCOL, type JoinGrant, type JoinRequestOptions } from "@lattice/sync";
 import type { InviteToken } from "@lattice/systemstore";
@@ -154,7 +154,7 @@ function whyNobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeE
   const reasons = [...failures].map(([admin, failure]) => {
     const why = failure instanceof UnreachableError ? attemptsText(failure.attempts) : reasonOf(failure);
     const role = admin === token.inviter ? "inviter " : isAdmin(token, admin) ? `${admitter} ` : "member ";
-    return reason`${token.inviteId === undefined ? "" : role}${toHex(admin).slice(0, 8)}: ${why}`;
+    return reason`${token.inviteId === undefined ? "" : role}${shortForm(admin)}: ${why}`;
   });
   const attempts = [...failures.values()].flatMap((each) =>
     each instanceof UnreachableError ? each.attempts : [],

@@ -8,13 +8,13 @@ import {
   nextAbort,
   reason,
   reasonOf,
-  toHex,
   withTimeout,
   type Clock,
   type Hash,
   type PubKey,
   type Reason,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { attemptsText, UnreachableError } from "@lattice/net";
 import { probeMembership, SYNC_PROTOCOL } from "@lattice/sync";
 import type { StoreLink } from "@lattice/systemstore";
@@ -90,11 +90,11 @@ function whyFailed(error: unknown): Reason {
 
 function nobodyKnows(self: PubKey, members: readonly Named[], errors: readonly unknown[]): LatticeError {
   const tried = joinReasons(
-    members.map(({ peer }, at) => reason`${toHex(peer).slice(0, 8)}: ${whyFailed(errors[at])}`),
+    members.map(({ peer }, at) => reason`${shortForm(peer)}: ${whyFailed(errors[at])}`),
     "; ",
   );
   if (errors.some((error) => LatticeError.from(error).code === "permission-denied")) {
-    const text = reason`a link works only for members, and this node is ${toHex(self).slice(0, 8)}: ${advice("import-identity", "import the identity of a member")} on an empty data directory, or ${advice("ask-invite", "ask for an invite", "for an invite")}. Tried ${tried}`;
+    const text = reason`a link works only for members, and this node is ${shortForm(self)}: ${advice("import-identity", "import the identity of a member")} on an empty data directory, or ${advice("ask-invite", "ask for an invite", "for an invite")}. Tried ${tried}`;
     return new LatticeError("permission-denied", coded("invite-needed", {}, text));
   }
   const text = reason`no member in the link is reachable: ${advice("retry", "try again")} when one is online, or ask for a new link. Tried ${tried}`;

@@ -1,7 +1,8 @@
 /** Says what has become of invites. */
-import { bytesKey, compareBytes, equalBytes, toHex, type PubKey } from "@lattice/model";
+import { bytesKey, compareBytes, equalBytes, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import type { Store } from "@lattice/kernel";
+import { shortForm } from "@lattice/model/internal/short-form";
 import {
   decodeInviteToken,
   decodeStoreLink,
@@ -69,7 +70,7 @@ export function whyInviteAdmitsNobody(
   const madeId = key && system.admissionOf(key as PubKey);
   const backId = readmissionOf(system, system.recoveryKeyOf(author) ?? author);
   if (madeId && backId && compareBytes(backId, madeId) > 0) return undefined;
-  const member = `this is the member "${system.memberName(author) || toHex(author).slice(0, 8)}" already`;
+  const member = `this is the member "${system.memberName(author) || shortForm(author)}" already`;
   return isUsed
     ? `${member}, now ${oneOf(role)}: the invite is used up, and admitted nobody new`
     : `${member}, ${oneOf(role)}: the invite was not used`;

@@ -21,11 +21,11 @@ import {
   reason,
   reasonOf,
   sha256,
-  toHex,
   type IntentionId,
   type PubKey,
   type Reason,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { decodeInviteToken, decodeStoreLink, type InviteToken, type StoreLink } from "@lattice/systemstore";
 import { assertNoAccountLink } from "../account/account-link.ts";
 import { arriveAsPerson } from "./arrive.ts";
@@ -233,7 +233,7 @@ async function* firstSync(state: In<"syncing">, join: Join): AsyncGenerator<Join
   if (takeKeys && !store.roster.wasAdmitted(join.self)) await store.reproject({ after: syncing });
   const error = yield* withProgress(syncing, copy, join);
   if (error === undefined) return { ...state, kind: "synced" };
-  const text = reason`joined, but the first sync with ${toHex(contact).slice(0, 8)} failed: ${error}; it continues automatically`;
+  const text = reason`joined, but the first sync with ${shortForm(contact)} failed: ${error}; it continues automatically`;
   throw new LatticeError("unavailable", unfinished(text));
 }
 
@@ -246,7 +246,7 @@ async function unlock({ copy, contact, takeKeys }: In<"synced">, join: Join): Pr
   if (join.phrase !== undefined && store.isOpen && !isWhole())
     throw new LatticeError(
       "unavailable",
-      reason`cannot recover through ${toHex(contact).slice(0, 8)}: ${LACKS_HEADS}`,
+      reason`cannot recover through ${shortForm(contact)}: ${LACKS_HEADS}`,
     );
   await takeKeys?.();
   const isReturn = row.isReturning === true || join.catalog.subtree(copy).some(({ isDamaged }) => isDamaged);

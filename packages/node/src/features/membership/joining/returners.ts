@@ -11,6 +11,7 @@ import {
   type PubKey,
   type Reason,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { KeyKind, remainingRole, Role, type SystemState } from "@lattice/systemstore";
 import { ASKS_BACK_MS } from "../../../limits.ts";
 import { recoveryKeysWith, recoveryOf } from "../people/boxes.ts";
@@ -45,7 +46,7 @@ export class Returners {
     return [...requests.values()].flatMap(({ key, atMs, grantCount }) => {
       const isOpen = system.isFormerMember(key) && grantCountOf(system, key) === grantCount;
       if (!isOpen || this.#clock.now() - atMs >= ASKS_BACK_MS) return [];
-      const member = system.personName(key) || toHex(key).slice(0, 8);
+      const member = system.personName(key) || shortForm(key);
       const text = reason`somebody asks to come back as the former member ${member}: if you agree, ${advice("readmit", "readmit it", toHex(key))}`;
       return coded("member-asks-back", { member }, text);
     });

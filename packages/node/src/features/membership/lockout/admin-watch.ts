@@ -16,6 +16,7 @@ import {
   type PubKey,
   type Reason,
 } from "@lattice/model";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import type { SyncSession } from "@lattice/sync";
 import type { NodeFeature } from "../../../feature.ts";
 import { ADMIN_ABSENT_DAYS } from "../../../limits.ts";
@@ -27,8 +28,6 @@ import type { Holdings } from "../../copies/receipts/holdings.ts";
 import { dataChildOf } from "../account/data-store.ts";
 import { devicelessPeople } from "./deviceless-people.ts";
 import type { SoleKeys } from "./sole-keys.ts";
-
-const DAY_MS = 86_400_000;
 
 interface AdminWatchPorts {
   readonly clock: Clock;

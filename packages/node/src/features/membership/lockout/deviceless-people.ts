@@ -1,5 +1,6 @@
 import type { Store } from "@lattice/kernel";
-import { advice, coded, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { CUT_WARNING_MS } from "../../../limits.ts";
 
 /** Somebody who has left without their phrase looks like somebody who has signed out, so an admin must decide. */
@@ -14,7 +15,7 @@ export function devicelessPeople({ system, history }: Store, nowMs: number): Rea
     const device = system.keysOf(key).findLast(hasJustGone);
     const member = system.personName(key);
     if (device === undefined) return [];
-    const text = reason`${member || "a member"} has no device here any more, but can return with a phrase: if they have left for good, ${advice("revoke", "remove them", toHex(device).slice(0, 8))}`;
+    const text = reason`${member || "a member"} has no device here any more, but can return with a phrase: if they have left for good, ${advice("revoke", "remove them", shortForm(device))}`;
     return coded("member-without-device", { member }, text);
   });
 }

@@ -14,6 +14,7 @@ import {
   type PubKey,
   type Reason,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { Reach } from "../../../reach/reach.ts";
 import type { Connector } from "../../../sessions/connector.ts";
 import { teamName } from "../../../stores/store-name.ts";
@@ -28,7 +29,7 @@ export function evictions(
 ): Reason[] {
   const names = admitted
     .filter(({ isCut }) => isCut)
-    .map(({ key }) => system.personName(key) || toHex(key).slice(0, 8));
+    .map(({ key }) => system.personName(key) || shortForm(key));
   return names.length === 0 ? [] : [wouldEvict(names, force === true)];
 }
 
@@ -109,7 +110,7 @@ export function cutErasures(
     const child = checkpoint.store as Hash;
     const hex = toHex(checkpoint.store);
     const entry = catalog.byGenesis(child);
-    const name = (entry ? catalog.nameOf(entry) : root.system.child(child)?.alias) || hex.slice(0, 8);
+    const name = (entry ? catalog.nameOf(entry) : root.system.child(child)?.alias) || shortForm(hex);
     lines.set(
       hex,
       reason`the cut includes an erasure of "${name}" by ${membership.labelOf(root, author)}, so the erased data comes back if an archive has it: to keep it erased, ${advice("erase", "erase the past")} again afterwards`,
@@ -147,7 +148,7 @@ export function unseenWarnings(
     listNames(keys.map((key) => membership.labelOf(root, key)));
   const holders = namesOf(away.toReversed());
   const names = namesOf(writers);
-  const keep = advice("keep-writes", "keep them", toHex(writers[0]!).slice(0, 8));
+  const keep = advice("keep-writes", "keep them", shortForm(writers[0]!));
   return [
     coded(
       "members-offline",

@@ -12,6 +12,7 @@ import {
   type PubKey,
   type Reason,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { KeyKind } from "@lattice/systemstore";
 import { CUT_WARNING_MS } from "../../../limits.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
@@ -105,7 +106,7 @@ export class CutWork implements NodeFeature {
         return isRecent && !hadSeen(root, id, use) ? system.devicesOf(user).slice(0, 1) : [];
       });
     });
-    return [...new Map(joined.map((key) => [toHex(key).slice(0, 8), key]))].map(([id, key]) => {
+    return [...new Map(joined.map((key) => [shortForm(key), key]))].map(([id, key]) => {
       const member = system.personName(key) || id;
       return coded(
         "joined-meanwhile",
@@ -122,7 +123,7 @@ export class CutWork implements NodeFeature {
     return recentlyMissed(store, members, this.#clock.now()).flatMap(({ member, count }) => {
       const isOwnPerson = equalBytes(members.personOf(member), members.personOf(store.author));
       if (equalBytes(member, store.author) || !(isAdmin || isOwnPerson)) return [];
-      const keep = advice("keep-writes", "keep the writes of this member", toHex(member).slice(0, 8));
+      const keep = advice("keep-writes", "keep the writes of this member", shortForm(member));
       const name = this.#membership.labelOf(store, member);
       return coded(
         "writes-missed",

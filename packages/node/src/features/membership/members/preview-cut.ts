@@ -1,7 +1,8 @@
 /** Shows what a revocation would keep and cut. */
-import { bytesKey, equalBytes, toHex, type Clock, type IntentionId, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, type Clock, type IntentionId, type PubKey } from "@lattice/model";
 import { cutTips, type Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { KeyKind, type Member } from "@lattice/systemstore";
 import { conditionOf } from "../joining/invites.ts";
 import type { Membership } from "../../../stores/membership.ts";
@@ -170,5 +171,5 @@ function uncutChildren(stores: readonly Store[], catalog: StoreCatalog): string[
   return [stores[0]!, ...catalog.below(stores[0]!)]
     .flatMap(({ system }) => system.children())
     .filter(({ genesisHash }) => !cut.has(bytesKey(genesisHash)))
-    .map(({ alias, genesisHash }) => alias || toHex(genesisHash).slice(0, 8));
+    .map(({ alias, genesisHash }) => alias || shortForm(genesisHash));
 }

@@ -10,13 +10,13 @@ import {
   equalBytes,
   LatticeError,
   reason,
-  toHex,
   type Hash,
   type PubKey,
   type Reason,
 } from "@lattice/model";
 import { assertEffect, writeStepDown, type Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
+import { shortForm } from "@lattice/model/internal/short-form";
 import {
   describeVoid,
   KeyKind,
@@ -295,7 +295,7 @@ export class RoleChanges {
     });
     for (const key of targets.filter((each) => phrases.includes(bytesKey(each)) && !equalBytes(each, member)))
       warnings.push(
-        `the device has added the recovery phrase ${toHex(key).slice(0, 8)}, which goes with it: unless that is a thief's, keep it by this id, or let its person add it again`,
+        `the device has added the recovery phrase ${shortForm(key)}, which goes with it: unless that is a thief's, keep it by this id, or let its person add it again`,
       );
     if (phrases.includes(bytesKey(member)) && devices.length > 0)
       warnings.push(

@@ -1,5 +1,6 @@
 import type { Store } from "@lattice/kernel";
-import { advice, coded, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, Role } from "@lattice/systemstore";
 import { teamName } from "../../../stores/store-name.ts";
@@ -24,7 +25,7 @@ export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {
       const staysOut =
         system.standingOf(key)?.terms.some(isInPerson) && !plan.grantsLeft(key).some(isInPerson);
       if (op.op.oneofKind === "revoke" && staysOut) continue;
-      const name = (isOwn ? system.memberName(key) : system.personName(key)) || toHex(key).slice(0, 8);
+      const name = (isOwn ? system.memberName(key) : system.personName(key)) || shortForm(key);
       members.add(name);
       changes.add(`${what} ${name}`);
     }

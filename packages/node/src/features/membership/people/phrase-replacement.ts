@@ -6,11 +6,11 @@ import {
   LatticeError,
   reason,
   reasonOf,
-  toHex,
   type Clock,
   type Random,
   type Reason,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { NONCE_BYTES, Role } from "@lattice/systemstore";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import { actorOf } from "./actor.ts";
@@ -73,7 +73,7 @@ async function retirePhrases(root: Store, { actor, phraseKey, random }: Adding):
   for (const key of system
     .recoveryKeysOf(author)
     .filter((each) => !kept.some((own) => equalBytes(own, each)))) {
-    const name = toHex(key).slice(0, 8);
+    const name = shortForm(key);
     const nonce = random.bytes(NONCE_BYTES);
     if (roster.mayRevoke(author, key))
       await writeRevocation(root, {

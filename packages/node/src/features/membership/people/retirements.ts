@@ -5,6 +5,7 @@
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { DEVICES_MAX } from "@lattice/systemstore";
 import type { Logged } from "../../../error-log.ts";
 import type { NodeFeature } from "../../../feature.ts";
@@ -86,7 +87,7 @@ export class Retirements implements NodeFeature {
     const kind = isInAccount(key) ? "remove-from-account" : "remove-device";
     const outlook =
       freePlaces(root) > 0 ? `only ${DEVICES_MAX - 1} fit beside a phrase` : "a recovery has no room";
-    const text = reason`you have ${String(count)} devices, and ${outlook}: for those that you no longer use, ${advice(kind, "remove the device", toHex(key).slice(0, 8))}`;
+    const text = reason`you have ${String(count)} devices, and ${outlook}: for those that you no longer use, ${advice(kind, "remove the device", shortForm(key))}`;
     return [coded("many-devices", { count }, text)];
   }
 
@@ -129,7 +130,7 @@ export class Retirements implements NodeFeature {
 }
 
 function retired({ system }: Store, key: PubKey): Reason {
-  const device = system.deviceName(key) || toHex(key).slice(0, 8);
+  const device = system.deviceName(key) || shortForm(key);
   const text = `the long silent device ${device} was removed, to keep room for recoveries; what it has synced stays`;
   return coded("device-retired", { device }, text);
 }

@@ -7,24 +7,24 @@ import {
   equalBytes,
   idTimestamp,
   reason,
-  toHex,
   type IntentionId,
   type PubKey,
   type Reason,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, type SystemState } from "@lattice/systemstore";
 import { writeOf } from "./write-of.ts";
 
 export function strangeKeys(root: Store): Reason[] {
   const { system } = root;
-  const remove = (key: PubKey): Reason => advice("remove-device", "remove it", toHex(key).slice(0, 8));
+  const remove = (key: PubKey): Reason => advice("remove-device", "remove it", shortForm(key));
   const phrases = system.recoveryKeys().filter((key) => isPlanted(root, key));
   const devices = system.memberKeys().filter((key) => isSlippedIn(root, key));
   return [
     ...phrases.map(
       (key) =>
-        reason`${system.personName(key) || "a person"} has a recovery phrase ${toHex(key).slice(0, 8)} that was not made with its first device, but by somebody who had seen its invite: an admin must ${remove(key)}`,
+        reason`${system.personName(key) || "a person"} has a recovery phrase ${shortForm(key)} that was not made with its first device, but by somebody who had seen its invite: an admin must ${remove(key)}`,
     ),
     ...devices.map(
       (key) =>

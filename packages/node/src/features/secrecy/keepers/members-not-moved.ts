@@ -1,6 +1,7 @@
 /** Finds the people whom the removal of a keeper would leave behind. Only their own devices can move their accounts. */
 import type { Store } from "@lattice/kernel";
-import { advice, bytesKey, coded, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+import { advice, bytesKey, coded, reason, type PubKey, type Reason } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { MemberPorts } from "../../copies/receipts/member-ports.ts";
 import { confirms } from "../../copies/receipts/receipt-counts.ts";
 import { hadSeen } from "../../membership/members/revocations.ts";
@@ -31,7 +32,7 @@ export function membersNotMoved(root: Store, { list, keeper }: Removal, ports: M
   people.delete(bytesKey(system.personOf(author)));
   return [...people.values()]
     .filter((key) => !system.keysOf(key).some(hasMoved))
-    .map((key) => system.personName(key) || toHex(key).slice(0, 8))
+    .map((key) => system.personName(key) || shortForm(key))
     .sort();
 }
 

@@ -1,6 +1,7 @@
 /** The honest deeds that bring keys into the store: invites, enrolments and recoveries. */
 import type { Offered } from "@lattice/kernel";
-import { bytesKey, equalBytes, say, sha256, toHex, utf8, type Hash, type Signer } from "@lattice/model";
+import { bytesKey, equalBytes, say, sha256, utf8, type Hash, type Signer } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import {
   boxTag,
   closingSteps,
@@ -312,7 +313,7 @@ function assertNothingPlanted(
     .join();
   for (const key of root.system.recoveryKeysOf(device.publicKey).map((each) => cast.key(each))) {
     if (!key.isHostile || key.by !== invite.id || key.phrase !== undefined) continue;
-    if (!warnings.includes(toHex(key.publicKey).slice(0, 8)))
+    if (!warnings.includes(shortForm(key.publicKey)))
       throw new Violation(
         "planted key",
         `${device.name} joins, and attackers hold its recovery key ${key.name}`,

@@ -1,6 +1,7 @@
 /** What happens to the disk and the clock of a site. */
 import { latestAccepted, rebuildStore } from "@lattice/kernel";
 import { equalBytes, hlcFromMs, type IntentionId } from "@lattice/model";
+import { HOUR_MS } from "@lattice/model/internal/time-units";
 import { Violation } from "../../violation.ts";
 import type { Turn } from "../cast.ts";
 import { checkChild } from "../checks/data.ts";
@@ -10,7 +11,7 @@ import { CHECKPOINTING } from "./checkpointing.ts";
 import { follow, offer, syncRoots, trickle } from "./exchange.ts";
 import { putSome, seatOneOf, writersAt } from "./writing.ts";
 
-const AHEAD_MS = 3_600_000;
+const AHEAD_MS = HOUR_MS;
 
 export const MISHAPS = {
   restart,

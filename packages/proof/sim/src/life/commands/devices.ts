@@ -1,5 +1,6 @@
 /** The commands with which a user adds, loses, removes and replaces devices. */
 import { advises, toHex } from "@lattice/model";
+import { HOUR_MS } from "@lattice/model/internal/time-units";
 import type { daemon } from "@lattice/proto";
 import { put } from "./data.ts";
 import type { Person } from "../person.ts";
@@ -9,7 +10,6 @@ import { isDone } from "../team.ts";
 import type { Theft } from "../member-change.ts";
 
 export const MACHINES_MAX = 7;
-const HOUR_MS = 3_600_000;
 /** How wrong the clock of a new device is while it joins. */
 const CLOCK_ERRORS_MS = [0, 0, 0, 0, 0, -HOUR_MS, HOUR_MS / 8];
 /** One in this many new devices loses power while it joins, and tries again. */

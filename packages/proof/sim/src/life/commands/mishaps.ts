@@ -1,5 +1,6 @@
 /** What happens to machines, disks and the network, and the time that passes. */
 import { toHex } from "@lattice/model";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import { restore } from "./backups.ts";
 import { noteCutNewcomers } from "../invites/cut-newcomers.ts";
 import type { Holder } from "../holder.ts";
@@ -9,7 +10,6 @@ import { noteReadmissions } from "./parting.ts";
 import { about, allOf, picked, rootOf, rootOn, type Step } from "../step.ts";
 import { isDone, type Team } from "../team.ts";
 
-const DAY_MS = 24 * 3_600_000;
 /** Longer than the longest pause between two dials. */
 const CALM_MS = 75_000;
 const CLOCK_ERRORS_MS = [0, -120_000, -3_000, 3_000, 120_000];

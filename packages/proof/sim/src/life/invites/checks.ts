@@ -3,6 +3,7 @@ import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
 import { HeldKeys, offerIn, recipientOf, type RootCipher } from "@lattice/keyring";
 import { equalBytes, type PubKey } from "@lattice/model";
+import { HOUR_MS } from "@lattice/model/internal/time-units";
 import { closingsOf } from "@lattice/node/internal/people";
 import { DEVICES_MAX, inviteSeed, KeyKind, Role } from "@lattice/systemstore";
 import { Violation } from "../../violation.ts";
@@ -13,7 +14,7 @@ import { findingsOf } from "./cut-newcomers.ts";
 import { conditionIn, type KnownInvite } from "./known-invite.ts";
 
 /** Nodes warn of an expired invite of level 3 only after an hour, because an admin mostly withdraws it before. */
-const GRACE_MS = 2 * 3_600_000;
+const GRACE_MS = 2 * HOUR_MS;
 
 export async function assertOpensNothingNew({ team, person }: Step, known: KnownInvite): Promise<void> {
   const root = rootOn(team, person)!;

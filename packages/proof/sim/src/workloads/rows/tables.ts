@@ -1,6 +1,7 @@
 /** The tables of the workload, and the rules that hold whenever somebody reads them. */
 import { toHex } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { rows, rowsV1 } from "@lattice/rows";
 import { storedName } from "@lattice/rows/client";
 import { Violation } from "../../violation.ts";
@@ -193,13 +194,9 @@ export function rowText(
   { values, conflicts, author, createdMs, updatedMs, words }: ShownRow,
 ): string {
   const parts = [Object.entries(values).map((pair) => JSON.stringify(pair)), conflicts.map(String), words];
-  return [
-    name,
-    ...parts.flatMap((part) => part.toSorted()),
-    toHex(author).slice(0, 8),
-    createdMs,
-    updatedMs,
-  ].join(" ");
+  return [name, ...parts.flatMap((part) => part.toSorted()), shortForm(author), createdMs, updatedMs].join(
+    " ",
+  );
 }
 
 function shownRow({ fields, conflicts, author, createdMs, updatedMs }: rowsV1.Row): ShownRow {

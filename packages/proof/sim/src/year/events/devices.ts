@@ -1,9 +1,10 @@
 /** People get devices, lose them, and return with their phrase. */
 import type { Problem } from "@lattice/app";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import { everybodyDropsBy, FORCE, look, pursue, savePhrase as writeDown } from "../advice.ts";
 import { assertNothingLost } from "../checks.ts";
 import { giveUp, membersOf, type Club, type Device, type Human } from "../model.ts";
-import { DAY_MS, type Town, type Turn } from "../town.ts";
+import { type Town, type Turn } from "../town.ts";
 import { YearViolation } from "../year-violation.ts";
 import { depart } from "./members.ts";
 import { repeatChanges } from "./repeat-changes.ts";

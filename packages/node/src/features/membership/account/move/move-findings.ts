@@ -1,6 +1,7 @@
 /** What a move leaves to its user: on the device that has moved, and on those that have not. */
 import type { Store } from "@lattice/kernel";
-import { advice, coded, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { CUT_WARNING_MS } from "../../../../limits.ts";
 import { teamName } from "../../../../stores/store-name.ts";
 import { passkeyBoxes } from "../../passkeys/stored-boxes.ts";
@@ -58,5 +59,5 @@ export function outrankedFindings(own: OwnAccount, root: Store, device: PubKey):
 }
 
 function nameIn({ system }: Store, device: PubKey): string {
-  return system.deviceName(device) || toHex(device).slice(0, 8);
+  return system.deviceName(device) || shortForm(device);
 }

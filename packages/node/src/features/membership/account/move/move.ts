@@ -8,6 +8,7 @@
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, fromHex, LatticeError, reason, toHex, type Hash, type Reason } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { Turns } from "../../../../turns.ts";
 import { isOwnPerson } from "../../members/role-steps.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
@@ -184,7 +185,7 @@ export class Move {
     if (hasOnlyTables(own, former)) await removeCopy(own, former);
     else
       warnings.push(
-        `the old account has data that cannot be merged, so it stays on this device as the store ${toHex(former.id).slice(0, 8)}`,
+        `the old account has data that cannot be merged, so it stays on this device as the store ${shortForm(former.id)}`,
       );
     return warnings;
   }

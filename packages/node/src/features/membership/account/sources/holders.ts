@@ -1,11 +1,10 @@
 /** Says which keepers and other devices could bring a root back after the loss of this device. */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
+import { DAY_MS } from "@lattice/model/internal/time-units";
 import { HOLDER_SILENT_DAYS } from "../../../../limits.ts";
 import { hasAllWrites, type Standing } from "../../../copies/custody/standing.ts";
 import type { OwnAccount } from "../own-account.ts";
-
-const DAY_MS = 86_400_000;
 
 export async function isOnKeeper(
   own: OwnAccount,

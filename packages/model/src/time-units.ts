@@ -1,0 +1,5 @@
+/** Units for durations, which are milliseconds everywhere. A day is always 24 hours, whatever the calendar does. */
+export const SECOND_MS = 1_000;
+export const MINUTE_MS = 60_000;
+export const HOUR_MS = 3_600_000;
+export const DAY_MS = 86_400_000;
