@@ -691,7 +691,7 @@ importers:
         version: link:../files
       '@lattice/handle':
         specifier: workspace:*
-        version: link:../sdk/handle
+        version: link:../handle
       '@lattice/kernel':
         specifier: workspace:*
         version: link:../kernel
@@ -903,6 +903,46 @@ importers:
       '@lattice/testkit':
         specifier: workspace:*
         version: link:../proof/testkit
+
+  packages/handle:
+    dependencies:
+      '@lattice/api':
+        specifier: workspace:*
+        version: link:../api
+      '@lattice/files':
+        specifier: workspace:*
+        version: link:../files
+      '@lattice/kernel':
+        specifier: workspace:*
+        version: link:../kernel
+      '@lattice/model':
+        specifier: workspace:*
+        version: link:../model
+      '@lattice/net':
+        specifier: workspace:*
+        version: link:../net
+      '@lattice/node':
+        specifier: workspace:*
+        version: link:../node
+      '@lattice/rpc':
+        specifier: workspace:*
+        version: link:../wire/rpc
+      '@lattice/storage':
+        specifier: workspace:*
+        version: link:../storage
+      '@lattice/store':
+        specifier: workspace:*
+        version: link:../store
+    devDependencies:
+      '@lattice/kvstore':
+        specifier: workspace:*
+        version: link:../kvstore
+      '@lattice/logstore':
+        specifier: workspace:*
+        version: link:../logstore
+      '@lattice/proto':
+        specifier: workspace:*
+        version: link:../proto
 
   packages/keeper:
     dependencies:
@@ -1276,7 +1316,7 @@ importers:
         version: link:../../files
       '@lattice/handle':
         specifier: workspace:*
-        version: link:../../sdk/handle
+        version: link:../../handle
       '@lattice/keeper':
         specifier: workspace:*
         version: link:../../keeper
@@ -1410,7 +1450,7 @@ importers:
         version: link:../files
       '@lattice/handle':
         specifier: workspace:*
-        version: link:../sdk/handle
+        version: link:../handle
       '@lattice/http':
         specifier: workspace:*
         version: link:../wire/http
@@ -1489,7 +1529,7 @@ importers:
         version: link:../browser
       '@lattice/handle':
         specifier: workspace:*
-        version: link:../handle
+        version: link:../../handle
       '@lattice/kvstore':
         specifier: workspace:*
         version: link:../../kvstore
@@ -1538,7 +1578,7 @@ importers:
         version: link:../../files
       '@lattice/handle':
         specifier: workspace:*
-        version: link:../handle
+        version: link:../../handle
       '@lattice/kernel':
         specifier: workspace:*
         version: link:../../kernel
@@ -1577,46 +1617,6 @@ importers:
         specifier: 6.2.9
         version: 6.2.9
 
-  packages/sdk/handle:
-    dependencies:
-      '@lattice/api':
-        specifier: workspace:*
-        version: link:../../api
-      '@lattice/files':
-        specifier: workspace:*
-        version: link:../../files
-      '@lattice/kernel':
-        specifier: workspace:*
-        version: link:../../kernel
-      '@lattice/model':
-        specifier: workspace:*
-        version: link:../../model
-      '@lattice/net':
-        specifier: workspace:*
-        version: link:../../net
-      '@lattice/node':
-        specifier: workspace:*
-        version: link:../../node
-      '@lattice/rpc':
-        specifier: workspace:*
-        version: link:../../wire/rpc
-      '@lattice/storage':
-        specifier: workspace:*
-        version: link:../../storage
-      '@lattice/store':
-        specifier: workspace:*
-        version: link:../../store
-    devDependencies:
-      '@lattice/kvstore':
-        specifier: workspace:*
-        version: link:../../kvstore
-      '@lattice/logstore':
-        specifier: workspace:*
-        version: link:../../logstore
-      '@lattice/proto':
-        specifier: workspace:*
-        version: link:../../proto
-
   packages/sdk/react:
     dependencies:
       '@lattice/app':
@@ -1625,7 +1625,7 @@ importers:
     devDependencies:
       '@lattice/handle':
         specifier: workspace:*
-        version: link:../handle
+        version: link:../../handle
       '@lattice/kvstore':
         specifier: workspace:*
         version: link:../../kvstore

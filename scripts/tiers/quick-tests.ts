@@ -3,10 +3,10 @@ import { named, testsIn } from "./patterns.ts";
 
 /** Most tests of these packages stay in one process, so a file counts as quick unless `NOT_QUICK` names it. */
 const IN_PROCESS_PACKAGES = [
-  "packages/{api,kernel,keyring,kvstore,logstore,model,node,proto,store,sync,systemstore}/test",
+  "packages/{api,handle,kernel,keyring,kvstore,logstore,model,node,proto,store,sync,systemstore}/test",
   "packages/consensus/{bbolt,etcd-proto,mvcc,raft,raft-node}/test",
   "packages/proof/{check,testkit}/test",
-  "packages/sdk/{app,browser,handle,react}/test",
+  "packages/sdk/{app,browser,react}/test",
   "packages/types/*/test",
   "packages/wire/{http-client,rpc,system}/test",
   "apps/web/test",
@@ -45,7 +45,7 @@ export const NOT_QUICK: readonly string[] = [
   ...named("packages/proof", "check/test/large testkit/test/describe-store testkit/test/readme"),
   ...named("packages/sdk/app/test", "account activity/activity coming-back cuts docs/people"),
   ...named("packages/sdk/app/test", "live-queries lockout opening/reload"),
-  ...named("packages/sdk/handle/test", "edges people pruning"),
+  ...named("packages/handle/test", "edges people pruning"),
   ...named("packages/sdk/react/test", "invites sessions use-field"),
   ...named("packages/sync/test", "session-convergence session-hostile"),
   ...named("packages/types", "list/test/list rows/test/history.property {rows,yjs}/test/contract"),

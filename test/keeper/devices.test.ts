@@ -8,9 +8,9 @@ import { systemClock } from "../../packages/model/src/index.ts";
 import { MemoryNetwork } from "../../packages/proof/testkit/src/index.ts";
 import { Prng } from "../../packages/proof/sim/src/prng.ts";
 import { Keepers } from "../../packages/node/src/features/secrecy/keepers/keepers.ts";
-import { Activity } from "../../packages/sdk/handle/src/memory/activity.ts";
-import { devicesOn } from "../../packages/sdk/handle/src/memory/devices-on.ts";
-import { first, get, put, type } from "../../packages/sdk/handle/test/team.ts";
+import { Activity } from "../../packages/handle/src/memory/activity.ts";
+import { devicesOn } from "../../packages/handle/src/memory/devices-on.ts";
+import { first, get, put, type } from "../../packages/handle/test/team.ts";
 import { KeeperHost } from "../harness/nodes/keeper-host.ts";
 
 function hosted() {

@@ -1,7 +1,6 @@
 /** Limits and intervals of a keeper (keepers.md). */
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 
-
 /** A team closes after this time without a session. */
 export const IDLE_MS = MINUTE_MS;
 export const OPEN_TEAMS_MAX = 500;

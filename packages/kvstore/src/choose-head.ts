@@ -6,7 +6,6 @@ import { isSameContent } from "./content.ts";
 import { formatBytes } from "./format-bytes.ts";
 import { HEAD_COUNT_MAX } from "./limits.ts";
 
-
 /** The condition that the key must not exist. */
 const NONE = "none";
 

@@ -10,7 +10,7 @@
  *   await syncStores(notes, await ben.openChild(rows, logOf(notes)[0]!));
  */
 import { onTestFinished } from "vitest";
-import { memoryPlace } from "../../../packages/sdk/handle/src/memory/memory-place.ts";
+import { memoryPlace } from "../../../packages/handle/src/memory/memory-place.ts";
 import {
   createGenesis,
   openStoreAt,

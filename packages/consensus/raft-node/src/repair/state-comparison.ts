@@ -56,9 +56,9 @@ interface Round {
 
 const MARK = "raft.mark";
 const HASH = "raft.hash";
-const PENDING = 0;
-const NONE = 1;
-const KNOWN = 2;
+const PENDING = 0 as const;
+const NONE = 1 as const;
+const KNOWN = 2 as const;
 const NOTHING = new Uint8Array();
 
 export class StateComparison {

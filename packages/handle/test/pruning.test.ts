@@ -2,8 +2,8 @@
 import { mapOf } from "@lattice/kvstore";
 import { utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
-import { effort } from "../../../../test/harness/effort.ts";
-import { until } from "../../../../test/harness/until.ts";
+import { effort } from "../../../test/harness/effort.ts";
+import { until } from "../../../test/harness/until.ts";
 import { first, get, put, team, type } from "./team.ts";
 
 const create = { ...type, create: true, window: "30d" };

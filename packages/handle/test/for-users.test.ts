@@ -1,6 +1,6 @@
 import { advice, coded, LatticeError, reason, say, type Reason } from "@lattice/model";
 import { expect, it } from "vitest";
-import { partOf } from "../../../../test/harness/part-of.ts";
+import { partOf } from "../../../test/harness/part-of.ts";
 import type { Handlers } from "../src/calls.ts";
 import { forUsers } from "../src/host/users/for-users.ts";
 import { problemIn } from "../src/problem-of.ts";

@@ -1,6 +1,6 @@
 import { kvstore } from "@lattice/kvstore";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { until } from "../../../../test/harness/until.ts";
+import { until } from "../../../test/harness/until.ts";
 import { memoryDevices } from "../src/memory/index.ts";
 import { withPerson } from "../src/people-of.ts";
 import { get, keyOf, put, type, type Notes } from "./team.ts";

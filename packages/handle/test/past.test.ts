@@ -1,7 +1,7 @@
 import { mapOf } from "@lattice/kvstore";
 import { hlcToMs, utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
-import { until } from "../../../../test/harness/until.ts";
+import { until } from "../../../test/harness/until.ts";
 import { first, get, put, team, type Notes } from "./team.ts";
 
 /** Returns the time of the last write of a key, once the clock has passed it. */
