@@ -14,9 +14,9 @@ function refusedNode(live: unknown[]): never {
 }
 
 it("refuses a write to a child whose session outlives that of its root", () => {
-  expect(() => assertMember(refusedNode([child]), child!)).toThrow("ann has removed this node");
+  expect(() => assertMember(refusedNode([child]), child)).toThrow("ann has removed this node");
 });
 
 it("accepts a write to a child while another member still syncs the root", () => {
-  expect(() => assertMember(refusedNode([root]), child!)).not.toThrow();
+  expect(() => assertMember(refusedNode([root]), child)).not.toThrow();
 });
