@@ -39,7 +39,10 @@ export const SUBJECTS: Readonly<Record<string, readonly Part[]>> = {
   quotas: [
     {
       folder: "packages/keeper",
-      sources: ["src/accounts/{grant,keep-request,registry}.ts", "src/team/{quota,deposits,shelf}.ts"],
+      sources: [
+        "src/accounts/{grant,keep-request,registry}.ts",
+        "src/team/{quota,deposits,deposit-table}.ts",
+      ],
       tests: ["test/rules/*.test.ts"],
     },
   ],

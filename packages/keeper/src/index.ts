@@ -11,5 +11,5 @@ export { readSealed, writeSealed } from "./disk/sealed-file.ts";
 export { TEAM_TABLES, type KeeperDisk, type Lasting, type Restored } from "./keeper-disk.ts";
 export { Keeper, type KeeperFigures, type KeeperOptions } from "./keeper.ts";
 export type { TeamRecord } from "./team-record.ts";
-export type { BackupReport, TeamProblem } from "./upkeep.ts";
+export type { BackupReport, TeamProblem } from "./maintenance.ts";
 export { decodeKeeperToken, KEEPER_PORT } from "@lattice/node/internal/keeper";

@@ -17,7 +17,7 @@ import { IDLE_MS, SWEEP_MS } from "./limits.ts";
 import { mayOpen } from "./team-record.ts";
 import type { Team } from "./team/team.ts";
 import { Teams, type TeamsOptions } from "./teams.ts";
-import { Upkeep, type BackupReport, type TeamProblem } from "./upkeep.ts";
+import { Maintenance, type BackupReport, type TeamProblem } from "./maintenance.ts";
 
 export interface KeeperOptions extends TeamsOptions, ReceptionOptions {
   /** Default: this is the only process. */
@@ -53,7 +53,7 @@ export class Keeper implements AsyncDisposable {
   readonly #options: KeeperOptions;
   readonly #registry: Registry;
   readonly #teams: Teams;
-  readonly #upkeep: Upkeep;
+  readonly #maintenance: Maintenance;
   readonly #alarms: Alarms;
   readonly #reception: Reception;
   /** The teams without a usable record. */
@@ -73,7 +73,7 @@ export class Keeper implements AsyncDisposable {
     this.#teams = teams;
     const parts = { registry, teams, calls: this.#calls() };
     const fleet = options.fleet?.(parts) ?? new SoleProcess(parts, disk.terms!);
-    this.#upkeep = new Upkeep({ registry, teams, fleet }, options);
+    this.#maintenance = new Maintenance({ registry, teams, fleet }, options);
     this.#reception = new Reception(fleet, options);
     this.operator = new Operator(fleet, options);
     // A backup may have a team that was deleted later.
@@ -110,7 +110,7 @@ export class Keeper implements AsyncDisposable {
     return {
       ...counts,
       refusalCount: this.#reception.refusalCount,
-      backupMs: this.#upkeep.backupMs,
+      backupMs: this.#maintenance.backupMs,
       isBackupStalled: this.#options.disk.backup?.isStalled === true,
       teamCount: this.#registry.size,
       openTeamCount: open.size,
@@ -128,17 +128,17 @@ export class Keeper implements AsyncDisposable {
 
   /** Drops the teams whose time is up, scrubs those that are due, and backs up those that have changed. Never rejects. */
   sweep(): Promise<void> {
-    return this.#upkeep.sweep();
+    return this.#maintenance.sweep();
   }
 
-  /** See `Upkeep`. */
+  /** See `Maintenance`. */
   verify(): Promise<TeamProblem[]> {
-    return this.#upkeep.verify();
+    return this.#maintenance.verify();
   }
 
   /** Backs up all teams now, and keeps that as a generation. */
   backUp(): Promise<BackupReport> {
-    return this.#upkeep.backUp({ isAsked: true });
+    return this.#maintenance.backUp({ isAsked: true });
   }
 
   /** Can be called twice. */
@@ -154,7 +154,7 @@ export class Keeper implements AsyncDisposable {
     this.#cancelSweep();
     this.#alarms.stop();
     await this.#teams.end();
-    await this.#upkeep.idle();
+    await this.#maintenance.idle();
     await this.#options.transport.close();
   }
 
@@ -165,8 +165,8 @@ export class Keeper implements AsyncDisposable {
     return {
       ...hostCalls(registry, teams),
       add: (request) => additions.add(request),
-      delete: ({ id }) => this.#upkeep.delete(id),
-      verify: ({ id }) => this.#upkeep.verifyTeam(id),
+      delete: ({ id }) => this.#maintenance.delete(id),
+      verify: ({ id }) => this.#maintenance.verifyTeam(id),
     };
   }
 

@@ -393,7 +393,7 @@ describe("a restored database", () => {
   });
 });
 
-describe("upkeep", () => {
+describe("maintenance", () => {
   it("checks, compacts and drops teams that nobody owns, on a process with room", async () => {
     await using mesh = new Mesh();
     const { host, site, engines, ann, root } = await teamOnA(mesh);

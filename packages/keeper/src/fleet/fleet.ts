@@ -11,7 +11,7 @@ import type { Teams } from "../teams.ts";
 export interface Fleet {
   /** Runs on the owner of `request.id`, perhaps more than once. It runs here if there is no such team, or none for `request.peer`. */
   call<Name extends CallName>(name: Name, request: CallRequest<Name>): Promise<CallResult<Name>>;
-  /** The teams that this process should tend now. It owns each when it is yielded. */
+  /** The teams that this process should maintain now. It owns each when it is yielded. */
   dueTeams(): AsyncIterable<string> | Iterable<string>;
   /** Default: those of all accounts. */
   teams(account?: string): AsyncIterable<TeamRecord> | Iterable<TeamRecord>;

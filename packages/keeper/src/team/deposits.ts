@@ -24,7 +24,7 @@ import type { NodeFeature, NodeParts } from "@lattice/node/internal/keeper";
 import type { Storage } from "@lattice/storage";
 import { FILE_GRACE_MS, SWEEP_MS, WRITE_LAG_MS } from "../limits.ts";
 import type { Quota } from "./quota.ts";
-import { bytesOf, Shelf, type Deposit } from "./shelf.ts";
+import { bytesOf, DepositTable, type Deposit } from "./deposit-table.ts";
 
 const TIME_BYTES = 8;
 
@@ -40,7 +40,7 @@ interface DepositsPorts {
   /** Called for the first file that there is no room for. */
   readonly onUnfit?: (bytes: number) => void;
   /** Whether recent damage may have taken a deposit or a file. Nothing is freed then, because a writer may ask again. */
-  readonly isInDoubt: () => boolean;
+  readonly isRecentlyDamaged: () => boolean;
 }
 
 export class Deposits implements NodeFeature {
@@ -48,15 +48,15 @@ export class Deposits implements NodeFeature {
   readonly #storage: Storage;
   readonly #quota: Quota;
   readonly #onDamage: (text: string) => void;
-  readonly #isInDoubt: DepositsPorts["isInDoubt"];
+  readonly #isRecentlyDamaged: DepositsPorts["isRecentlyDamaged"];
   #onUnfit: DepositsPorts["onUnfit"];
   /** They outlast a switch, which opens a new `Store`. */
-  readonly #shelves = new Map<string, Shelf>();
-  readonly #tendedMs = new WeakMap<Store, number>();
+  readonly #tables = new Map<string, DepositTable>();
+  readonly #maintainedMs = new WeakMap<Store, number>();
 
-  constructor(parts: NodeParts, { storage, quota, onDamage, onUnfit, isInDoubt }: DepositsPorts) {
+  constructor(parts: NodeParts, { storage, quota, onDamage, onUnfit, isRecentlyDamaged }: DepositsPorts) {
     this.#onUnfit = onUnfit;
-    this.#isInDoubt = isInDoubt;
+    this.#isRecentlyDamaged = isRecentlyDamaged;
     this.#onDamage = onDamage;
     this.#parts = parts;
     this.#storage = storage;
@@ -64,28 +64,28 @@ export class Deposits implements NodeFeature {
   }
 
   hostOf(store: Store): Partial<StoreHost> {
-    const shelf = this.#shelfOf(store.id);
+    const table = this.#tableOf(store.id);
     return {
-      references: () => shelf.files,
-      isSettled: () => store.isOpen && !this.#isInDoubt(),
+      references: () => table.files,
+      isSettled: () => store.isOpen && !this.#isRecentlyDamaged(),
       fetchMode: () => "always",
       take: (peer, file) => this.#take(store, peer, file),
       // A member that still needs the file then asks again.
-      isFreeing: (key) => shelf.files.get(key)?.unlistedMs !== undefined,
+      isFreeing: (key) => table.files.get(key)?.unlistedMs !== undefined,
       onDamage: () => this.#onDamage(`a part of a file of store ${toHex(store.id)} is damaged or gone`),
     };
   }
 
   /** Whether files wait for their deletion. */
   get hasLeftovers(): boolean {
-    return this.#shelves.values().some(({ unlistedBytes }) => unlistedBytes > 0);
+    return this.#tables.values().some(({ unlistedBytes }) => unlistedBytes > 0);
   }
 
   /** The number of files whose content is not all here. */
   async lackedCount(): Promise<number> {
     let count = 0;
     for (const store of this.#parts.catalog.open()) {
-      if (this.#shelfOf(store.id).files.size === 0) continue;
+      if (this.#tableOf(store.id).files.size === 0) continue;
       const { files } = await (await this.#parts.files!.of(store)).status();
       count += files.filter(({ isHere }) => !isHere).length;
     }
@@ -94,46 +94,46 @@ export class Deposits implements NodeFeature {
 
   /** A switch may have freed files. */
   onReopened(store: Store): Promise<void> {
-    return this.#tend(store);
+    return this.#maintain(store);
   }
 
   async onTick(): Promise<void> {
     const { catalog, clock } = this.#parts;
     for (const store of catalog.open()) {
-      if (Math.abs(clock.now() - (this.#tendedMs.get(store) ?? -Infinity)) < SWEEP_MS) continue;
-      this.#tendedMs.set(store, clock.now());
-      await this.#tend(store);
+      if (Math.abs(clock.now() - (this.#maintainedMs.get(store) ?? -Infinity)) < SWEEP_MS) continue;
+      this.#maintainedMs.set(store, clock.now());
+      await this.#maintain(store);
     }
   }
 
   /** A file counts from the request on, so that no transfer can exceed the quota. */
   async #take(store: Store, peer: PubKey, { hash, size }: FileRef): Promise<boolean> {
-    const shelf = this.#shelfOf(store.id);
+    const table = this.#tableOf(store.id);
     const file = { hash: hash.slice(), size };
-    const known = shelf.files.get(fileKeyOf(file));
+    const known = table.files.get(fileKeyOf(file));
     if (!store.roster.can(peer, "write")) return known !== undefined;
     if (known === undefined && bytesOf(file) > this.#quota.roomBytes) {
       this.#onUnfit?.(Number(size));
       this.#onUnfit = undefined;
       return false;
     }
-    shelf.put({ file, names: [], askedMs: this.#parts.clock.now() });
-    this.#quota.setFileBytes(store.id, shelf.bytes, shelf.unlistedBytes);
+    table.put({ file, names: [], askedMs: this.#parts.clock.now() });
+    this.#quota.setFileBytes(store.id, table.bytes, table.unlistedBytes);
     // The member may give up its copy after the answer.
-    if (known === undefined || known.unlistedMs !== undefined) await shelf.flush();
+    if (known === undefined || known.unlistedMs !== undefined) await table.flush();
     return true;
   }
 
-  async #tend(store: Store): Promise<void> {
+  async #maintain(store: Store): Promise<void> {
     const { clock } = this.#parts;
-    const shelf = this.#shelfOf(store.id);
-    if (shelf.files.size === 0) return;
+    const table = this.#tableOf(store.id);
+    if (table.files.size === 0) return;
     const files = await this.#parts.files!.of(store);
     const delivered = new Set((await files.entrusted()).map(({ file }) => fileKeyOf(file)));
     if (!store.isOpen) return;
     const list = this.#listIn(store);
-    this.#markUnlisted(shelf, list);
-    const writtenMs = shelf.unlistedBytes > 0 ? firstWriteMs(store) : 0;
+    this.#markUnlisted(table, list);
+    const writtenMs = table.unlistedBytes > 0 ? firstWriteMs(store) : 0;
     const isUnneeded = (askedMs: number): boolean =>
       list.listedMs - askedMs > FILE_GRACE_MS ||
       (clock.now() - askedMs > FILE_GRACE_MS && writtenMs > Math.max(list.listedMs, askedMs + WRITE_LAG_MS));
@@ -141,18 +141,18 @@ export class Deposits implements NodeFeature {
     const isOver = ({ file, askedMs, unlistedMs }: Deposit): boolean =>
       ((unlistedMs ?? Infinity) < archivedMs && isUnneeded(askedMs)) ||
       (!delivered.has(fileKeyOf(file)) && clock.now() - askedMs > FILE_GRACE_MS);
-    const over = this.#isInDoubt() ? [] : [...shelf.files.values()].filter(isOver);
-    for (const { file } of over) shelf.remove(file);
-    this.#quota.setFileBytes(store.id, shelf.bytes, shelf.unlistedBytes);
-    await shelf.flush();
+    const over = this.#isRecentlyDamaged() ? [] : [...table.files.values()].filter(isOver);
+    for (const { file } of over) table.remove(file);
+    this.#quota.setFileBytes(store.id, table.bytes, table.unlistedBytes);
+    await table.flush();
     if (over.length > 0) await files.free();
   }
 
-  #markUnlisted(shelf: Shelf, { listedMs, keys }: FileList): void {
-    for (const [key, deposit] of shelf.files) {
+  #markUnlisted(table: DepositTable, { listedMs, keys }: FileList): void {
+    for (const [key, deposit] of table.files) {
       const isFreed = !keys.has(key) && listedMs > deposit.askedMs;
       if (isFreed !== (deposit.unlistedMs !== undefined))
-        shelf.put({ ...deposit, unlistedMs: isFreed ? this.#parts.clock.now() : undefined });
+        table.put({ ...deposit, unlistedMs: isFreed ? this.#parts.clock.now() : undefined });
     }
   }
 
@@ -171,11 +171,11 @@ export class Deposits implements NodeFeature {
     };
   }
 
-  #shelfOf(id: StoreId): Shelf {
-    let shelf = this.#shelves.get(bytesKey(id));
-    if (shelf === undefined) this.#shelves.set(bytesKey(id), (shelf = new Shelf(this.#storage, id)));
-    this.#quota.setFileBytes(id, shelf.bytes, shelf.unlistedBytes);
-    return shelf;
+  #tableOf(id: StoreId): DepositTable {
+    let table = this.#tables.get(bytesKey(id));
+    if (table === undefined) this.#tables.set(bytesKey(id), (table = new DepositTable(this.#storage, id)));
+    this.#quota.setFileBytes(id, table.bytes, table.unlistedBytes);
+    return table;
   }
 }
 

@@ -27,7 +27,7 @@ import type { Pacer } from "../pacing.ts";
 import type { Registry } from "../accounts/registry.ts";
 import type { TeamRecord } from "../team-record.ts";
 import { Allowances } from "./allowances.ts";
-import { Bouncer } from "./bouncer.ts";
+import { BarEnforcer } from "./bar-enforcer.ts";
 import { Deposits } from "./deposits.ts";
 import { countEnrolment } from "./enrolment-rate.ts";
 import { Healing, lacksWrites } from "./healing.ts";
@@ -72,7 +72,7 @@ export class Team {
   readonly #options: TeamOptions;
   readonly #transport: TeamTransport;
   readonly #quota: Quota;
-  readonly #bouncer: Bouncer;
+  readonly #barEnforcer: BarEnforcer;
   readonly #lists = new WeakMap<Store, KeeperList>();
   #deposits!: Deposits;
   #healing!: Healing;
@@ -88,7 +88,7 @@ export class Team {
     this.#options = options;
     this.#transport = new TeamTransport(options.transport);
     this.#quota = new Quota(id, { ...options, isBringingBack: (peer) => this.#isBringingBack(peer) });
-    this.#bouncer = new Bouncer(options.disk.barsOf(id), options.clock);
+    this.#barEnforcer = new BarEnforcer(options.disk.barsOf(id), options.clock);
     this.#savedBytes = this.#record.bytes;
   }
 
@@ -117,7 +117,7 @@ export class Team {
 
   /** Whether one of these has been removed or withdrawn, although the log does not show that; see `passOf`. */
   bars(passes: readonly Uint8Array[]): boolean {
-    return this.#bouncer.bars(passes);
+    return this.#barEnforcer.bars(passes);
   }
 
   /** The limits of its account, or the room on the disk, are different. */
@@ -289,10 +289,10 @@ export class Team {
             onDamage,
             onUnfit: (bytes) =>
               log?.("info", "a file does not fit", { account: this.#record.grant.account, bytes }),
-            isInDoubt: () => (this.#record.damagedMs ?? this.#record.healedMs) !== undefined,
+            isRecentlyDamaged: () => (this.#record.damagedMs ?? this.#record.healedMs) !== undefined,
           });
           const paced = { extend: pacer.extend };
-          return [this.#feature(), this.#bouncer, this.#quota, paced, this.#deposits, this.#healing];
+          return [this.#feature(), this.#barEnforcer, this.#quota, paced, this.#deposits, this.#healing];
         },
       });
     } catch (error) {

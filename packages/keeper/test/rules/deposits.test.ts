@@ -22,7 +22,7 @@ import { FILE_EXTRA_BYTES, FILE_GRACE_MS, SWEEP_MS, WRITE_LAG_MS } from "../../s
 import { Registry } from "../../src/accounts/registry.ts";
 import { Deposits } from "../../src/team/deposits.ts";
 import { Quota } from "../../src/team/quota.ts";
-import { Shelf } from "../../src/team/shelf.ts";
+import { DepositTable } from "../../src/team/deposit-table.ts";
 import { GRANT, recordOf } from "./records.ts";
 
 const WRITER = utf8("writer") as PubKey;
@@ -42,7 +42,7 @@ function newKeeper(storage = new MemoryStorage({ tables: TEAM_TABLES })) {
   const registry = new Registry();
   const clock = new FakeClock();
   registry.put(recordOf("team"));
-  const disk = { delivered: [FILE], archives: [] as number[], freeCount: 0, isInDoubt: false };
+  const disk = { delivered: [FILE], archives: [] as number[], freeCount: 0, isRecentlyDamaged: false };
   const damage: string[] = [];
   const files = {
     entrusted: async () => disk.delivered.map((file) => ({ file })),
@@ -71,7 +71,7 @@ function newKeeper(storage = new MemoryStorage({ tables: TEAM_TABLES })) {
       storage,
       quota: new Quota("team", { registry, clock }),
       onDamage: (text) => damage.push(text),
-      isInDoubt: () => disk.isInDoubt,
+      isRecentlyDamaged: () => disk.isRecentlyDamaged,
     },
   );
   const host = deposits.hostOf(store);
@@ -207,17 +207,17 @@ it("stops counting a file that a list lacks, and deletes it a week later unless 
   }
 });
 
-it("frees nothing after damage, and tends its files at once after a switch", async () => {
+it("frees nothing after damage, and maintains its files at once after a switch", async () => {
   const { take, follow, isKept, deposits, damage, disk, host, store, bytes } = newKeeper();
   await take();
   expect(deposits.hasLeftovers).toBe(false);
   host.onDamage!();
-  disk.isInDoubt = true;
+  disk.isRecentlyDamaged = true;
   follow({ listedMs: 2 * FILE_GRACE_MS });
   await deposits.onReopened(store);
   expect(damage).toEqual([expect.stringContaining("is damaged or gone")]);
   expect([isKept(), host.isSettled!(), deposits.hasLeftovers]).toEqual([true, false, true]);
-  disk.isInDoubt = false;
+  disk.isRecentlyDamaged = false;
   await deposits.onReopened(store);
   expect([isKept(), deposits.hasLeftovers, bytes()]).toEqual([false, false, 0]);
 });
@@ -239,27 +239,27 @@ it("counts an unlisted file again when a writer asks for it", async () => {
   expect(bytes()).toBe(1_000 + FILE_EXTRA_BYTES);
 });
 
-it("a shelf has the files of its own store, in a new map whenever one comes or goes", async () => {
+it("a table of deposits has the files of its own store, in a new map whenever one comes or goes", async () => {
   const storage = new MemoryStorage({ tables: TEAM_TABLES });
   const deposit = { file: FILE, names: [], askedMs: 1, unlistedMs: 2 };
   for (const name of ["a", "z"])
-    new Shelf(storage, utf8(name) as StoreId).put({ ...deposit, file: fileOf(5) });
-  const shelf = new Shelf(storage, ID);
-  const maps = new Set([shelf.files]);
-  for (const askedMs of [0, 1]) maps.add((shelf.put({ ...deposit, askedMs }), shelf.files));
-  shelf.remove(fileOf(5));
-  expect([maps.add(shelf.files).size, shelf.bytes]).toEqual([2, 1_000 + FILE_EXTRA_BYTES]);
-  expect([...new Shelf(storage, ID).files.values()]).toEqual([deposit]);
-  shelf.remove(FILE);
-  expect([maps.add(shelf.files).size, shelf.bytes]).toEqual([3, 0]);
+    new DepositTable(storage, utf8(name) as StoreId).put({ ...deposit, file: fileOf(5) });
+  const table = new DepositTable(storage, ID);
+  const maps = new Set([table.files]);
+  for (const askedMs of [0, 1]) maps.add((table.put({ ...deposit, askedMs }), table.files));
+  table.remove(fileOf(5));
+  expect([maps.add(table.files).size, table.bytes]).toEqual([2, 1_000 + FILE_EXTRA_BYTES]);
+  expect([...new DepositTable(storage, ID).files.values()]).toEqual([deposit]);
+  table.remove(FILE);
+  expect([maps.add(table.files).size, table.bytes]).toEqual([3, 0]);
 });
 
-it("a shelf forgets the deposits that a failed flush has lost", async () => {
+it("a table of deposits forgets the deposits that a failed flush has lost", async () => {
   const storage = new MemoryStorage({ tables: TEAM_TABLES });
-  const shelf = new Shelf(storage, ID);
-  for (const file of [FILE, fileOf(5)]) shelf.put({ file, names: [], askedMs: 1 });
-  new Shelf(storage, ID).remove(fileOf(5));
+  const table = new DepositTable(storage, ID);
+  for (const file of [FILE, fileOf(5)]) table.put({ file, names: [], askedMs: 1 });
+  new DepositTable(storage, ID).remove(fileOf(5));
   storage.flush = () => Promise.reject(new Error("the disk is full"));
-  await expect(shelf.flush()).rejects.toThrow("full");
-  expect([...shelf.files.keys()]).toEqual([fileKeyOf(FILE)]);
+  await expect(table.flush()).rejects.toThrow("full");
+  expect([...table.files.keys()]).toEqual([fileKeyOf(FILE)]);
 });

@@ -6,7 +6,7 @@ import type { Lasting } from "../keeper-disk.ts";
 import { passOf } from "../team-record.ts";
 import { barsAhead, barsIn, passesOfBar, type Bar } from "./bars.ts";
 
-export class Bouncer implements NodeFeature {
+export class BarEnforcer implements NodeFeature {
   readonly #file: Lasting<Bar>;
   readonly #clock: Clock;
   #bars: Bar[];

@@ -21,7 +21,7 @@ export interface BackupReport {
   readonly problems: readonly TeamProblem[];
 }
 
-export class Upkeep {
+export class Maintenance {
   readonly #registry: Registry;
   readonly #teams: Teams;
   readonly #fleet: Fleet;
@@ -52,7 +52,7 @@ export class Upkeep {
   async sweep(): Promise<void> {
     const { clock, disk, log } = this.#options;
     await this.#forEachTeam(this.#fleet.dueTeams(), "cannot drop or check a team", async (id) => {
-      await this.#teams.inTurn(id, () => this.#tend(id));
+      await this.#teams.inTurn(id, () => this.#maintain(id));
       if (clock.now() - (this.#registry.get(id)?.scrubbedMs ?? -Infinity) >= SCRUB_MS) await this.#scrub(id);
     });
     if (disk.backup === undefined) return;
@@ -123,7 +123,7 @@ export class Upkeep {
     const record = this.#registry.get(id);
     const backup = this.#options.disk.backup!;
     if (record === undefined || record.registrant !== undefined) return;
-    await this.#openIfInDoubt(id);
+    await this.#openIfUnverified(id);
     const isDamaged = this.#registry.get(id)!.damagedMs !== undefined;
     // It has got back all files that the backup has, so only a gap in a log would cost anything.
     if (isDamaged && this.#teams.open.get(id)!.lacksWrites) throw new LatticeError("corrupt", WAITING);
@@ -138,16 +138,16 @@ export class Upkeep {
   }
 
   /** Only an opening repairs logs, checks those of release 0.3, and shows whether damage has taken anything. */
-  async #openIfInDoubt(id: string): Promise<void> {
+  async #openIfUnverified(id: string): Promise<void> {
     const record = this.#registry.get(id);
     if (record === undefined || (record.isChecked === true && record.damagedMs === undefined)) return;
     await (await this.#teams.opened(id)).checkOldLogs();
     await this.#teams.save(this.#registry.get(id)!);
   }
 
-  async #tend(id: string): Promise<void> {
+  async #maintain(id: string): Promise<void> {
     const { clock, disk } = this.#options;
-    if (this.#registry.get(id)?.isGuest === true) await this.#tendGuest(id);
+    if (this.#registry.get(id)?.isGuest === true) await this.#maintainGuest(id);
     const record = this.#registry.get(id);
     if (record === undefined || this.#teams.open.has(id)) return;
     const isOver = clock.now() - (record.releasedMs ?? Infinity) >= RELEASED_KEEP_MS;
@@ -162,7 +162,7 @@ export class Upkeep {
   }
 
   /** It goes even while it is in use, because its devices could keep it open for ever. */
-  async #tendGuest(id: string): Promise<void> {
+  async #maintainGuest(id: string): Promise<void> {
     const { clock, disk } = this.#options;
     const hosts = await this.#fleet.hostsOf(id);
     const record = withHost(this.#registry.get(id)!, hosts, clock.now());
@@ -180,7 +180,7 @@ export class Upkeep {
     const inBackup = (await disk.backup?.check(id, signal)) ?? [];
     return await this.#teams.inTurn(id, async () => {
       const found = seen.length > 0 ? await this.#teams.repair(id, { withFiles: true }) : [];
-      await this.#openIfInDoubt(id);
+      await this.#openIfUnverified(id);
       const record = this.#registry.get(id);
       if (record === undefined) return found;
       // A copy may have replaced a file meanwhile.

@@ -24,7 +24,7 @@ export interface Deposit extends Reference {
   readonly unlistedMs?: number | undefined;
 }
 
-export class Shelf {
+export class DepositTable {
   readonly #storage: Storage;
   readonly #id: StoreId;
   readonly #files = new Map<string, Deposit>();
