@@ -5,7 +5,7 @@ import type { Transport } from "@lattice/net";
 import { errorLog } from "@lattice/node/internal/keeper";
 import pLimit from "p-limit";
 import type { StoredTeamOptions } from "./cache/stored-team.ts";
-import { beat } from "./engines/pulse.ts";
+import { advancePulse } from "./engines/pulse.ts";
 import { hostsOf, recordsOf } from "./engines/records.ts";
 import { changeTerms } from "./engines/terms.ts";
 import { LOADS_AT_ONCE_MAX } from "./limits.ts";
@@ -13,7 +13,7 @@ import type { Outages } from "./outages.ts";
 import { Housekeeping } from "./owners/housekeeping.ts";
 import { Lease } from "./owners/lease.ts";
 import { SharedAccounts } from "./owners/shared-accounts.ts";
-import { Tenures } from "./owners/tenures.ts";
+import { OwnedTeams } from "./owners/owned-teams.ts";
 import type { Links } from "./routing/links.ts";
 import { Owners } from "./routing/owners.ts";
 import { Peers } from "./routing/peers.ts";
@@ -28,7 +28,7 @@ export interface MemberPorts extends Omit<StoredTeamOptions, "queues" | "onLoss"
 export class FleetMember implements Fleet {
   readonly parts: MemberPorts & ProcessParts;
   readonly lease: Lease;
-  readonly tenures: Tenures;
+  readonly ownedTeams: OwnedTeams;
   readonly sharedAccounts: SharedAccounts;
   readonly peers: Peers;
   readonly router: Router;
@@ -41,9 +41,9 @@ export class FleetMember implements Fleet {
       teams.diskRoomBytes > 0 && outages.countOf("bucket") === 0 && !teams.signal.aborted ? teams.load : 1;
     const onLapse = (): void => {
       log?.("warn", "this process has lost its lease, and gives up its teams", {
-        teams: tenures.all().length,
+        teams: ownedTeams.all().length,
       });
-      tenures.endAll("the lease has lapsed");
+      ownedTeams.endAll("the lease has lapsed");
     };
     const lease = new Lease({
       ...options,
@@ -53,7 +53,7 @@ export class FleetMember implements Fleet {
       onRenewal: (error) => outages.note("database", error),
     });
     const accounts = new SharedAccounts({ ...options, lease });
-    const tenures = new Tenures({
+    const ownedTeams = new OwnedTeams({
       ...options,
       lease,
       accounts,
@@ -63,11 +63,11 @@ export class FleetMember implements Fleet {
           .catch(errorLog(log)("repair a team")),
       queues: { loads: pLimit(LOADS_AT_ONCE_MAX), snapshots: pLimit(1) },
     });
-    const shared = { ...options, lease, accounts, tenures, peers: new Peers({ ...options, lease }) };
+    const shared = { ...options, lease, accounts, ownedTeams, peers: new Peers({ ...options, lease }) };
     const owners = new Owners({ ...shared, load });
     this.parts = options;
     this.lease = lease;
-    this.tenures = tenures;
+    this.ownedTeams = ownedTeams;
     this.sharedAccounts = accounts;
     this.peers = shared.peers;
     this.router = new Router({ ...shared, owners });
@@ -96,7 +96,7 @@ export class FleetMember implements Fleet {
   async changeTerms(account: string, change: (terms: Terms) => Terms): Promise<void> {
     await changeTerms(this.parts, account, change);
     // Now any restore that undoes it is noticed.
-    await beat(this.parts, this.parts.clock.now());
+    await advancePulse(this.parts, this.parts.clock.now());
     await Promise.all([this.sharedAccounts.learn([account]), this.peers.greet([account])]);
     this.parts.teams.noteLimits();
   }

@@ -7,9 +7,9 @@ import { errorLog } from "@lattice/node/internal/keeper";
 import { cacheRoomBytes } from "./cache/cache-room.ts";
 import { collectGarbage, findOrphans } from "./engines/objects.ts";
 import { durabilityWarnings } from "./engines/prepare-engines.ts";
-import { beat, MARK_KEY, readOverview, type Overview } from "./engines/pulse.ts";
+import { advancePulse, MARK_KEY, readOverview, type Overview } from "./engines/pulse.ts";
 import { FleetMember, type MemberPorts } from "./fleet-member.ts";
-import { COLLECTION_MS, HANDOVER_MS, PULSE_MS, TEND_MS, TICK_MS } from "./limits.ts";
+import { COLLECTION_MS, HANDOVER_MS, PULSE_MS, MAINTENANCE_MS, TICK_MS } from "./limits.ts";
 import { Outages } from "./outages.ts";
 import { fleetDisk } from "./owners/fleet-disk.ts";
 
@@ -47,7 +47,7 @@ export class KeeperProcess {
     // Once a team has lost its fence, all its work fails for that one reason.
     const logOfTeams: Log = (level, text, fields) =>
       log?.(
-        this.#member.tenures.get(String(fields?.["team"]))?.hasEnded === true && level === "warn"
+        this.#member.ownedTeams.get(String(fields?.["team"]))?.hasEnded === true && level === "warn"
           ? "debug"
           : level,
         text,
@@ -56,7 +56,10 @@ export class KeeperProcess {
     this.keeper = new Keeper({
       ...options,
       log: logOfTeams,
-      disk: fleetDisk(() => ({ tenures: this.#member.tenures, registry: this.#member.parts.registry }), this),
+      disk: fleetDisk(
+        () => ({ ownedTeams: this.#member.ownedTeams, registry: this.#member.parts.registry }),
+        this,
+      ),
       transport: this.#transportOf(undefined),
       transportOf: (id) => this.#transportOf(id),
       fleet: (parts) => (this.#member = new FleetMember({ ...options, ...parts }, this.#outages)),
@@ -77,13 +80,13 @@ export class KeeperProcess {
   }
 
   fleetFigures(): FleetFigures {
-    const { lease, tenures, router } = this.#member;
+    const { lease, ownedTeams, router } = this.#member;
     return {
-      ...tenures.counts,
+      ...ownedTeams.counts,
       isReady: lease.id !== undefined && this.#closed === undefined,
       outage: this.#outages.first,
       processCount: lease.others.length + 1,
-      ownedCount: tenures.all().length,
+      ownedCount: ownedTeams.all().length,
       forwardedCount: router.forwardedCount,
     };
   }
@@ -111,7 +114,7 @@ export class KeeperProcess {
     await database.query("delete from lattice.processes where expires < now() - interval '1 hour'");
     // A process may have had a wrong clock.
     await database.query("update lattice.teams set tended_ms = 0 where tended_ms > $1", [
-      clock.now() + TEND_MS,
+      clock.now() + MAINTENANCE_MS,
     ]);
   }
 
@@ -123,15 +126,15 @@ export class KeeperProcess {
   /** All that is confirmed is in the engines already, so the clients need not wait until each team has closed. */
   async #close(): Promise<void> {
     const { clock, transport, links } = this.#options;
-    const { lease, tenures } = this.#member;
+    const { lease, ownedTeams } = this.#member;
     for (const cancel of this.#timers.values()) cancel();
     const leaving = transport.close();
     const closing = this.keeper.close();
     await withTimeout({ clock, timeoutMs: HANDOVER_MS }, (over) => Promise.race([closing, nextAbort(over)]));
     const ending = lease.end();
-    tenures.endAll("the process stops");
+    ownedTeams.endAll("the process stops");
     await ending;
-    await Promise.all([leaving, closing, links.close(), tenures.idle()]);
+    await Promise.all([leaving, closing, links.close(), ownedTeams.idle()]);
   }
 
   async #shareQuotas(): Promise<void> {
@@ -150,7 +153,7 @@ export class KeeperProcess {
         from: new Date(this.restored.fromMs).toISOString(),
       });
       // The caches still have those writes, so no member would send them.
-      this.#member.tenures.endAll("the database was restored");
+      this.#member.ownedTeams.endAll("the database was restored");
     }
     try {
       // The key or the route of this process may have failed, while others keep the pulse going.
@@ -159,7 +162,7 @@ export class KeeperProcess {
       const cancel = clock.after(PULSE_MS, () =>
         this.#outages.note("bucket", `${bucket.name} does not answer: check its server`),
       );
-      await (isDue ? beat(this.#options, clock.now()) : bucket.get(MARK_KEY)).finally(cancel);
+      await (isDue ? advancePulse(this.#options, clock.now()) : bucket.get(MARK_KEY)).finally(cancel);
       this.#outages.note("bucket");
     } catch (error) {
       if (LatticeError.from(error).details["engine"] !== "bucket") throw error;
@@ -204,15 +207,15 @@ export class KeeperProcess {
   /** The clients, as the keeper or one of its teams sees them. */
   #transportOf(id: string | undefined): Transport {
     const { transport } = this.#options;
-    const tenure = id && this.#member.tenures.get(id);
+    const owned = id && this.#member.ownedTeams.get(id);
     const addresses = transport.addresses();
     return {
       self: transport.self,
       addresses: () => (this.#closed ? addresses : transport.addresses()),
       handle: (protocol, accept) => this.#member.router.handle(protocol, accept),
       open: (peer, protocol, how) =>
-        tenure
-          ? this.#member.router.open(tenure, { peer: toHex(peer), protocol }, how)
+        owned
+          ? this.#member.router.open(owned, { peer: toHex(peer), protocol }, how)
           : transport.open(peer, protocol, how),
       disconnect: (peer) => transport.disconnect(peer),
       close: async () => {},

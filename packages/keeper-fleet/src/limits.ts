@@ -9,7 +9,7 @@ export const PING_MS = 2_500;
 /** A renewal that takes longer is repeated on another connection. */
 export const RENEWAL_WAIT_MS = 3_000;
 /** How long a channel or a call waits for an owner, and the first pause between its attempts. */
-export const HOLD_MS: number = LEASE_MS + 5_000;
+export const OWNER_WAIT_MS: number = LEASE_MS + 5_000;
 export const RETRY_MS = 50;
 /** How long a process that stops may close its teams in good order, before it releases them as they are. */
 export const HANDOVER_MS = 300;
@@ -42,7 +42,7 @@ export const PART_BYTES: number = 1 << 20;
 export const SNAPSHOT_RETRY_MS = MINUTE_MS;
 
 /** Each team is tended this often, even if no member comes. */
-export const TEND_MS: number = DAY_MS;
+export const MAINTENANCE_MS: number = DAY_MS;
 /** An object stays so long after its last use, so that a restored database finds it. */
 export const RETENTION_MS: number = 7 * DAY_MS;
 export const COLLECTION_MS: number = HOUR_MS;

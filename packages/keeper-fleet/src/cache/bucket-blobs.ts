@@ -2,8 +2,8 @@
 import type { BlobStorage } from "@lattice/files";
 import { raceSignal, type Clock } from "@lattice/model";
 import type { Engines } from "../engines/engines.ts";
-import { SHARED, type Fence } from "../engines/fence.ts";
-import { listing, upload, type StoredObject } from "../engines/objects.ts";
+import { LOCK_TEAM, type Fence } from "../engines/fence.ts";
+import { listUploadsSql, upload, type StoredObject } from "../engines/objects.ts";
 import { RETENTION_MS } from "../limits.ts";
 
 const FREE = "update lattice.objects set delete_ms = $4 from held where delete_ms is null";
@@ -33,7 +33,7 @@ export class BucketBlobs implements BlobStorage {
     const bytes = key === undefined ? undefined : await raceSignal(this.#ports.bucket.get(key), this.#fence);
     if (bytes === undefined && this.#keys.delete(name))
       await this.#fence.run(
-        [SHARED, "update lattice.objects set is_lost = true from held where key = $3"],
+        [LOCK_TEAM, "update lattice.objects set is_lost = true from held where key = $3"],
         [key],
       );
     return bytes;
@@ -43,7 +43,7 @@ export class BucketBlobs implements BlobStorage {
     const place = { team: this.#fence.team, folder: this.#store, name };
     const chunk = await raceSignal(upload(this.#ports.bucket, place, bytes), this.#fence);
     await this.#fence.run(
-      [SHARED, listing("$3"), `${FREE} and (team, folder, name) = ($1, $5, $6)`],
+      [LOCK_TEAM, listUploadsSql("$3"), `${FREE} and (team, folder, name) = ($1, $5, $6)`],
       [JSON.stringify([chunk]), this.#deleteMs, this.#store, name],
     );
     this.#keys.set(name, chunk.key);
@@ -52,13 +52,13 @@ export class BucketBlobs implements BlobStorage {
   async remove(name: string): Promise<void> {
     const key = this.#keys.get(name);
     if (this.#keys.delete(name))
-      await this.#fence.run([SHARED, `${FREE} and key = $3`], [key, this.#deleteMs]);
+      await this.#fence.run([LOCK_TEAM, `${FREE} and key = $3`], [key, this.#deleteMs]);
   }
 
   removeAll(): Promise<void> {
     return this.#fence.run(
       [
-        SHARED,
+        LOCK_TEAM,
         `${FREE} and team = $1 and folder = $3`,
         "delete from lattice.file_notes using held where team = $1 and store = $3",
       ],
@@ -84,7 +84,7 @@ export class BucketBlobs implements BlobStorage {
   writeNotes(text: string): Promise<void> {
     return this.#fence.run(
       [
-        SHARED,
+        LOCK_TEAM,
         "insert into lattice.file_notes select id, $3, $4 from held on conflict (team, store) do update set notes = $4",
       ],
       [this.#store, text],

@@ -7,7 +7,7 @@ import { LatticeError, sha256, sizeText, toHex, type Clock, type Log } from "@la
 import { errorLog } from "@lattice/node/internal/keeper";
 import pLimit, { type LimitFunction } from "p-limit";
 import type { Engines } from "../engines/engines.ts";
-import { SHARED, type Fence } from "../engines/fence.ts";
+import { LOCK_TEAM, type Fence } from "../engines/fence.ts";
 import { barsKeyOf, chunksOf, collectGarbage } from "../engines/objects.ts";
 import type { Commit } from "../frames/frame-log.ts";
 import { loadTeam, readHead, type Head } from "../frames/load-team.ts";
@@ -109,7 +109,7 @@ export class StoredTeam {
     this.#checked = undefined;
     if (lost.length + found.length > 0)
       await this.#fence.run(
-        [SHARED, "update lattice.objects set is_lost = key = any($3) from held where key = any($4)"],
+        [LOCK_TEAM, "update lattice.objects set is_lost = key = any($3) from held where key = any($4)"],
         [lost, [...lost, ...found]],
       );
     return this.#linesOf(lost);

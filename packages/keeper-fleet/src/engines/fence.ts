@@ -6,7 +6,7 @@
 import { LatticeError } from "@lattice/model";
 import type { Database } from "./engines.ts";
 
-export const SHARED = "select id from lattice.teams where id = $1 and epoch = $2 for share";
+export const LOCK_TEAM = "select id from lattice.teams where id = $1 and epoch = $2 for share";
 
 export class Fence {
   readonly team: string;

@@ -6,7 +6,7 @@
  */
 import { randomUUID } from "node:crypto";
 import pLimit from "p-limit";
-import { COLLECTION_MS, RETENTION_MS, TEND_MS, TRANSFERS_AT_ONCE_MAX } from "../limits.ts";
+import { COLLECTION_MS, RETENTION_MS, MAINTENANCE_MS, TRANSFERS_AT_ONCE_MAX } from "../limits.ts";
 import { pagesOf, type Bucket, type Database, type Engines } from "./engines.ts";
 
 export const SNAPSHOT_FOLDER = "snapshot";
@@ -32,7 +32,7 @@ export async function upload(
 }
 
 /** A part of a fenced statement, which lists the uploads in a parameter of JSON. */
-export function listing(parameter: `$${number}`): string {
+export function listUploadsSql(parameter: `$${number}`): string {
   return `insert into lattice.objects select o.* from held, json_populate_recordset(null::lattice.objects, ${parameter}) o
     on conflict (key) do update set folder = excluded.folder, name = excluded.name, bytes = excluded.bytes, delete_ms = null`;
 }
@@ -75,7 +75,7 @@ export async function findOrphans({ database, bucket }: Engines, nowMs: number):
   const due = await database.query(
     "update lattice.keeper set listed_ms = $3 where abs(listed_ms - $1) >= $2 returning 1",
     // After an interruption, it is due again in a day.
-    [nowMs, RETENTION_MS, nowMs - RETENTION_MS + TEND_MS],
+    [nowMs, RETENTION_MS, nowMs - RETENTION_MS + MAINTENANCE_MS],
   );
   if (due.length === 0) return;
   for await (const keys of pagesOf(bucket, "teams/"))

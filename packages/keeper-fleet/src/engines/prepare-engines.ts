@@ -2,7 +2,7 @@
 import { LatticeError } from "@lattice/model";
 import { RETENTION_MS } from "../limits.ts";
 import { getJson, putJson, type Database, type Engines } from "./engines.ts";
-import { beat, MARK_KEY, type Mark } from "./pulse.ts";
+import { advancePulse, MARK_KEY, type Mark } from "./pulse.ts";
 import { CREATE_SCHEMA, SCHEMA_VERSION } from "./schema.ts";
 
 /** In hex. */
@@ -29,11 +29,11 @@ export async function findKeeper({ database, bucket }: Engines): Promise<KnownKe
     (await database.query("select from lattice.objects where key = $1", [used])).length > 0;
   if (mark === undefined && before !== undefined && (await isListed())) return known;
   if (mark === undefined && before !== undefined && before.pulse > 0)
-    throw misfit(
+    throw mismatch(
       `${bucket.name} does not belong to ${database.name}: give the bucket that this keeper had before, or a full copy of it`,
     );
   if (mark === undefined ? used !== undefined : mark.id !== known?.id)
-    throw misfit(
+    throw mismatch(
       `${bucket.name} has data that ${database.name} does not know: give a database and a bucket that belong together, or two empty ones`,
     );
   return known;
@@ -46,11 +46,11 @@ export async function prepareEngines(engines: Engines, keys: PublicKeys, nowMs: 
   if (known.identity !== keys.identity || (known.tokenKey !== keys.tokenKey && known.processCount > 0))
     throw otherKeys(database);
   if (known.retiredTokenKeys.includes(keys.tokenKey))
-    throw misfit("this token.key was replaced, and may have leaked: copy the new one from another process");
+    throw mismatch("this token.key was replaced, and may have leaked: copy the new one from another process");
   const mark = await getJson<Mark>(bucket, MARK_KEY);
   if (mark === undefined) await putJson(bucket, MARK_KEY, { id: known.id, pulse: 0, pulseMs: 0 });
   const isTooOld = mark !== undefined && known.pulse > 0 && mark.pulseMs - known.pulseMs > RETENTION_MS;
-  await beat(engines, nowMs);
+  await advancePulse(engines, nowMs);
   await database.query(
     "update lattice.keeper set token_key = $1, retired_token_keys = retired_token_keys || token_key where token_key <> $1",
     [keys.tokenKey],
@@ -65,7 +65,7 @@ export async function prepareEngines(engines: Engines, keys: PublicKeys, nowMs: 
 }
 
 export function otherKeys({ name }: Database): LatticeError {
-  return misfit(
+  return mismatch(
     `this data directory lacks one or both keys of the keeper in ${name}: copy keeper.key and token.key from another of its processes into an empty one`,
   );
 }
@@ -86,7 +86,7 @@ async function readKeeper(database: Database): Promise<KnownKeeper | undefined> 
     "select version from lattice.keeper",
   );
   if (version !== SCHEMA_VERSION)
-    throw misfit(
+    throw mismatch(
       `${database.name} has schema version ${version}, and this release knows only ${SCHEMA_VERSION}: update Lattice`,
     );
   const [known] = await database.query<KnownKeeper>(
@@ -110,6 +110,6 @@ export async function durabilityWarnings(database: Database): Promise<string[]> 
   ];
 }
 
-function misfit(text: string): LatticeError {
+function mismatch(text: string): LatticeError {
   return new LatticeError("failed-precondition", text);
 }

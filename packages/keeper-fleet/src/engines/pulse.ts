@@ -29,7 +29,7 @@ export async function readOverview(database: Database): Promise<Overview> {
   )[0]!;
 }
 
-export async function beat(engines: Engines, nowMs: number): Promise<void> {
+export async function advancePulse(engines: Engines, nowMs: number): Promise<void> {
   const { database, bucket } = engines;
   const before = await getJson<Mark>(bucket, MARK_KEY);
   if (before === undefined)

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Bucket } from "../engines/engines.ts";
 import type { Fence } from "../engines/fence.ts";
-import { listing, SNAPSHOT_FOLDER, upload, type StoredObject } from "../engines/objects.ts";
+import { listUploadsSql, SNAPSHOT_FOLDER, upload, type StoredObject } from "../engines/objects.ts";
 import { RETENTION_MS } from "../limits.ts";
 import type { Head } from "./load-team.ts";
 import { TeamDatabases } from "./team-databases.ts";
@@ -13,7 +13,7 @@ const SWITCH = [
    where id = $1 and epoch = $2 and seq >= $3 returning id`,
   "delete from lattice.frames using held where team = $1 and seq <= $3",
   "update lattice.objects set delete_ms = $7 from held where key = any($6)",
-  listing("$8"),
+  listUploadsSql("$8"),
 ];
 
 interface SnapshotOptions {

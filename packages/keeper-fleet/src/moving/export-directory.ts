@@ -9,7 +9,7 @@ import { syncInBackground } from "@lattice/storage";
 import pLimit from "p-limit";
 import { getJson } from "../engines/engines.ts";
 import { barsKeyOf, chunksOf } from "../engines/objects.ts";
-import { beat, readOverview } from "../engines/pulse.ts";
+import { advancePulse, readOverview } from "../engines/pulse.ts";
 import { recordsOf } from "../engines/records.ts";
 import { allTerms } from "../engines/terms.ts";
 import { loadTeam, readHead } from "../frames/load-team.ts";
@@ -25,7 +25,7 @@ export async function exportDirectory(
   const { database, bucket, clock, isBackup } = ports;
   const disk = new KeeperDirectory({ directory: target, random: systemRandom });
   // The database may have been restored since a process last ran.
-  await beat(ports, clock.now());
+  await advancePulse(ports, clock.now());
   const { restored } = await readOverview(database);
   if (isBackup) await writeSealed(join(target, BACKUP_FILE), { fromMs: clock.now() });
   else if (restored !== null) await writeSealed(join(target, RESTORED_FILE), restored);

@@ -19,9 +19,9 @@ import { copyLmdbStorage } from "@lattice/storage";
 import pLimit from "p-limit";
 import { BucketBlobs } from "../cache/bucket-blobs.ts";
 import { putJson } from "../engines/engines.ts";
-import { Fence, SHARED } from "../engines/fence.ts";
+import { Fence, LOCK_TEAM } from "../engines/fence.ts";
 import { barsKeyOf } from "../engines/objects.ts";
-import { recordOf, rowOf, SAVE_RECORD } from "../engines/records.ts";
+import { recordOf, recordRowOf, SAVE_RECORD } from "../engines/records.ts";
 import { changeTerms } from "../engines/terms.ts";
 import { readHead } from "../frames/load-team.ts";
 import { withScratch, writeSnapshot } from "../frames/snapshots.ts";
@@ -89,7 +89,7 @@ async function importTeam(source: string, record: TeamRecord, ports: MovePorts):
     });
   });
   await putJson(bucket, barsKeyOf(team), readSealed(join(source, BARS_FILE)).value?.["items"] ?? []);
-  await fence.run([SHARED, SAVE_RECORD], [rowOf(record)]);
+  await fence.run([LOCK_TEAM, SAVE_RECORD], [recordRowOf(record)]);
   return true;
 }
 

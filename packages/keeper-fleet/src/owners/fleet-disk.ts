@@ -2,21 +2,21 @@
 import type { KeeperDisk } from "@lattice/keeper";
 import type { Registry } from "@lattice/keeper/internal";
 import { LatticeError } from "@lattice/model";
-import type { Tenure } from "./tenure.ts";
-import type { Tenures } from "./tenures.ts";
+import type { OwnedTeam } from "./owned-team.ts";
+import type { OwnedTeams } from "./owned-teams.ts";
 
 /** `parts` is called only after the keeper is constructed. */
 export function fleetDisk(
-  parts: () => { readonly tenures: Tenures; readonly registry: Registry },
+  parts: () => { readonly ownedTeams: OwnedTeams; readonly registry: Registry },
   state: Pick<KeeperDisk, "freeBytes" | "restored">,
 ): KeeperDisk {
-  const find = (id: string): Tenure | undefined => parts().tenures.get(id);
-  const held = (id: string): Tenure => {
-    const tenure = find(id);
-    tenure?.fence.signal.throwIfAborted();
-    if (tenure === undefined)
+  const find = (id: string): OwnedTeam | undefined => parts().ownedTeams.get(id);
+  const held = (id: string): OwnedTeam => {
+    const owned = find(id);
+    owned?.fence.signal.throwIfAborted();
+    if (owned === undefined)
       throw new LatticeError("unavailable", "the team moves to another process: try again");
-    return tenure;
+    return owned;
   };
   return {
     // The registry gets records and terms when a team is taken.

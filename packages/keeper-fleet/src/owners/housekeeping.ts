@@ -3,15 +3,15 @@ import type { ProcessParts } from "@lattice/keeper/internal";
 import type { Clock, Log } from "@lattice/model";
 import { errorLog } from "@lattice/node/internal/keeper";
 import type { Database } from "../engines/engines.ts";
-import { CACHE_KEEP_MS, CACHE_ROOM_BYTES, QUOTA_TOLERANCE, TEND_MS } from "../limits.ts";
+import { CACHE_KEEP_MS, CACHE_ROOM_BYTES, QUOTA_TOLERANCE, MAINTENANCE_MS } from "../limits.ts";
 import type { Outages } from "../outages.ts";
 import type { Lease } from "./lease.ts";
-import type { Tenure } from "./tenure.ts";
-import type { Tenures } from "./tenures.ts";
+import type { OwnedTeam } from "./owned-team.ts";
+import type { OwnedTeams } from "./owned-teams.ts";
 
 interface HousekeepingOptions extends ProcessParts {
   readonly database: Database;
-  readonly tenures: Tenures;
+  readonly ownedTeams: OwnedTeams;
   readonly lease: Lease;
   readonly outages: Outages;
   readonly load: () => number;
@@ -28,8 +28,8 @@ export class Housekeeping {
 
   /** Saves the records of open teams whose size matters to other processes. */
   async reportSizes(): Promise<void> {
-    const { registry, teams, tenures } = this.#options;
-    for (const { fence, saved } of tenures.all()) {
+    const { registry, teams, ownedTeams } = this.#options;
+    for (const { fence, saved } of ownedTeams.all()) {
       const record = registry.get(fence.team);
       if (record === undefined || saved === undefined || teams.isBusy(record.id)) continue;
       if (
@@ -42,13 +42,13 @@ export class Housekeeping {
 
   /** Releases the teams that are idle, and those that only another process can serve. */
   release(): void {
-    const { registry, teams, tenures, lease, clock, load, outages } = this.#options;
+    const { registry, teams, ownedTeams, lease, clock, load, outages } = this.#options;
     // By then, the others would have reported an outage that they share.
     const isUnfit = teams.diskRoomBytes <= 0 || outages.countOf("bucket") > 3;
     if (isUnfit && lease.others.some((other) => other.load < 1))
-      return tenures.endAll("this process lacks its disk or the bucket");
+      return ownedTeams.endAll("this process lacks its disk or the bucket");
     const keepMs = load() >= 1 || teams.diskRoomBytes < CACHE_ROOM_BYTES ? 0 : CACHE_KEEP_MS;
-    for (const { fence, cache, isPinned, usedMs } of tenures.all()) {
+    for (const { fence, cache, isPinned, usedMs } of ownedTeams.all()) {
       const id = fence.team;
       const isIdle = !isPinned && !teams.open.has(id) && !teams.isBusy(id);
       if (cache.isGone) fence.end("its cache was deleted");
@@ -58,25 +58,25 @@ export class Housekeeping {
 
   /** Yields the teams that this process owns, and then takes those that nobody has tended for a day. Never throws. */
   async *dueTeams(): AsyncIterable<string> {
-    const { tenures, teams, log } = this.#options;
-    for (const tenure of tenures.all()) {
-      using _ = tenure.pin();
-      if (!tenure.hasEnded) yield tenure.fence.team;
+    const { ownedTeams, teams, log } = this.#options;
+    for (const owned of ownedTeams.all()) {
+      using _ = owned.pin();
+      if (!owned.hasEnded) yield owned.fence.team;
     }
-    const next = (): Promise<Tenure | undefined> =>
+    const next = (): Promise<OwnedTeam | undefined> =>
       this.#takeDue().catch(errorLog(log)("find a team to tend"));
-    for (let tenure; (tenure = await next());) {
-      using _ = tenure.pin();
+    for (let owned; (owned = await next());) {
+      using _ = owned.pin();
       // Its owner has died, so only an opening shows what it has to delete.
-      if (tenure.saved?.isOpen === true)
-        await teams.reach(tenure.fence.team).catch(errorLog(log)("open a team"));
-      yield tenure.fence.team;
-      await tenure.stored.compact();
+      if (owned.saved?.isOpen === true)
+        await teams.reach(owned.fence.team).catch(errorLog(log)("open a team"));
+      yield owned.fence.team;
+      await owned.stored.compact();
     }
   }
 
-  async #takeDue(): Promise<Tenure | undefined> {
-    const { database, tenures, load, lease, clock } = this.#options;
+  async #takeDue(): Promise<OwnedTeam | undefined> {
+    const { database, ownedTeams, load, lease, clock } = this.#options;
     while (lease.id !== undefined && load() < 1) {
       const [due] = await database.query<{ id: string }>(
         `update lattice.teams set tended_ms = $2 where id = (
@@ -85,10 +85,10 @@ export class Housekeeping {
              and (owner = $1 or not exists (select from lattice.processes p where p.id = owner and expires > now()))
            order by tended_ms limit 1 for update skip locked)
          returning id`,
-        [lease.id, clock.now(), TEND_MS],
+        [lease.id, clock.now(), MAINTENANCE_MS],
       );
-      const tenure = due && (await tenures.take(due.id));
-      if (due === undefined || tenure !== undefined) return tenure;
+      const owned = due && (await ownedTeams.take(due.id));
+      if (due === undefined || owned !== undefined) return owned;
     }
     return undefined;
   }

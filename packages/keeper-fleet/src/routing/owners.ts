@@ -7,15 +7,15 @@ import {
   type ProcessParts,
 } from "@lattice/keeper/internal";
 import { fromHex, LatticeError, steadyNow, type Clock } from "@lattice/model";
-import { HOLD_MS, RETRY_MS } from "../limits.ts";
+import { OWNER_WAIT_MS, RETRY_MS } from "../limits.ts";
 import type { Lease, Process } from "../owners/lease.ts";
 import type { SharedAccounts } from "../owners/shared-accounts.ts";
-import type { Tenure } from "../owners/tenure.ts";
-import type { Tenures } from "../owners/tenures.ts";
+import type { OwnedTeam } from "../owners/owned-team.ts";
+import type { OwnedTeams } from "../owners/owned-teams.ts";
 import type { Peers } from "./peers.ts";
 
 interface OwnersOptions extends ProcessParts {
-  readonly tenures: Tenures;
+  readonly ownedTeams: OwnedTeams;
   readonly accounts: SharedAccounts;
   readonly peers: Peers;
   readonly lease: Lease;
@@ -26,15 +26,15 @@ interface OwnersOptions extends ProcessParts {
 /** Undefined if the team has moved meanwhile, so that the work is tried again. */
 type Attempt<Result> = Promise<{ readonly result: Result } | undefined>;
 
-export interface Errand<Result> {
+export interface TeamTask<Result> {
   readonly by: "team" | "store";
   readonly hash: string;
   /** If none of these may open the team, it counts as unknown. Otherwise strangers could make processes load teams. */
   readonly passes?: readonly Uint8Array[] | undefined;
   readonly creates?: boolean;
   readonly isWanted?: () => boolean;
-  /** Without a tenure, there is no such team. */
-  here(tenure: Tenure | undefined): Attempt<Result>;
+  /** Without a owned, there is no such team. */
+  here(owned: OwnedTeam | undefined): Attempt<Result>;
   there(owner: Process, team: string): Attempt<Result>;
 }
 
@@ -51,7 +51,7 @@ export class Owners {
       hash: request.id,
       passes: "peer" in request ? [fromHex(request.peer)!] : undefined,
       creates: name === "add",
-      here: (tenure) => this.callHere(name, request, tenure),
+      here: (owned) => this.callHere(name, request, owned),
       there: (owner) => this.#options.peers.ask(owner, { kind: "call", name, request }),
     });
   }
@@ -60,31 +60,31 @@ export class Owners {
   async callHere<Name extends CallName>(
     name: Name,
     request: CallRequest<Name>,
-    tenure: Tenure | undefined,
+    owned: OwnedTeam | undefined,
   ): Attempt<CallResult<Name>> {
     const { calls, teams, accounts, clock } = this.#options;
-    using _ = tenure?.pin();
+    using _ = owned?.pin();
     if (name === "add") await accounts.learn([(request as CallRequest<"add">).grant.account]);
-    if (tenure?.hasEnded === true) return undefined;
-    if (tenure !== undefined && name === "add") tenure.usedMs = clock.now();
+    if (owned?.hasEnded === true) return undefined;
+    if (owned !== undefined && name === "add") owned.usedMs = clock.now();
     const [outcome] = await Promise.allSettled([calls[name](request)]);
     await teams.inTurn(request.id, async () => {});
-    if (tenure?.fence.fault !== undefined) return undefined;
+    if (owned?.fence.fault !== undefined) return undefined;
     if (outcome.status === "fulfilled") return { result: outcome.value };
-    // Adding a team that is on trial drops it first, which ends its tenure.
-    if (outcome.reason === tenure?.fence.signal.reason) return undefined;
+    // Adding a team that is on trial drops it first, which ends its owned.
+    if (outcome.reason === owned?.fence.signal.reason) return undefined;
     throw LatticeError.from(outcome.reason);
   }
 
   /** While the owner is dead, this waits for the end of its lease. A client that was turned away would wait longer each time. */
-  async run<Result>(errand: Errand<Result>): Promise<Result> {
+  async run<Result>(task: TeamTask<Result>): Promise<Result> {
     const { clock, lease, teams } = this.#options;
-    const endMs = steadyNow(clock) + HOLD_MS;
+    const endMs = steadyNow(clock) + OWNER_WAIT_MS;
     for (let pauseMs = RETRY_MS; lease.id !== undefined && !teams.signal.aborted; pauseMs *= 2) {
-      const { done, freeMs = 0 } = await this.#attempt(errand);
+      const { done, freeMs = 0 } = await this.#attempt(task);
       if (done !== undefined) return done.result;
       const nowMs = steadyNow(clock);
-      if (nowMs >= endMs || errand.isWanted?.() === false) break;
+      if (nowMs >= endMs || task.isWanted?.() === false) break;
       await new Promise<void>((resolve) =>
         clock.after(Math.min(pauseMs, Math.max(0, freeMs - nowMs) + RETRY_MS), resolve),
       );
@@ -94,19 +94,19 @@ export class Owners {
 
   /** `freeMs` is when the owner's lease ends. */
   async #attempt<Result>(
-    errand: Errand<Result>,
+    task: TeamTask<Result>,
   ): Promise<{ done: Awaited<Attempt<Result>>; freeMs?: number }> {
-    const { registry, tenures, peers, lease, load, clock } = this.#options;
-    const { by, hash, passes, creates } = errand;
-    const own = tenures.held(by === "team" ? hash : (registry.ofStore(hash)?.id ?? ""));
-    if (own !== undefined) return { done: await errand.here(own) };
-    const { id = hash, record, owner } = (await tenures.locate(by, hash)) ?? {};
+    const { registry, ownedTeams, peers, lease, load, clock } = this.#options;
+    const { by, hash, passes, creates } = task;
+    const own = ownedTeams.held(by === "team" ? hash : (registry.ofStore(hash)?.id ?? ""));
+    if (own !== undefined) return { done: await task.here(own) };
+    const { id = hash, record, owner } = (await ownedTeams.locate(by, hash)) ?? {};
     if (!creates && (!record || (passes && !mayOpen(record, passes))))
-      return { done: await errand.here(undefined) };
+      return { done: await task.here(undefined) };
     const other = owner ?? (load() >= 1 ? peers.roomiest : undefined);
     const freeMs = steadyNow(clock) + (owner?.leftMs ?? 0);
-    if (other !== undefined && other.id !== lease.id) return { done: await errand.there(other, id), freeMs };
-    const taken = await tenures.take(id, { creates });
-    return { done: taken && (await errand.here(taken)) };
+    if (other !== undefined && other.id !== lease.id) return { done: await task.there(other, id), freeMs };
+    const taken = await ownedTeams.take(id, { creates });
+    return { done: taken && (await task.here(taken)) };
   }
 }

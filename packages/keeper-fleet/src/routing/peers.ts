@@ -1,9 +1,9 @@
 /** Sends requests to the other processes, and notices those that have a lease but do not answer. Service. */
 import { LatticeError, steadyNow, type Clock } from "@lattice/model";
 import type { Channel } from "@lattice/net";
-import { HOLD_MS } from "../limits.ts";
+import { OWNER_WAIT_MS } from "../limits.ts";
 import type { Lease, Process } from "../owners/lease.ts";
-import type { Entrance } from "../owners/tenure.ts";
+import type { Entrance } from "../owners/owned-team.ts";
 import type { Links } from "./links.ts";
 import { readJson, sendJson, type Answer, type Request } from "./requests.ts";
 
@@ -25,7 +25,9 @@ export class Peers {
   /** One that cannot have died, because it has been silent for longer than its lease would have lasted. */
   get unreachable(): Process | undefined {
     const { lease, clock } = this.#options;
-    return lease.others.find(({ id }) => steadyNow(clock) - (this.#silentMs.get(id) ?? Infinity) > HOLD_MS);
+    return lease.others.find(
+      ({ id }) => steadyNow(clock) - (this.#silentMs.get(id) ?? Infinity) > OWNER_WAIT_MS,
+    );
   }
 
   /** The one with the most room, if any has some. */

@@ -8,7 +8,7 @@ import { LatticeError, type Clock, type ErrorCode } from "@lattice/model";
 import { continueChannel, type Channel, type Route } from "@lattice/net";
 import { hangUp } from "@lattice/node/internal/keeper";
 import { LINGER_MS } from "../limits.ts";
-import type { Entrance } from "../owners/tenure.ts";
+import type { Entrance } from "../owners/owned-team.ts";
 
 /** The sender vouches for the key, which is in hex. */
 export interface Client {

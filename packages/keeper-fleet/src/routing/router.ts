@@ -19,16 +19,16 @@ import {
 } from "@lattice/net";
 import { RELAY_SEARCHES_MAX } from "../limits.ts";
 import type { Lease, Process } from "../owners/lease.ts";
-import type { Entrance, Tenure } from "../owners/tenure.ts";
-import type { Tenures } from "../owners/tenures.ts";
-import type { Errand, Owners } from "./owners.ts";
+import type { Entrance, OwnedTeam } from "../owners/owned-team.ts";
+import type { OwnedTeams } from "../owners/owned-teams.ts";
+import type { TeamTask, Owners } from "./owners.ts";
 import type { Peers } from "./peers.ts";
 import { splice, type Client } from "./requests.ts";
 
 interface RouterOptions extends ProcessParts {
   /** The one that clients connect to. */
   readonly transport: Transport;
-  readonly tenures: Tenures;
+  readonly ownedTeams: OwnedTeams;
   readonly owners: Owners;
   readonly peers: Peers;
   readonly lease: Lease;
@@ -60,10 +60,10 @@ export class Router {
   }
 
   /** Gives a channel to the keeper of this process. */
-  deliver(channel: Channel, tenure?: Tenure, entrance?: Entrance): void {
-    tenure?.adopt(channel, entrance);
-    if (tenure !== undefined) tenure.usedMs = this.#options.clock.now();
-    if (tenure?.hasEnded !== true) acceptChannel(this.#handlers.get(channel.protocol)!, channel);
+  deliver(channel: Channel, owned?: OwnedTeam, entrance?: Entrance): void {
+    owned?.adopt(channel, entrance);
+    if (owned !== undefined) owned.usedMs = this.#options.clock.now();
+    if (owned?.hasEnded !== true) acceptChannel(this.#handlers.get(channel.protocol)!, channel);
   }
 
   /** Resolves when the channel has ended. */
@@ -76,17 +76,17 @@ export class Router {
   }
 
   /** Opens a channel from a team to a client, through its entrance. */
-  async open(tenure: Tenure, client: Client, options: OpenOptions = {}): Promise<Channel> {
+  async open(owned: OwnedTeam, client: Client, options: OpenOptions = {}): Promise<Channel> {
     const { transport } = this.#options;
-    tenure.fence.signal.throwIfAborted();
-    const entrance = tenure.entranceOf(client.peer);
+    owned.fence.signal.throwIfAborted();
+    const entrance = owned.entranceOf(client.peer);
     const channel = await (entrance === undefined
       ? transport.open(fromHex(client.peer) as PubKey, client.protocol, options)
       : raceSignal(this.#openThrough(entrance, client), {
-          signal: options.signal ?? tenure.fence.signal,
+          signal: options.signal ?? owned.fence.signal,
           discard: (late) => late.abort(),
         }));
-    tenure.adopt(channel, entrance);
+    owned.adopt(channel, entrance);
     return channel;
   }
 
@@ -107,7 +107,7 @@ export class Router {
     await owners.run<void>({
       ...target,
       isWanted: () => !channel.closed,
-      here: async (tenure) => ({ result: this.deliver(channel, tenure) }),
+      here: async (owned) => ({ result: this.deliver(channel, owned) }),
       there: (owner, team) => this.#offer(channel, owner, team),
     });
   }
@@ -115,7 +115,7 @@ export class Router {
   async #targetOf(
     channel: Channel,
     first: Uint8Array,
-  ): Promise<Pick<Errand<void>, "by" | "hash" | "passes"> | undefined> {
+  ): Promise<Pick<TeamTask<void>, "by" | "hash" | "passes"> | undefined> {
     if (channel.protocol === RELAY_PROTOCOL) {
       const hash =
         this.relayingTeam(channel.peer, first) ?? (await this.#findRelay(toHex(channel.peer), first));

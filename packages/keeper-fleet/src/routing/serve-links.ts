@@ -4,7 +4,7 @@ import { fromHex, LatticeError, type PubKey } from "@lattice/model";
 import type { Channel, Transport } from "@lattice/net";
 import type { Lease } from "../owners/lease.ts";
 import type { SharedAccounts } from "../owners/shared-accounts.ts";
-import type { Tenures } from "../owners/tenures.ts";
+import type { OwnedTeams } from "../owners/owned-teams.ts";
 import type { Links } from "./links.ts";
 import type { Owners } from "./owners.ts";
 import { errorAnswer, readJson, sendJson, type Answer, type Envelope } from "./requests.ts";
@@ -14,7 +14,7 @@ interface Parts extends ProcessParts {
   readonly transport: Transport;
   readonly links: Links;
   readonly lease: Lease;
-  readonly tenures: Tenures;
+  readonly ownedTeams: OwnedTeams;
   readonly accounts: SharedAccounts;
   readonly owners: Owners;
   readonly router: Router;
@@ -42,20 +42,20 @@ async function serve(link: Channel, parts: Parts): Promise<void> {
 
 async function reply(
   request: Envelope,
-  { transport, tenures, teams, accounts, owners, router }: Parts,
+  { transport, ownedTeams, teams, accounts, owners, router }: Parts,
 ): Promise<Reply> {
   switch (request.kind) {
     case "serve": {
-      const tenure = teams.signal.aborted ? undefined : await tenures.take(request.team);
-      return tenure
-        ? { use: (rest) => router.deliver(asClient(rest, request.client), tenure, request.from) }
+      const owned = teams.signal.aborted ? undefined : await ownedTeams.take(request.team);
+      return owned
+        ? { use: (rest) => router.deliver(asClient(rest, request.client), owned, request.from) }
         : MOVED;
     }
     case "call": {
-      const tenure = teams.signal.aborted
+      const owned = teams.signal.aborted
         ? undefined
-        : await tenures.take(request.request.id, { creates: request.name === "add" });
-      return (tenure && (await owners.callHere(request.name, request.request, tenure))) ?? MOVED;
+        : await ownedTeams.take(request.request.id, { creates: request.name === "add" });
+      return (owned && (await owners.callHere(request.name, request.request, owned))) ?? MOVED;
     }
     case "relay":
       return { result: router.relayingTeam(fromHex(request.peer) as PubKey, fromHex(request.first)!) };

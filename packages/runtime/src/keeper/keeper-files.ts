@@ -27,7 +27,7 @@ export function writeAddress(directory: string, address: KeeperAddress): Promise
 }
 
 /** Returns one line if it had to. */
-export async function mendAddress(directory: string, address: KeeperAddress): Promise<string[]> {
+export async function repairAddress(directory: string, address: KeeperAddress): Promise<string[]> {
   const path = join(directory, ADDRESS_FILE);
   if (existsSync(path) && readFileSync(path, "utf8") === textOf(address)) return [];
   await writeAddress(directory, address);

@@ -15,7 +15,7 @@ export interface KeeperKeys {
 
 /** Makes them in a new directory. Throws rather than let a keeper start as another. */
 export function loadKeys(directory: string, warnings: Reason[]): KeeperKeys {
-  warnings.push(...mendKeys(directory));
+  warnings.push(...repairKeys(directory));
   const [seed, tokenSeed] = [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE].map((name) =>
     loadIdentitySeed(join(directory, name)),
   );
@@ -28,7 +28,7 @@ export function loadKeys(directory: string, warnings: Reason[]): KeeperKeys {
 }
 
 /** Returns one line for each key that it has restored. Throws if the identity is lost. */
-export function mendKeys(directory: string): string[] {
+export function repairKeys(directory: string): string[] {
   const sealed = readSealed(join(directory, KEYS_FILE)).value as Record<string, string> | undefined;
   const path = join(directory, KEEPER_IDENTITY_FILE);
   if (sealed === undefined && !isOwnKey(directory, readIdentitySeed(path)))

@@ -13,11 +13,11 @@ import {
 import type { KeeperFigures } from "@lattice/keeper";
 import { LatticeError, systemErrorName } from "@lattice/model";
 import { VERSION } from "../version.ts";
-import type { Housed } from "./home.ts";
+import type { Backend } from "./backend.ts";
 import type { KeeperLoad } from "./load/keeper-load.ts";
 
 export async function serveKeeperMetrics(
-  keeper: Housed,
+  keeper: Backend,
   { host = "127.0.0.1", port, load }: { host?: string; port: number; load: KeeperLoad },
 ): Promise<{ url: string; close(): void }> {
   const ofProcess = new ProcessMetrics();

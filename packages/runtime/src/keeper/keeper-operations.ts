@@ -9,8 +9,8 @@ import {
   type TeamProblem,
 } from "@lattice/keeper";
 import { checkOptions, equalBytes, LatticeError } from "@lattice/model";
-import type { Housed } from "./home.ts";
-import { mendAddress } from "./keeper-files.ts";
+import type { Backend } from "./backend.ts";
+import { repairAddress } from "./keeper-files.ts";
 import { keptTeamOf, type KeptTeam } from "./keeper-teams.ts";
 import { assertAccountName, checkedLimits } from "./keeper-token.ts";
 import { verifyOwnFiles } from "./own-files.ts";
@@ -37,10 +37,10 @@ export interface KeeperOperations {
 }
 
 export function operationsOf(
-  housed: Housed,
+  backend: Backend,
   { address, directory }: { address: KeeperAddress; directory: string },
 ): KeeperOperations {
-  const { keeper } = housed;
+  const { keeper } = backend;
   const { operator } = keeper;
   return {
     accounts: () => operator.accounts(),
@@ -68,10 +68,10 @@ export function operationsOf(
       return revoked.account;
     },
     verify: async () => [
-      ...(await mendAddress(directory, address)).map((text) => ({ team: "", text })),
+      ...(await repairAddress(directory, address)).map((text) => ({ team: "", text })),
       ...(await verifyOwnFiles(directory)),
       ...(await keeper.verify()),
     ],
-    backUp: () => housed.backUp(),
+    backUp: () => backend.backUp(),
   };
 }

@@ -25,9 +25,9 @@ import { openLibp2pTransport, parseEndpoint, type ListenAddress, type Transport 
 import type { NetworkOptions } from "../network/open-transport.ts";
 import { OpenedParts } from "../opened-parts.ts";
 import { VERSION } from "../version.ts";
-import { directoryHome } from "./directory-home.ts";
+import { directoryBackend } from "./directory-backend.ts";
 import type { FleetOptions } from "./fleet/fleet-options.ts";
-import type { Home, HomeOptions } from "./home.ts";
+import type { StartBackend, BackendOptions } from "./backend.ts";
 import { KeeperLoad } from "./load/keeper-load.ts";
 import { WITHOUT_QUIC } from "../network/port-warnings.ts";
 import { serveControl } from "./keeper-control.ts";
@@ -36,7 +36,7 @@ import { loadKeys, sealKeys } from "./keeper-keys.ts";
 import { serveKeeperMetrics } from "./keeper-metrics.ts";
 import { operationsOf, type KeeperOperations } from "./keeper-operations.ts";
 import { checkedLimits } from "./keeper-token.ts";
-import { mendSealedFiles } from "./own-files.ts";
+import { repairSealedFiles } from "./own-files.ts";
 
 export interface OpenKeeperOptions extends Pick<NetworkOptions, "announce" | "relayQuotaBytes"> {
   /** Created if it does not exist. */
@@ -92,9 +92,14 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
     const lock = lockKeeperDirectory(directory);
     opened.add(() => lock.release());
     const warnings: Reason[] = [];
-    const home = await homeOf(options, { directory, opened, warnings, keepDirectory: () => lock.keep() });
+    const startBackend = await checkBackend(options, {
+      directory,
+      opened,
+      warnings,
+      keepDirectory: () => lock.keep(),
+    });
     const keys = loadKeys(directory, warnings);
-    warnings.push(...(await mendSealedFiles(directory)));
+    warnings.push(...(await repairSealedFiles(directory)));
     const { seed, tokenSeed } = keys;
     const load = new KeeperLoad(options);
     const transport = await listen(seed, { ...options, load }, warnings);
@@ -106,13 +111,13 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
       tokenKey: signerFromSeed(tokenSeed).publicKey,
       allowList,
     };
-    const housed = await home(
+    const backend = await startBackend(
       { ...ports, ...identities, ...load.limits, idleMs, relayQuotaBytes, version: VERSION },
       keys,
     );
-    const { keeper } = housed;
+    const { keeper } = backend;
     opened.add(load.watch(keeper));
-    const metrics = options.metrics && (await serveKeeperMetrics(housed, { ...options.metrics, load }));
+    const metrics = options.metrics && (await serveKeeperMetrics(backend, { ...options.metrics, load }));
     opened.add(() => metrics?.close());
     // Only now, so that a failed start changes no address in new tokens.
     await Promise.all([writeAddress(directory, address), sealKeys(directory, keys)]).catch(
@@ -121,7 +126,7 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
         warnings.push("the disk is full, so new tokens get the addresses of the last start: free some space");
       },
     );
-    const operations = operationsOf(housed, { address, directory });
+    const operations = operationsOf(backend, { address, directory });
     await serveControl(directory, operations).then(
       (stop) => opened.add(stop),
       (error: unknown) =>
@@ -130,12 +135,12 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
         ),
     );
     lock.keep();
-    housed.keep?.();
+    backend.keep?.();
     const identity = toHex(transport.self);
     log?.("info", "keeper started", {
       keeper: identity,
       data: directory,
-      teams: housed.figures().teamCount,
+      teams: backend.figures().teamCount,
       version: VERSION,
     });
     opened.add(() => log?.("info", "keeper stops"));
@@ -147,7 +152,7 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
       address: makeToken(address),
       metricsUrl: metrics?.url,
       warnings: warnings.map((warning) => say(warning, options.wording)),
-      figures: () => housed.figures(),
+      figures: () => backend.figures(),
       sweep: () => keeper.sweep(),
       close,
       [Symbol.asyncDispose]: close,
@@ -160,14 +165,17 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
   }
 }
 
-async function homeOf({ fleet, backupDirectory }: OpenKeeperOptions, options: HomeOptions): Promise<Home> {
-  if (fleet === undefined) return directoryHome(backupDirectory, options);
+async function checkBackend(
+  { fleet, backupDirectory }: OpenKeeperOptions,
+  options: BackendOptions,
+): Promise<StartBackend> {
+  if (fleet === undefined) return directoryBackend(backupDirectory, options);
   if (backupDirectory !== undefined)
     throw new LatticeError(
       "invalid-argument",
       "a keeper with a database takes no directory for backups: back up the database instead",
     );
-  return await (await import("./fleet/fleet-home.ts")).fleetHome(fleet, options);
+  return await (await import("./fleet/fleet-backend.ts")).fleetBackend(fleet, options);
 }
 
 async function listen(

@@ -2,17 +2,17 @@
 import { join } from "node:path";
 import { readRecords, readSealed, TERMS_FILE, writeSealed, type TeamProblem } from "@lattice/keeper";
 import { KEYS_FILE } from "./keeper-files.ts";
-import { mendKeys } from "./keeper-keys.ts";
+import { repairKeys } from "./keeper-keys.ts";
 
 export async function verifyOwnFiles(directory: string): Promise<TeamProblem[]> {
-  const lines = [...mendKeys(directory), ...(await mendSealedFiles(directory))];
+  const lines = [...repairKeys(directory), ...(await repairSealedFiles(directory))];
   const problems = lines.map((text) => ({ team: "", text }));
   readRecords(directory, (team, why) => problems.push({ team, text: `its record is unusable: ${why}` }));
   return problems;
 }
 
 /** Returns one line for each that is damaged. */
-export async function mendSealedFiles(directory: string): Promise<string[]> {
+export async function repairSealedFiles(directory: string): Promise<string[]> {
   const lines = [];
   for (const path of [KEYS_FILE, TERMS_FILE].map((name) => join(directory, name))) {
     const { value, isDamaged } = readSealed(path);

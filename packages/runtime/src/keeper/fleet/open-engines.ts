@@ -4,7 +4,7 @@ import { otherKeys, Postgres, S3Bucket, type Engines } from "@lattice/keeper-fle
 import { checkOptions, signerFromSeed, toHex } from "@lattice/model";
 import { KEEPER_IDENTITY_FILE } from "../../data-directory.ts";
 import { TOKEN_KEY_FILE } from "../keeper-files.ts";
-import { mendKeys, type KeeperKeys } from "../keeper-keys.ts";
+import { repairKeys, type KeeperKeys } from "../keeper-keys.ts";
 import type { KeeperEngines } from "./fleet-options.ts";
 
 export function openEngines({ database, bucket, bucketKeys }: KeeperEngines): Engines & AsyncDisposable {
@@ -25,7 +25,7 @@ export function openEngines({ database, bucket, bucketKeys }: KeeperEngines): En
 
 /** A process must not make new keys for a keeper that has some. */
 export function assertHasKeys(directory: string, { database }: Engines): void {
-  mendKeys(directory);
+  repairKeys(directory);
   if (![KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE].every((name) => existsSync(join(directory, name))))
     throw otherKeys(database);
 }

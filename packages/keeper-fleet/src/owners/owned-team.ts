@@ -5,14 +5,14 @@ import { toHex } from "@lattice/model";
 import type { Channel } from "@lattice/net";
 import { StoredTeam, type StoredTeamOptions } from "../cache/stored-team.ts";
 import { TeamCache } from "../cache/team-cache.ts";
-import { SHARED, type Fence } from "../engines/fence.ts";
-import { rowOf, SAVE_RECORD } from "../engines/records.ts";
+import { LOCK_TEAM, type Fence } from "../engines/fence.ts";
+import { recordRowOf, SAVE_RECORD } from "../engines/records.ts";
 import type { Process } from "./lease.ts";
 
 /** The process that has the connection of a client. */
 export type Entrance = Pick<Process, "id" | "address">;
 
-export class Tenure {
+export class OwnedTeam {
   readonly fence: Fence;
   readonly stored: StoredTeam;
   readonly cache: TeamCache;
@@ -57,7 +57,7 @@ export class Tenure {
   /** The record is never ahead of the logs. */
   async save(record: TeamRecord, teamCountMax: number): Promise<void> {
     await this.cache.flush();
-    await this.fence.run([SHARED, SAVE_RECORD], [rowOf(record, teamCountMax)]);
+    await this.fence.run([LOCK_TEAM, SAVE_RECORD], [recordRowOf(record, teamCountMax)]);
     this.#saved = record;
   }
 

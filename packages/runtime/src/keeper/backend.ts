@@ -5,7 +5,7 @@ import type { Reason } from "@lattice/model";
 import type { OpenedParts } from "../opened-parts.ts";
 import type { KeeperKeys } from "./keeper-keys.ts";
 
-export interface HomeOptions {
+export interface BackendOptions {
   readonly directory: string;
   readonly opened: OpenedParts;
   readonly warnings: Reason[];
@@ -13,10 +13,10 @@ export interface HomeOptions {
   readonly keepDirectory: () => void;
 }
 
-/** A home is checked before any key is made, and then starts the keeper. */
-export type Home = (options: Omit<KeeperOptions, "disk">, keys: KeeperKeys) => Promise<Housed>;
+/** A startBackend is checked before any key is made, and then starts the keeper. */
+export type StartBackend = (options: Omit<KeeperOptions, "disk">, keys: KeeperKeys) => Promise<Backend>;
 
-export interface Housed {
+export interface Backend {
   readonly keeper: Keeper;
   figures(): KeeperFigures;
   freeBytes(): number;

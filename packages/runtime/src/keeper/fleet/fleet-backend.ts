@@ -1,4 +1,4 @@
-/** The home of a keeper whose truth is in a database and a bucket. Its directory has only the keys and a cache. */
+/** The startBackend of a keeper whose truth is in a database and a bucket. Its directory has only the keys and a cache. */
 import { join } from "node:path";
 import { counter, gauge, type Metric } from "@lattice/http/metrics";
 import { readRecords } from "@lattice/keeper";
@@ -10,14 +10,14 @@ import {
   type FleetFigures,
 } from "@lattice/keeper-fleet";
 import { advice, LatticeError, reason } from "@lattice/model";
-import type { Home, HomeOptions } from "../home.ts";
+import type { StartBackend, BackendOptions } from "../backend.ts";
 import { FLEET_FILE, isOfFleet, markAsOfFleet, type FleetOptions } from "./fleet-options.ts";
 import { assertHasKeys, openEngines, publicKeysOf } from "./open-engines.ts";
 
-export async function fleetHome(
+export async function fleetBackend(
   fleet: FleetOptions,
-  { directory, opened, warnings, keepDirectory }: HomeOptions,
-): Promise<Home> {
+  { directory, opened, warnings, keepDirectory }: BackendOptions,
+): Promise<StartBackend> {
   const { peer = { host: "127.0.0.1", port: 0 } } = fleet;
   if (["0.0.0.0", "::", ""].includes(peer.host))
     throw new LatticeError(

@@ -1,10 +1,13 @@
-/** The home of a keeper with one process, whose truth is in its directory. */
+/** The startBackend of a keeper with one process, whose truth is in its directory. */
 import { Keeper, KeeperDirectory } from "@lattice/keeper";
 import { WatchedBackup } from "./backup/watched-backup.ts";
 import { assertNotOfFleet } from "./fleet/fleet-options.ts";
-import type { Home, HomeOptions } from "./home.ts";
+import type { StartBackend, BackendOptions } from "./backend.ts";
 
-export function directoryHome(backupDirectory: string | undefined, { directory, opened }: HomeOptions): Home {
+export function directoryBackend(
+  backupDirectory: string | undefined,
+  { directory, opened }: BackendOptions,
+): StartBackend {
   assertNotOfFleet(directory);
   return async (options, keys) => {
     const { random, log } = options;

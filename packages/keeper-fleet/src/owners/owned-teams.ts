@@ -2,8 +2,8 @@
  * Takes and releases the teams of one process. Service.
  *
  * Invariants
- *  1. The registry has a team only from the start of its tenure until the end is cleaned up.
- *  2. The next tenure of a team begins only after that.
+ *  1. The registry has a team only from the start of its owned until the end is cleaned up.
+ *  2. The next owned of a team begins only after that.
  */
 import { randomUUID } from "node:crypto";
 import type { TeamRecord } from "@lattice/keeper";
@@ -15,7 +15,7 @@ import { Fence } from "../engines/fence.ts";
 import { recordOf } from "../engines/records.ts";
 import type { Lease, Process } from "./lease.ts";
 import type { SharedAccounts } from "./shared-accounts.ts";
-import { Tenure } from "./tenure.ts";
+import { OwnedTeam } from "./owned-team.ts";
 
 export interface Location {
   readonly id: string;
@@ -25,7 +25,7 @@ export interface Location {
   readonly owner: (Process & { readonly leftMs: number }) | null;
 }
 
-interface TenuresOptions extends StoredTeamOptions, ProcessParts {
+interface OwnedTeamsOptions extends StoredTeamOptions, ProcessParts {
   readonly lease: Lease;
   readonly accounts: SharedAccounts;
 }
@@ -36,28 +36,28 @@ const LOCATE = `select t.id, epoch, record, (
       from lattice.processes where id = owner and expires > now()) p) as owner
   from lattice.teams t left join lattice.records on team = t.id where `;
 
-export class Tenures {
-  readonly #options: TenuresOptions;
-  readonly #all = new Map<string, Tenure>();
+export class OwnedTeams {
+  readonly #options: OwnedTeamsOptions;
+  readonly #all = new Map<string, OwnedTeam>();
   readonly #turns = new Turns();
 
   /** Since the start. */
   readonly counts = { takenCount: 0, lostCount: 0 };
 
-  constructor(options: TenuresOptions) {
+  constructor(options: OwnedTeamsOptions) {
     this.#options = options;
   }
 
   /** Also one that has just ended. */
-  get(id: string): Tenure | undefined {
+  get(id: string): OwnedTeam | undefined {
     return this.#all.get(id);
   }
 
-  held(id: string): Tenure | undefined {
+  held(id: string): OwnedTeam | undefined {
     return this.get(id)?.hasEnded === false ? this.get(id) : undefined;
   }
 
-  all(): Tenure[] {
+  all(): OwnedTeam[] {
     return [...this.#all.values()].filter(({ hasEnded }) => !hasEnded);
   }
 
@@ -68,23 +68,23 @@ export class Tenures {
   }
 
   /** Undefined if another process owns it, or if there is no such team. */
-  take(id: string, { creates = false } = {}): Promise<Tenure | undefined> {
+  take(id: string, { creates = false } = {}): Promise<OwnedTeam | undefined> {
     return this.#turns.take(id, async () =>
       this.#all.has(id) ? this.held(id) : await this.#take(id, creates),
     );
   }
 
-  /** Ends all tenures at once. */
+  /** Ends all ownedTeams at once. */
   endAll(fault?: string): void {
     for (const { fence } of this.all()) fence.end(fault);
   }
 
-  /** Resolves when the tenures that have ended are cleaned up. */
+  /** Resolves when the ownedTeams that have ended are cleaned up. */
   idle(): Promise<void> {
     return this.#turns.idle();
   }
 
-  async #take(id: string, creates: boolean): Promise<Tenure | undefined> {
+  async #take(id: string, creates: boolean): Promise<OwnedTeam | undefined> {
     const { database, lease, accounts, teams } = this.#options;
     const self = lease.id;
     const seen = await this.locate("team", id);
@@ -102,21 +102,21 @@ export class Tenures {
     return lease.id === self ? await this.#begin(fence, record) : undefined;
   }
 
-  async #begin(fence: Fence, record: TeamRecord | undefined): Promise<Tenure | undefined> {
+  async #begin(fence: Fence, record: TeamRecord | undefined): Promise<OwnedTeam | undefined> {
     const { registry, calls, log } = this.#options;
     const id = fence.team;
-    const tenure = new Tenure(fence, record, this.#options);
-    this.#all.set(id, tenure);
+    const owned = new OwnedTeam(fence, record, this.#options);
+    this.#all.set(id, owned);
     this.counts.takenCount += 1;
     log?.("info", "team taken", { team: id });
-    fence.signal.addEventListener("abort", () => void this.#turns.take(id, () => this.#cleanUp(tenure)));
+    fence.signal.addEventListener("abort", () => void this.#turns.take(id, () => this.#cleanUp(owned)));
     // A restored database may have a team that was deleted later.
     if (record !== undefined && registry.customers.isDeleted(id, record.grant)) await calls.delete({ id });
     else if (record !== undefined) registry.put(record);
     return this.held(id);
   }
 
-  async #cleanUp({ fence, cache }: Tenure): Promise<void> {
+  async #cleanUp({ fence, cache }: OwnedTeam): Promise<void> {
     const { teams, lease, log } = this.#options;
     const { team: id, fault } = fence;
     const hasLease = lease.id !== undefined;
