@@ -21,11 +21,7 @@ export type {
   StoreFigures,
 } from "./features/health/diagnosis/figures.ts";
 export { Inventory, INVENTORY_TABLES, type StoreRow } from "./stores/inventory.ts";
-export {
-  conditionOf,
-  whyInviteAdmitsNobody,
-  type InviteCondition,
-} from "./features/membership/joining/invites.ts";
+export { whyInviteAdmitsNobody } from "./features/membership/joining/invites.ts";
 export type { MadeInvite, NewInvite } from "./features/membership/joining/create-invite.ts";
 export { FetchProgress } from "./features/membership/joining/fetch-progress.ts";
 export type { JoinStep } from "./features/membership/joining/joining.ts";
@@ -48,4 +44,5 @@ export type { LifecycleStatus } from "./stores/child-stores.ts";
 export { renameStore } from "./stores/store-name.ts";
 export type { Entry } from "./stores/store-catalog.ts";
 export type { MemberReadiness, Upgrade } from "./features/health/upgrade/upgrade.ts";
-export type { UpkeepTask } from "./stores/upkeep.ts";
+export { conditionOf, type InviteCondition } from "./stores/invite-condition.ts";
+export type { UpkeepTask } from "./stores/maintenance-tasks.ts";

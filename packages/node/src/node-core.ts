@@ -15,7 +15,7 @@ import type { DialAttempt } from "@lattice/net";
 import type { StoreType } from "@lattice/store";
 import { decodeInviteToken, decodeStoreLink, type SystemState } from "@lattice/systemstore";
 import type { Account } from "./features/membership/account/account.ts";
-import { assertNoAccountLink } from "./features/membership/account/account-link.ts";
+import { assertNoAccountLink } from "./features/membership/joining/account-link.ts";
 import type { Custody } from "./features/copies/custody/custody.ts";
 import { familyOf, type Family } from "./features/copies/custody/family.ts";
 import type { Risk } from "./features/copies/custody/risk.ts";

@@ -49,14 +49,14 @@ import { Holdings } from "./features/copies/receipts/holdings.ts";
 import { Receipts } from "./features/copies/receipts/receipts.ts";
 import { Returns } from "./features/history/recovery/returns.ts";
 import { SessionTotals } from "./sessions/session-totals.ts";
-import { NodeName } from "./node-name.ts";
+import { NodeName } from "./stores/node-name.ts";
 import { RootClocks } from "./features/health/clocks/root-clocks.ts";
 import { Startup } from "./stores/startup.ts";
 import { StoreCatalog } from "./stores/store-catalog.ts";
 import { StoreFactory } from "./stores/store-factory.ts";
 import { Stores } from "./stores/stores.ts";
 import { Upgrades } from "./features/health/upgrade/upgrade.ts";
-import { Upkeep } from "./stores/upkeep.ts";
+import { MaintenanceTasks } from "./stores/maintenance-tasks.ts";
 import { errorLog, type Logged } from "./error-log.ts";
 import { Features, type NodeFeature } from "./feature.ts";
 import { filesFeature } from "./features/copies/files/files-feature.ts";
@@ -67,7 +67,7 @@ import { pushTrees } from "./sessions/push-trees.ts";
 import { sessionEvents } from "./sessions/session-events.ts";
 import { SystemChanges } from "./stores/system-changes.ts";
 import { ClockWarnings } from "./features/health/clocks/clock-warnings.ts";
-import { Retirements } from "./features/membership/people/retirements.ts";
+import { Retirements } from "./features/membership/retirements/retirements.ts";
 import { CutWork } from "./features/membership/members/cut-work.ts";
 import { Rebuilds } from "./features/history/recovery/rebuilds.ts";
 import type { PruningLimits } from "./features/history/pruning/checkpointer.ts";
@@ -164,7 +164,7 @@ export class NodeParts extends NodePorts {
   readonly drafts: Drafts = new Drafts(this);
   readonly listings: Listings = new Listings(this);
   readonly factory: StoreFactory = new StoreFactory(this);
-  readonly upkeep: Upkeep = new Upkeep();
+  readonly maintenance: MaintenanceTasks = new MaintenanceTasks();
 
   // Sessions.
   readonly #partners = partnersOf(this);
@@ -255,7 +255,7 @@ export class NodeParts extends NodePorts {
   async close(): Promise<void> {
     this.stores.end();
     const opening = this.startup.stop();
-    const stopped = this.upkeep.close();
+    const stopped = this.maintenance.close();
     this.events.close();
     await Promise.all([this.features.stop(), this.connector.close()]);
     this.features.close();

@@ -25,7 +25,7 @@ import type { NodeOptions, NodeParts } from "./node-parts.ts";
 import { ReachServer } from "./reach/reach-server.ts";
 import { compareWithPeer, type PeerSync, type PeerVerdict } from "./sessions/peer-sync.ts";
 import type { Entry } from "./stores/store-catalog.ts";
-import type { UpkeepTask } from "./stores/upkeep.ts";
+import type { UpkeepTask } from "./stores/maintenance-tasks.ts";
 
 /** Use `Node.start` to create one. */
 export class Node extends NodeCore {
@@ -109,7 +109,7 @@ export class Node extends NodeCore {
   }
 
   async verify(store: Store, options: UpkeepOptions = {}): Promise<Verification & { peers: PeerVerdict[] }> {
-    const verification = await this.#parts.upkeep.run(
+    const verification = await this.#parts.maintenance.run(
       { ...options, kind: "verify", storeId: store.id },
       (watched) => verifyStore(store, watched),
     );
@@ -122,14 +122,14 @@ export class Node extends NodeCore {
 
   /** Rebuilds a store, open or not, from the undamaged part of its log. An open store answers meanwhile. */
   rebuild(entry: Entry, options: UpkeepOptions = {}): Promise<{ entry: Entry; log: RebuiltLog }> {
-    return this.#parts.upkeep.run({ ...options, kind: "rebuild", storeId: entry.row.id }, (watched) =>
+    return this.#parts.maintenance.run({ ...options, kind: "rebuild", storeId: entry.row.id }, (watched) =>
       this.#parts.rebuilds.run(entry, watched),
     );
   }
 
   /** The running verifications and rebuilds. */
   tasks(): UpkeepTask[] {
-    return this.#parts.upkeep.tasks();
+    return this.#parts.maintenance.tasks();
   }
 
   /** The disk space that a store uses. */

@@ -21,7 +21,7 @@ import { sourceOf, type AddressBook, type Source } from "./address-book.ts";
 import { decodeAddresses } from "./address-record.ts";
 import { NEWS_DELAY_MS, NEWS_DELAY_MS_MAX, NEWS_DELAY_PER_SESSION_MS } from "./limits.ts";
 import type { OwnAddresses } from "./own-addresses.ts";
-import type { RootStores } from "./root-stores.ts";
+import type { RootStores } from "../sessions/root-stores.ts";
 
 export interface DirectoryOptions {
   readonly clock: Clock;

@@ -6,7 +6,7 @@ import { backOffMs } from "../sessions/back-off.ts";
 import { Allowance } from "./allowance.ts";
 import { beaconKey, encodeBeacon, findSender, type Sender } from "./beacon.ts";
 import { BEACON_MS_MAX, BEACON_MS_MIN, TAGS_PER_SECOND_MAX } from "./limits.ts";
-import type { RootStores } from "./root-stores.ts";
+import type { RootStores } from "../sessions/root-stores.ts";
 
 export interface NearbySearchOptions {
   readonly transport: Transport;

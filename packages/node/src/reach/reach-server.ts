@@ -4,14 +4,14 @@ import { advice, LatticeError, reason, type PubKey } from "@lattice/model";
 import { unwrap } from "@lattice/model/internal/pasted";
 import { attemptsText, parseAnnounced, UnreachableError, type Channel, type Traversal } from "@lattice/net";
 import type { NodeFeature } from "../feature.ts";
-import { conditionOf } from "../features/membership/joining/invites.ts";
+import { conditionOf } from "../stores/invite-condition.ts";
 import { sourceOf } from "./address-book.ts";
 import { HolePuncher, PUNCH_PROTOCOL } from "./hole-puncher.ts";
 import { RELAY_QUOTA_BYTES } from "./limits.ts";
 import { NearbySearch } from "./nearby-search.ts";
 import type { Reach } from "./reach.ts";
 import { Relay, RELAY_PROTOCOL, TUNNEL_PROTOCOL } from "./relay.ts";
-import { shareStore } from "./root-stores.ts";
+import { shareStore } from "../sessions/root-stores.ts";
 
 export class ReachServer implements NodeFeature {
   readonly #reach: Reach;

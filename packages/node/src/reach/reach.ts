@@ -29,7 +29,7 @@ import { Directory } from "./directory.ts";
 import type { HolePuncher } from "./hole-puncher.ts";
 import { RELAY_QUOTA_BYTES } from "./limits.ts";
 import { OwnAddresses } from "./own-addresses.ts";
-import type { RootStores } from "./root-stores.ts";
+import type { RootStores } from "../sessions/root-stores.ts";
 import type { NodeFeature } from "../feature.ts";
 
 export interface ReachOptions {

@@ -19,12 +19,12 @@ import {
 } from "@lattice/model";
 import type { Channel, Transport } from "@lattice/net";
 import { sync } from "@lattice/proto";
-import { conditionOf } from "../features/membership/joining/invites.ts";
+import { conditionOf } from "../stores/invite-condition.ts";
 import { Allowance } from "./allowance.ts";
 import { RELAY_PERIOD_MS, TUNNELS_COUNT_MAX } from "./limits.ts";
 import { QUOTA_SPENT } from "../compat/spent-quota.ts";
 import { accept, hangUp, readFirst, refuse } from "./requests.ts";
-import { shareStore, type RootStores } from "./root-stores.ts";
+import { shareStore, type RootStores } from "../sessions/root-stores.ts";
 
 /** The channel from a member to its relay. */
 export const RELAY_PROTOCOL = "/lattice/relay/1";

@@ -3,7 +3,7 @@ import { equalBytes, LatticeError, toHex, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Logged } from "../error-log.ts";
 import type { Keeping } from "../keeping.ts";
-import type { RootStores } from "../reach/root-stores.ts";
+import type { RootStores } from "./root-stores.ts";
 import type { Membership } from "../stores/membership.ts";
 import type { Repairs } from "../stores/repairs.ts";
 import type { Startup } from "../stores/startup.ts";

@@ -28,7 +28,7 @@ import { derivedGenesis } from "./derived-genesis.ts";
 import type { Drafts, MarkDraft } from "./drafts.ts";
 import type { Listings } from "./listings.ts";
 import type { NewStore } from "./new-store.ts";
-import type { NodeName } from "../node-name.ts";
+import type { NodeName } from "./node-name.ts";
 import type { RootClocks } from "../features/health/clocks/root-clocks.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
 import { checkStoreName } from "./store-name.ts";

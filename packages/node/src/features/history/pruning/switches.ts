@@ -31,7 +31,7 @@ import type { SessionPort } from "@lattice/sync";
 import { REFUSED_SWITCH_MS, SWITCH_RETRY_MS, SYNC_WAIT_MS } from "../../../limits.ts";
 import type { Keeping } from "../../../keeping.ts";
 import type { Repairs } from "../../../stores/repairs.ts";
-import type { Upkeep } from "../../../stores/upkeep.ts";
+import type { MaintenanceTasks } from "../../../stores/maintenance-tasks.ts";
 import type { Rebuilds } from "../recovery/rebuilds.ts";
 import type { KnownCheckpoints } from "./known-checkpoints.ts";
 import { snapshotsOf } from "./snapshot-extensions.ts";
@@ -42,7 +42,7 @@ export interface SwitchesOptions extends SessionPorts {
   readonly self: PubKey;
   readonly rebuilds: Rebuilds;
   readonly repairs: Repairs;
-  readonly upkeep: Upkeep;
+  readonly maintenance: MaintenanceTasks;
   readonly known: KnownCheckpoints;
   readonly turns: Turns;
   readonly keeping?: Keeping | undefined;
@@ -122,13 +122,13 @@ export class Switches {
       ...choices
     }: { signal?: AbortSignal | undefined; replaces: readonly Uint8Array[]; onStep?: () => void },
   ): Promise<void> {
-    const { self, rebuilds, upkeep } = this.#options;
+    const { self, rebuilds, maintenance } = this.#options;
     if (!this.#isReady(store))
       throw new LatticeError(
         "unavailable",
         reason`the store is being rebuilt: ${advice("retry", "try again")} when that has ended`,
       );
-    await upkeep.run({ kind: "rebuild", storeId: store.id, signal }, (watched) =>
+    await maintenance.run({ kind: "rebuild", storeId: store.id, signal }, (watched) =>
       rebuilds.replace(store.id, watched, (place, random, options) =>
         switchStore(place, random, { ...options, ...choices, self, source: source(watched.signal!) }),
       ),

@@ -12,7 +12,7 @@ import { reason, equalBytes, LatticeError, type PubKey, type Reason } from "@lat
 import type { Store, Tip } from "@lattice/kernel";
 import { blockReason, listNames, type BlockOf } from "@lattice/kernel/internal";
 import type { SyncSession } from "@lattice/sync";
-import type { NodeName } from "../../../node-name.ts";
+import type { NodeName } from "../../../stores/node-name.ts";
 import { askDigest, syncWithPeer } from "../../../sessions/peer-sync.ts";
 import type { Adoption } from "../../../stores/adoption.ts";
 import type { Stores } from "../../../stores/stores.ts";

@@ -1,7 +1,8 @@
 /** The genesis of an account follows from its phrase, so a recovery needs no link (accounts.md). Pure. */
 import { createGenesis, parseGenesis, type Offered, type Store } from "@lattice/kernel";
-import { equalBytes, hlcFromMs, sha256Parts, signerFromSeed, utf8, type Hash } from "@lattice/model";
+import { equalBytes, sha256Parts, signerFromSeed, utf8, type Hash } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
+import { ACCOUNT_TIMESTAMP } from "../people/account-timestamp.ts";
 import { keysOfPhrase, secretOfPhrase } from "../people/phrase/phrase.ts";
 
 const SEED_CONTEXT = utf8("lattice/account-key/1");
@@ -9,7 +10,6 @@ const NONCE_CONTEXT = utf8("lattice/account-nonce/1");
 
 /** Every node has this type. The root holds no values, because its ledger is in system ops. */
 export const ACCOUNT_TYPE = "core:kvstore";
-export const ACCOUNT_TIMESTAMP = hlcFromMs(1);
 
 /** That of the account's recovery key, which signs the genesis. */
 export function accountSeed(phrase: string): Uint8Array {

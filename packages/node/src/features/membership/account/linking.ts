@@ -5,7 +5,7 @@ import { decodeInviteToken, inviteId } from "@lattice/systemstore";
 import { LINK_WAIT_MS } from "../../../limits.ts";
 import type { JoinChoices } from "../joining/joining.ts";
 import { missingTeams } from "./account-findings.ts";
-import { ticketOfLink } from "./account-link.ts";
+import { ticketOfLink } from "../joining/account-link.ts";
 import { enterAccount } from "./enter-account.ts";
 import { awaitReceipts } from "./sources/holders.ts";
 import type { Upkeep } from "./upkeep.ts";

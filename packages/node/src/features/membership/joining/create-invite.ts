@@ -34,7 +34,7 @@ import {
 } from "@lattice/systemstore";
 import { ownActor } from "../people/actor.ts";
 import { inviteStep } from "../people/key-invites.ts";
-import { oneOf } from "./invites.ts";
+import { oneOf } from "../people/role-words.ts";
 
 export interface NewInvite {
   readonly role: Role;

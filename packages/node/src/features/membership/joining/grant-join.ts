@@ -34,7 +34,7 @@ import { hasGoneAlone, hasLeft, hasLeftOn, isBinding, keysToReadmit } from "../p
 import { assertMayDateChain, chainEndOf, ingestChain } from "../people/key-chain.ts";
 import { consentOfInvite, isForDevice } from "../people/key-invites.ts";
 import type { InviteRateLimiter } from "./invite-rate-limiter.ts";
-import { conditionOf, type InviteCondition } from "./invites.ts";
+import { conditionOf, type InviteCondition } from "../../../stores/invite-condition.ts";
 import { refusal } from "./refusals.ts";
 import { formerPhraseWith, readmissionOf } from "./returners.ts";
 import { isWholeEnrolment } from "./whole-enrolment.ts";

@@ -1,6 +1,5 @@
 /** Says what has become of invites. */
 import { bytesKey, compareBytes, equalBytes, type PubKey } from "@lattice/model";
-import type { weaver } from "@lattice/proto";
 import type { Store } from "@lattice/kernel";
 import { shortForm } from "@lattice/model/internal/short-form";
 import {
@@ -10,23 +9,9 @@ import {
   keyInviteId,
   KeyKind,
   type InviteState,
-  type Role,
-  roleName,
 } from "@lattice/systemstore";
+import { oneOf } from "../people/role-words.ts";
 import { readmissionOf } from "./returners.ts";
-
-export function oneOf(role: Role): string {
-  const name = roleName(role) || "non-member";
-  return `${/^[aeiou]/.test(name) ? "an" : "a"} ${name}`;
-}
-
-export type InviteCondition = "open" | "used" | "revoked" | "expired";
-
-export function conditionOf(invite: weaver.InviteRow, nowMs: number): InviteCondition {
-  if (invite.usedBy.length > 0) return "used";
-  if (invite.revoked) return "revoked";
-  return Number(invite.expiresMs) <= nowMs ? "expired" : "open";
-}
 
 /** Finds members that were admitted with the invite of another, because two members redeemed it while they were apart. */
 export function secondUses({ system }: Store): { member: PubKey; invite: InviteState }[] {

@@ -27,12 +27,12 @@ import {
 } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { decodeInviteToken, decodeStoreLink, type InviteToken, type StoreLink } from "@lattice/systemstore";
-import { assertNoAccountLink } from "../account/account-link.ts";
+import { assertNoAccountLink } from "./account-link.ts";
 import { arriveAsPerson } from "./arrive.ts";
 import { askConsent, type Asker, type Consent } from "./consent.ts";
 import { LACKS_HEADS } from "./credentials.ts";
 import { recoverFromCopy } from "../people/recover-from-copy.ts";
-import type { Retirements } from "../people/retirements.ts";
+import type { Retirements } from "../retirements/retirements.ts";
 import type { People } from "../people/people.ts";
 import { whyInviteAdmitsNobody } from "./invites.ts";
 import { FIRST_SYNC_PROGRESS_MS } from "../../../limits.ts";
@@ -49,7 +49,7 @@ import { parseOffered, type Stores } from "../../../stores/stores.ts";
 import type { Encryption } from "../../secrecy/encryption/encryption.ts";
 import type { Newcomer } from "../people/enrolment.ts";
 import type { SessionPorts } from "../../../sessions/session-ports.ts";
-import { checkName, type NodeName } from "../../../node-name.ts";
+import { checkName, type NodeName } from "../../../stores/node-name.ts";
 import { faultReason } from "@lattice/sync";
 
 /** A stage of joining a store, with the number of intentions received so far. */

@@ -25,7 +25,7 @@ import type { CopyGuard } from "../../copies/custody/copy-guard.ts";
 import { risksText } from "../../copies/custody/risk.ts";
 import type { LifecycleStatus } from "../../../stores/child-stores.ts";
 import type { StoreRow } from "../../../stores/inventory.ts";
-import { oneOf } from "../joining/invites.ts";
+import { oneOf } from "../people/role-words.ts";
 import { cutCreation, type CutCreation } from "../members/cut-creation.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { Holdings } from "../../copies/receipts/holdings.ts";

@@ -4,7 +4,7 @@ import { cutTips, type Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { KeyKind, type Member } from "@lattice/systemstore";
-import { conditionOf } from "../joining/invites.ts";
+import { conditionOf } from "../../../stores/invite-condition.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { Receipts } from "../../copies/receipts/receipts.ts";
 import { grantsAfterCut } from "./grants-after-cut.ts";

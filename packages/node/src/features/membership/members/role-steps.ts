@@ -5,7 +5,7 @@ import { askAdmin } from "@lattice/kernel/internal";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, NONCE_BYTES, Role } from "@lattice/systemstore";
 import type { Risk } from "../../copies/custody/risk.ts";
-import { oneOf } from "../joining/invites.ts";
+import { oneOf } from "../people/role-words.ts";
 import type { Actor } from "../people/actor.ts";
 import { grantStep, isUnconfirmed, presentKeys } from "../people/grants.ts";
 import { systemStep } from "../people/key-chain.ts";

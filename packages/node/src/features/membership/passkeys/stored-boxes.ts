@@ -3,7 +3,7 @@ import type { Store } from "@lattice/kernel";
 import { HASH_BYTES } from "@lattice/model";
 import { account, weaver } from "@lattice/proto";
 import type { SystemState } from "@lattice/systemstore";
-import { ACCOUNT_TIMESTAMP } from "../account/account-genesis.ts";
+import { ACCOUNT_TIMESTAMP } from "../people/account-timestamp.ts";
 import { isClaimed } from "./passkey-box.ts";
 
 /** HPKE's key, the entropy and the tag. */

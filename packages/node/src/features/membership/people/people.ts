@@ -26,7 +26,7 @@ import {
 } from "@lattice/systemstore";
 import type { NodeFeature } from "../../../feature.ts";
 import { EXPIRED_INVITE_WARNING_MS } from "../../../limits.ts";
-import { checkName, type NodeName } from "../../../node-name.ts";
+import { checkName, type NodeName } from "../../../stores/node-name.ts";
 import type { Connector } from "../../../sessions/connector.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { Inventory } from "../../../stores/inventory.ts";

@@ -6,7 +6,7 @@ import type { Clock, Random } from "@lattice/model";
 import type { Logged } from "../../../error-log.ts";
 import type { NodeFeature } from "../../../feature.ts";
 import { KEY_DELAY_MS, KEY_DELAY_PER_SESSION_MS } from "../../../limits.ts";
-import type { NodeName } from "../../../node-name.ts";
+import type { NodeName } from "../../../stores/node-name.ts";
 import type { Connector } from "../../../sessions/connector.ts";
 
 export interface KeyDutiesOptions {

@@ -18,7 +18,7 @@ import { DIAL_WAIT_MS, KEEPER_PORT } from "../../../limits.ts";
 import { sourceOf } from "../../../reach/address-book.ts";
 import type { Reach } from "../../../reach/reach.ts";
 import { readFirst } from "../../../reach/requests.ts";
-import type { NamedKeeper } from "./keeper-list.ts";
+import type { NamedKeeper } from "../../../stores/keeper-list.ts";
 import { decodeKeeperToken, encodeKeeperToken, type KeeperToken } from "./keeper-token.ts";
 
 export const KEEP_PROTOCOL = "/lattice/keep/1";

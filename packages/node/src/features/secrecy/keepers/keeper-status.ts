@@ -4,7 +4,7 @@ import { equalBytes, withTimeout, type PubKey } from "@lattice/model";
 import { KEEPER_WAIT_MS } from "../../../limits.ts";
 import type { Custody } from "../../copies/custody/custody.ts";
 import type { Standing } from "../../copies/custody/standing.ts";
-import type { NamedKeeper } from "./keeper-list.ts";
+import type { NamedKeeper } from "../../../stores/keeper-list.ts";
 import type { Quotas } from "./quotas.ts";
 import type { SessionPorts } from "../../../sessions/session-ports.ts";
 

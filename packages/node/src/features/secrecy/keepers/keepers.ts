@@ -32,7 +32,7 @@ import { risksText, type Risk } from "../../copies/custody/risk.ts";
 import { RESTORED_KEEPER_ADVICE } from "../../health/diagnosis/connection-steps.ts";
 import type { Upgrades } from "../../health/upgrade/upgrade.ts";
 import { askKeeper, findKeeper, parseKeeperChoice, type KeeperChoice } from "./ask-keeper.ts";
-import { KeeperList, keeperOp, type NamedKeeper } from "./keeper-list.ts";
+import { KeeperList, keeperOp, type NamedKeeper } from "../../../stores/keeper-list.ts";
 import { keeperStatuses, type KeeperStatus, type KeeperStatusPorts } from "./keeper-status.ts";
 import { membersNotMoved, notMovedText } from "./members-not-moved.ts";
 import { Partings, type PartingsOptions } from "./partings.ts";

@@ -5,7 +5,7 @@ import { shortForm } from "@lattice/model/internal/short-form";
 import type { MemberPorts } from "../../copies/receipts/member-ports.ts";
 import { confirms } from "../../copies/receipts/receipt-counts.ts";
 import { hadSeen } from "../../membership/members/revocations.ts";
-import type { KeeperList } from "./keeper-list.ts";
+import type { KeeperList } from "../../../stores/keeper-list.ts";
 
 interface Removal {
   readonly list: KeeperList;

@@ -8,7 +8,7 @@ import { fromHex, toHex, type Clock, type PubKey } from "@lattice/model";
 import type { Logged } from "../../../error-log.ts";
 import { PARTING_MS } from "../../../limits.ts";
 import { keeperKey, type Inventory } from "../../../stores/inventory.ts";
-import type { KeeperList, NamedKeeper } from "./keeper-list.ts";
+import type { KeeperList, NamedKeeper } from "../../../stores/keeper-list.ts";
 
 export interface PartingsOptions {
   readonly clock: Clock;

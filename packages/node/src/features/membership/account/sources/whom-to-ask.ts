@@ -3,8 +3,8 @@ import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, equalBytes, LatticeError, reason, reasonOf } from "@lattice/model";
 import { decodeInviteToken, decodeStoreLink, type StoreLink } from "@lattice/systemstore";
 import { findKeeper } from "../../../secrecy/keepers/ask-keeper.ts";
-import type { NamedKeeper } from "../../../secrecy/keepers/keeper-list.ts";
-import { isAccountLink, ticketOfLink } from "../account-link.ts";
+import type { NamedKeeper } from "../../../../stores/keeper-list.ts";
+import { isAccountLink, ticketOfLink } from "../../joining/account-link.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { otherDevices } from "./holders.ts";
 

@@ -1,7 +1,7 @@
 import { parseBrowserEndpoint, parseEndpoint, scopeOf, SCOPES } from "@lattice/net";
 import { KEEPER_PORT } from "../../../../limits.ts";
 import { addressOf } from "../../../secrecy/keepers/ask-keeper.ts";
-import type { NamedKeeper } from "../../../secrecy/keepers/keeper-list.ts";
+import type { NamedKeeper } from "../../../../stores/keeper-list.ts";
 
 /** The address of a keeper that reaches farthest, in a form that a user can copy by hand and give to a recovery. */
 export function writtenAddress(keeper: NamedKeeper): string {

@@ -8,7 +8,7 @@ export interface UpkeepTask extends UpkeepProgress {
   readonly storeId: StoreId;
 }
 
-export class Upkeep {
+export class MaintenanceTasks {
   readonly #tasks = new Map<symbol, UpkeepTask>();
   readonly #running = new Set<Promise<unknown>>();
   readonly #closing = new AbortController();

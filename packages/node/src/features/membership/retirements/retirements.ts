@@ -14,9 +14,9 @@ import { catchUp } from "../../copies/custody/catch-up.ts";
 import { deviceAndOffspring } from "../members/revocation-plan.ts";
 import { timeOf } from "../members/revocations.ts";
 import { RoleChanges, type RoleChangesOptions } from "../members/role-changes.ts";
-import { actorOf } from "./actor.ts";
+import { actorOf } from "../people/actor.ts";
 import { endedLinks } from "./ended-links.ts";
-import { freePlaces } from "./grants.ts";
+import { freePlaces } from "../people/grants.ts";
 
 export interface RetirementsOptions extends RoleChangesOptions {
   readonly account: RoleChangesOptions["account"] & { readonly root: Store | undefined };

@@ -3,9 +3,9 @@ import { advice, coded, compareBytes, equalBytes, reason, type PubKey, type Reas
 import { KeyKind, Role } from "@lattice/systemstore";
 import { CUT_WARNING_MS } from "../../../limits.ts";
 import { timeOf } from "../members/revocations.ts";
-import { closingsOf } from "./closings.ts";
-import { presentKeys } from "./grants.ts";
-import { isBinding } from "./has-gone-alone.ts";
+import { closingsOf } from "../people/closings.ts";
+import { presentKeys } from "../people/grants.ts";
+import { isBinding } from "../people/has-gone-alone.ts";
 
 /** Every removal of a key ends the links for groups. Admins hear of that if a member has caused it, by leaving or by removing a device. */
 export function endedLinks({ system, roster, author }: Store, nowMs: number): Reason[] {

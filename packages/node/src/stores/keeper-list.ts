@@ -12,7 +12,7 @@ import {
 import { keepers, weaver } from "@lattice/proto";
 import { ADDRESS_CHARS_MAX } from "@lattice/sync";
 import { TOKEN_ADDRESSES_MAX } from "@lattice/systemstore";
-import { KEEPERS_MAX } from "../../../limits.ts";
+import { KEEPERS_MAX } from "../limits.ts";
 
 export interface NamedKeeper {
   readonly identity: PubKey;

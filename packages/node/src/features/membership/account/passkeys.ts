@@ -1,14 +1,14 @@
 /** Gives a passkey a copy of the account's phrase, and gets that back (accounts.md). Service. */
 import { advice, coded, codeIn, equalBytes, LatticeError, reason, reasonOf, type Hash } from "@lattice/model";
 import type { Named } from "../../../reach/dialler.ts";
-import { needsPhrase } from "../account/own-account.ts";
-import { blameKeeper } from "../account/recovery.ts";
-import { sourcesOfAccount } from "../account/sources/whom-to-ask.ts";
-import type { Upkeep } from "../account/upkeep.ts";
+import { needsPhrase } from "./own-account.ts";
+import { blameKeeper } from "./recovery.ts";
+import { sourcesOfAccount } from "./sources/whom-to-ask.ts";
+import type { Upkeep } from "./upkeep.ts";
 import { askAdmins } from "../joining/ask-admins.ts";
 import { otherMembers } from "../joining/follow-link.ts";
-import { claimOf, openWithPasskey, sealForPasskey, type Passkey } from "./passkey-box.ts";
-import { claimedBoxes, writeBox } from "./stored-boxes.ts";
+import { claimOf, openWithPasskey, sealForPasskey, type Passkey } from "../passkeys/passkey-box.ts";
+import { claimedBoxes, writeBox } from "../passkeys/stored-boxes.ts";
 
 interface Asking {
   /** The one that a device without the account would ask. */

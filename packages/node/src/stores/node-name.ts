@@ -1,8 +1,8 @@
 /** The name that this node gives itself. The inventory stores it, and root stores show it to other members. */
 import { LatticeError, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import type { Inventory } from "./stores/inventory.ts";
-import { NODE_NAME_CHARS_MAX } from "./limits.ts";
+import type { Inventory } from "./inventory.ts";
+import { NODE_NAME_CHARS_MAX } from "../limits.ts";
 
 export class NodeName {
   readonly #self: PubKey;

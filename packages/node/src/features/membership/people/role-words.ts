@@ -1,0 +1,8 @@
+/** Names a role in a message. */
+import { roleName, type Role } from "@lattice/systemstore";
+
+/** Returns the role with its article, such as "an admin" or "a writer". */
+export function oneOf(role: Role): string {
+  const name = roleName(role) || "non-member";
+  return `${/^[aeiou]/.test(name) ? "an" : "a"} ${name}`;
+}
