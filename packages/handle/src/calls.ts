@@ -118,10 +118,7 @@ export interface Handlers {
   openPasskeyHere(passkey: PasskeySecret): Promise<string | undefined>;
   openPasskeyAtKeeper(request: PasskeySecret & { keeper: string }, signal: AbortSignal): Promise<string>;
   renameAccount(name: string): Promise<void>;
-  saveAccount(
-    request: PartingRequest & { token: string | undefined },
-    signal: AbortSignal,
-  ): Promise<Problem[]>;
+  saveAccount(request: LeaveRequest & { token: string | undefined }, signal: AbortSignal): Promise<Problem[]>;
   linkDevice(request: { isForPage: boolean }, signal: AbortSignal): Promise<string>;
   awaitLink(link: string, signal: AbortSignal): Promise<{ name: string; isDone: boolean }>;
   joinAccount(
@@ -130,9 +127,9 @@ export interface Handlers {
   ): Promise<{ isDone: boolean }>;
   recoverAccount(request: RecoveryRequest, signal: AbortSignal): Promise<Problem[]>;
   removeFromAccount(request: Omit<RemoveDeviceRequest, "store">, signal: AbortSignal): Promise<Problem[]>;
-  leaveTeam(request: PartingRequest & { store: string }, signal: AbortSignal): Promise<Problem[]>;
+  leaveTeam(request: LeaveRequest & { store: string }, signal: AbortSignal): Promise<Problem[]>;
   destroyTeam(store: string): Promise<Problem[]>;
-  deleteAccount(request: PartingRequest, signal: AbortSignal): Promise<Problem[]>;
+  deleteAccount(request: LeaveRequest, signal: AbortSignal): Promise<Problem[]>;
 }
 
 export type CallName = keyof Handlers;
@@ -272,7 +269,7 @@ export interface InviteRequest {
   readonly isForPage: boolean;
 }
 
-export interface PartingRequest {
+export interface LeaveRequest {
   readonly withoutPhrase?: boolean | undefined;
   readonly phrase: string | undefined;
   readonly force: boolean;

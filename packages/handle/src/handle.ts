@@ -371,12 +371,12 @@ export class Handle<Client> implements StoreHandle<Client> {
     const { person, phrase, force = false, signal } = options;
     if (person === true) await this.#write("leaveAsPerson", { store: this.id, phrase, force }, signal);
     else await this.#read("leave", this.id, signal);
-    this.#share.noteParting();
+    this.#share.noteStoreGivenUp();
   }
 
   async forget({ force = false }: { readonly force?: boolean } = {}): Promise<void> {
     await this.#write("forget", { store: this.id, force }, undefined);
-    this.#share.noteParting();
+    this.#share.noteStoreGivenUp();
     await this.close();
   }
 

@@ -13,7 +13,7 @@ export abstract class Share {
   abstract another(type: CalledType): Share;
 
   /** Hears that this device has given up a store. */
-  noteParting(): void {}
+  noteStoreGivenUp(): void {}
 
   /** Called once, when all writes have ended. */
   protected abstract release(): Promise<void>;

@@ -19,4 +19,4 @@ export {
 } from "./features/membership/joining/sign-enrolment.ts";
 export { strangeKeys } from "./features/membership/people/strange-keys.ts";
 export { REVOCATION_WAIT_MS } from "./limits.ts";
-export { Ledger } from "./features/membership/account/ledger.ts";
+export { AccountNotes } from "./features/membership/account/account-notes.ts";

@@ -10,7 +10,7 @@ import { toStore } from "../stores/store-message.ts";
 import { findTeam, removalOf } from "../teams/find-team.ts";
 import type { Caller, Operations } from "./operation.ts";
 
-const PARTING = {
+const LEAVING = {
   kind: "write",
   defaults: { team: "", force: false },
   optional: { phrase: "", withoutPhrase: false },
@@ -53,13 +53,13 @@ export const account: Operations<"account"> = {
     },
   },
   leaveTeam: {
-    ...PARTING,
+    ...LEAVING,
     run: async (node, { team, ...choices }, { signal }) => ({
       warnings: await (await node.account()).leaveTeam(await findTeam(node, team), { ...choices, signal }),
     }),
   },
   destroyTeam: {
-    ...PARTING,
+    ...LEAVING,
     run: async (node, { team }) => ({
       warnings: await (await node.account()).destroyTeam(await findTeam(node, team)),
     }),
@@ -187,7 +187,7 @@ export const account: Operations<"account"> = {
     },
   },
   deleteAccount: {
-    ...PARTING,
+    ...LEAVING,
     run: async (node, choices, { signal }) => ({
       warnings: await (await node.account()).delete({ ...choices, signal }),
     }),

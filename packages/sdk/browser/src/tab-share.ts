@@ -48,10 +48,10 @@ export class TabShare extends Share {
     await call;
     this.#shared.tab.endIdentity();
     await this.#shared.tab.close();
-    this.noteParting();
+    this.noteStoreGivenUp();
   }
 
-  override noteParting(): void {
+  override noteStoreGivenUp(): void {
     removePreview(this.#options.database);
   }
 

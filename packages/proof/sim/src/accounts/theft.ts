@@ -1,6 +1,6 @@
 /** A device is stolen. The thief attacks the account and its teams, and the person removes it with the phrase. */
 import { toHex } from "@lattice/model";
-import { Ledger } from "@lattice/node/internal/people";
+import { AccountNotes } from "@lattice/node/internal/people";
 import type { Person } from "../life/person.ts";
 import { picked } from "../life/step.ts";
 import { isDone } from "../life/team.ts";
@@ -35,7 +35,7 @@ const ATTACKS: readonly ((turn: Turn) => Promise<Person[] | void>)[] = [
     await household.world.ask(device, "forgeParting", async () => {
       const { node } = device.machine;
       const parting = node!.open(store).genesisHash;
-      await new Ledger((await node!.account()).open()).write({ oneofKind: "parting", parting });
+      await new AccountNotes((await node!.account()).open()).write({ oneofKind: "parting", parting });
       return true;
     });
   },

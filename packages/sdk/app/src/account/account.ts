@@ -41,7 +41,7 @@ interface Forced extends PhraseOptions {
   readonly force?: boolean | undefined;
 }
 
-interface Parting extends Forced {
+interface LeaveChoices extends Forced {
   /** The phrase is lost: the device does what it may, and `keys-remain` names the rest. */
   readonly withoutPhrase?: boolean | undefined;
 }
@@ -107,7 +107,7 @@ export interface Account<Schema extends AppSchema = AppSchema> {
     options?: RemoveFromAccountOptions,
   ) => Promise<Problem[]>;
   /** Like `team.leave`, also for a team that is missing or has ended. */
-  readonly leave: (team: TeamInfo | string, options?: Parting) => Promise<Problem[]>;
+  readonly leave: (team: TeamInfo | string, options?: LeaveChoices) => Promise<Problem[]>;
   /** Adds the teams from before the app had accounts. With a `token`, the account stays on that keeper without any team. */
   readonly save: (options?: Forced & { readonly token?: string | undefined }) => Promise<Problem[]>;
   /** A ZIP file with all rows and files of all teams and of the private tables. Throws if some cannot be fetched, unless `force` is set. */
@@ -115,7 +115,7 @@ export interface Account<Schema extends AppSchema = AppSchema> {
   /** Deletes all copies from this device. Without `force`, it throws unless the phrase and a keeper bring everything back. */
   readonly signOut: (options?: Omit<Forced, "phrase">) => Promise<void>;
   /** Leaves all teams, destroys those without other people and the account, and signs out. */
-  readonly delete: (options?: Parting) => Promise<Problem[]>;
+  readonly delete: (options?: LeaveChoices) => Promise<Problem[]>;
 }
 
 export interface DeviceName extends SignalOptions {

@@ -31,7 +31,7 @@ export class TeamCopier {
 
   async copy(root: Store, { keeper, phrase, withoutAccount, ...request }: TeamCopyRequest): Promise<Copy> {
     const { account, custody, encryption } = this.#ports;
-    // The members of the copy would read the ledger.
+    // The members of the copy would read the notes of the account.
     if (account.isRoot(root))
       throw new LatticeError("invalid-argument", "an account is not a team: choose a team to copy");
     if (keeper !== undefined) encryption.keepers.check(keeper);

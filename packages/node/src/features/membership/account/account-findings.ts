@@ -5,8 +5,8 @@ import { shortForm } from "@lattice/model/internal/short-form";
 import { teamName } from "../../../stores/store-name.ts";
 import { hasGoneAlone } from "../people/has-gone-alone.ts";
 import { isCovered, UPGRADE } from "../people/phrases.ts";
-import type { AccountKeepers } from "./account-keepers.ts";
-import { isDoubtful, type ListedTeam } from "./ledger.ts";
+import type { AccountKeepers } from "./background/account-keepers.ts";
+import { isAddedByRemovedDevice, type ListedTeam } from "./account-notes.ts";
 import { MOVE_UNFINISHED, newerPhraseFindings, outrankedFindings } from "./move/move-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
 import type { TeamEntry } from "./team-entry.ts";
@@ -100,7 +100,7 @@ export function teamFindings(own: OwnAccount, root: Store): Reason[] {
     ...kept,
     ...lost,
     ...newerPhraseFindings(own, root),
-    ...(isDoubtful(listed) ? [coded("team-doubtful", { team }, doubt)] : []),
+    ...(isAddedByRemovedDevice(listed) ? [coded("team-doubtful", { team }, doubt)] : []),
     ...(phraseKey && !isCovered(root, phraseKey) ? [coded("team-not-in-account", { team }, uncovered)] : []),
   ];
 }

@@ -20,7 +20,7 @@ import { passkeyBoxes } from "../passkeys/stored-boxes.ts";
 import { freePlaces } from "../people/grants.ts";
 import { isCovered } from "../people/phrases.ts";
 import { accountFindings, copyOf, teamFindings, type AccountParts } from "./account-findings.ts";
-import type { ListedTeam } from "./ledger.ts";
+import type { ListedTeam } from "./account-notes.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { devicesWithAll, hasSecondDevice, isOnKeeper, silentKeepers } from "./sources/holders.ts";
 import { writtenAddress } from "./sources/written-address.ts";

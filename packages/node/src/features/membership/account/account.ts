@@ -3,10 +3,10 @@
  * them (accounts.md). Service.
  *
  *   OwnAccount      which root it is, its ledger and its phrase
- *   AccountDuties   writes consents, listings and admissions
+ *   AutomaticWrites   writes consents, listings and admissions
  *   AccountKeepers  keeps it on the keepers of its teams
  *   TeamEntry       brings the listed teams to this device
- *   Upkeep          runs the last three in the background
+ *   AccountTasks          runs the last three in the background
  *   Move            takes this device into another account
  *   Passkeys        gives passkeys a copy of the phrase
  */
@@ -38,24 +38,24 @@ import { Passkeys } from "./passkeys.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import { isCovered } from "../people/phrases.ts";
 import { accountFindings, PHRASE_UNSAVED, teamFindings, type AccountParts } from "./account-findings.ts";
-import { AccountKeepers } from "./account-keepers.ts";
+import { AccountKeepers } from "./background/account-keepers.ts";
 import { assertNoAccountLink, linkOfTicket, ticketOfLink } from "../joining/account-link.ts";
 import type { AccountPorts } from "./account-ports.ts";
 import { accountStatus, type AccountStatus } from "./account-status.ts";
 import { dataChildName } from "./data-store.ts";
 import { removeDevice, type Removal, type RemovalRequest } from "./device-removal.ts";
-import { isDoubtful } from "./ledger.ts";
+import { isAddedByRemovedDevice } from "./account-notes.ts";
 import { awaitLinked, joinByLink } from "./linking.ts";
 import { lostPhrases, seniorPhrase } from "./move/former-phrases.ts";
 import { Move, type MoveRequest } from "./move/move.ts";
 import { pendingMove } from "./move/pending-move.ts";
 import { needsPhrase, OwnAccount, phraseNeeded } from "./own-account.ts";
-import { deleteAccount, destroyTeam, leaveTeam, type PartingRequest } from "./partings.ts";
+import { deleteAccount, destroyTeam, leaveTeam, type LeaveRequest } from "./leaving/leave-team.ts";
 import { recover, type RecoveryRequest } from "./recovery.ts";
-import { signOut } from "./sign-out.ts";
+import { signOut } from "./leaving/sign-out.ts";
 import { TeamEntry, type TeamFailure } from "./team-entry.ts";
 import { keepInvite, listTeam, setAbsence, setEntering } from "./team-listing.ts";
-import { Upkeep } from "./upkeep.ts";
+import { AccountTasks } from "./background/account-tasks.ts";
 
 export interface NewAccountTeam extends Pick<NewTeam, "fill"> {
   readonly name: string;
@@ -71,7 +71,7 @@ export interface NewAccountTeam extends Pick<NewTeam, "fill"> {
 export class Account {
   readonly #own: OwnAccount;
   readonly #parts: AccountParts;
-  readonly #upkeep: Upkeep;
+  readonly #tasks: AccountTasks;
   readonly #move: Move;
   /** What a join has left to the background. Never rejects. */
   #settling: Promise<void> | undefined;
@@ -82,19 +82,19 @@ export class Account {
     const own = new OwnAccount(ports);
     this.#own = own;
     this.#parts = { own, keepers: new AccountKeepers(own), entry: new TeamEntry(own) };
-    this.#upkeep = new Upkeep(this.#parts);
+    this.#tasks = new AccountTasks(this.#parts);
     const findings = (store: Store): Reason[] =>
       store.parent || !ports.startup.isDone
         ? []
         : store === own.root
           ? accountFindings(this.#parts)
           : teamFindings(own, store);
-    this.#move = new Move(this.#upkeep);
-    this.passkeys = new Passkeys(this.#upkeep);
-    const upkeep = this.#upkeep.feature();
+    this.#move = new Move(this.#tasks);
+    this.passkeys = new Passkeys(this.#tasks);
+    const ofTasks = this.#tasks.feature();
     const onStarted: NodeFeature["onStarted"] = () =>
-      own.isMoving ? this.#move.goBack().then(upkeep.onStarted) : upkeep.onStarted?.();
-    this.feature = { ...upkeep, findings, onStarted };
+      own.isMoving ? this.#move.goBack().then(ofTasks.onStarted) : ofTasks.onStarted?.();
+    this.feature = { ...ofTasks, findings, onStarted };
   }
 
   /** Also while its root is not open. */
@@ -163,7 +163,7 @@ export class Account {
 
   /** Yields whenever the teams or the devices may have changed. */
   changes(signal: AbortSignal): AsyncIterable<unknown> {
-    return this.#upkeep.changes(signal);
+    return this.#tasks.changes(signal);
   }
 
   /** Returns the account's root, and creates it if there is none. */
@@ -175,14 +175,14 @@ export class Account {
         .some(({ system, author }) => system.recoveryKeyOf(author) !== undefined);
       if (phrase === undefined && own.root === undefined && own.unsavedPhrase === undefined && isKnown)
         throw phraseNeeded();
-      return await own.ensure(phrase).finally(() => this.#upkeep.noteChange());
+      return await own.ensure(phrase).finally(() => this.#tasks.noteChange());
     });
   }
 
   async confirmPhrase(phrase: string): Promise<void> {
     await this.#settling;
     await this.#own.confirmPhrase(phrase);
-    this.#upkeep.noteChange();
+    this.#tasks.noteChange();
   }
 
   /** Creates an encrypted team with a window for all devices. If the keeper refuses, there is no team. */
@@ -228,7 +228,7 @@ export class Account {
       if (codeIn(reasonOf(error))?.code === "awaiting-admin") {
         await setAbsence(own, token.genesisHash, "asked-back");
         await keepInvite(own, token.genesisHash, invite);
-        void this.#upkeep.chores.fetches.runAfresh();
+        void this.#tasks.fetches.runAfresh();
       }
       throw error;
     }
@@ -248,15 +248,15 @@ export class Account {
   async #settleJoin(team: Store | undefined): Promise<void> {
     const { ports, unsavedPhrase } = this.#own;
     if (ports.transport.isPage !== true || unsavedPhrase === undefined) return await this.settle(team);
-    await this.#upkeep.chores.duties.run();
-    // The chores report and repeat what fails.
+    await this.#tasks.writes.run();
+    // The tasks report and repeat what fails.
     this.#settling = this.settle(team).catch(() => undefined);
   }
 
   /** The new team gets the devices that the account has now, so this node first hears of those. */
   async #prepare(phrase: string | undefined): Promise<void> {
     await this.#own.encryption.keepers.tell(await this.ensure(phrase));
-    await this.#upkeep.chores.duties.run();
+    await this.#tasks.writes.run();
     if (!this.#own.ports.people.hasPhrase)
       throw new LatticeError(
         "unavailable",
@@ -264,9 +264,9 @@ export class Account {
       );
   }
 
-  /** See `Upkeep.settle`. */
+  /** See `AccountTasks.settle`. */
   settle(...teams: (Store | undefined)[]): Promise<void> {
-    return this.#upkeep.settle(...teams);
+    return this.#tasks.settle(...teams);
   }
 
   /** Adds the root stores that this node has to the account, which it creates if necessary. With `force`, their own phrase is not needed. Returns warnings. */
@@ -286,7 +286,7 @@ export class Account {
     const { phraseKey } = people.newcomer;
     const due = own.otherRoots().filter((root) => {
       const listed = own.listed(root);
-      return listed?.isGone !== false || isDoubtful(listed) || !isCovered(root, phraseKey!);
+      return listed?.isGone !== false || isAddedByRemovedDevice(listed) || !isCovered(root, phraseKey!);
     });
     const late: string[] = [];
     for (const root of due) {
@@ -372,17 +372,17 @@ export class Account {
 
   /** See `awaitLinked`. */
   linked(link: string, signal: AbortSignal): Promise<{ name: string; isDone: boolean }> {
-    return awaitLinked(this.#upkeep, link, signal);
+    return awaitLinked(this.#tasks, link, signal);
   }
 
   /** See `joinByLink`. */
   join(link: string, choices?: Pick<JoinChoices, "name" | "signal">): Promise<{ isDone: boolean }> {
-    return joinByLink(this.#upkeep, link, choices);
+    return joinByLink(this.#tasks, link, choices);
   }
 
   /** See the function `recover`. */
   recover(request: RecoveryRequest): Promise<TeamFailure[]> {
-    return recover(this.#upkeep, request);
+    return recover(this.#tasks, request);
   }
 
   /** See the function `removeDevice`. */
@@ -393,7 +393,7 @@ export class Account {
   }
 
   /** This and the next two return warnings. */
-  leaveTeam(genesisHash: Hash, request: PartingRequest): Promise<Reason[]> {
+  leaveTeam(genesisHash: Hash, request: LeaveRequest): Promise<Reason[]> {
     return leaveTeam(this.#parts, genesisHash, request);
   }
 
@@ -402,10 +402,10 @@ export class Account {
   }
 
   /** On a device whose account has ended, this only removes the copies. */
-  delete(request: PartingRequest): Promise<Reason[]> {
+  delete(request: LeaveRequest): Promise<Reason[]> {
     return this.#own
       .inTurn(() => deleteAccount(this.#parts, request))
-      .finally(() => this.#upkeep.noteChange());
+      .finally(() => this.#tasks.noteChange());
   }
 
   /** See the function `signOut`. */
@@ -417,6 +417,6 @@ export class Account {
   /** Removes the account from this device, whatever is lost with it. */
   async discard(): Promise<void> {
     await this.#own.inTurn(() => this.#own.discard());
-    this.#upkeep.noteChange();
+    this.#tasks.noteChange();
   }
 }

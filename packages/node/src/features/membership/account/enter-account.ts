@@ -1,15 +1,15 @@
 import type { Hash } from "@lattice/model";
 import { startJoin, type JoinChoices } from "../joining/joining.ts";
 import { lastOf } from "./team-entry.ts";
-import type { Upkeep } from "./upkeep.ts";
+import type { AccountTasks } from "./background/account-tasks.ts";
 
 /** Makes this root the node's account, and joins it with a ticket or a link. A failed join leaves no account. */
 export async function enterAccount(
-  upkeep: Upkeep,
+  tasks: AccountTasks,
   { genesisHash, token }: { readonly genesisHash: Hash; readonly token: string },
   choices: JoinChoices,
 ): Promise<void> {
-  const { own } = upkeep.parts;
+  const { own } = tasks.parts;
   await own.inTurn(async () => {
     await own.choose(genesisHash);
     try {
@@ -19,5 +19,5 @@ export async function enterAccount(
       if (own.entry === undefined) await own.discard();
     }
   });
-  await upkeep.chores.duties.run();
+  await tasks.writes.run();
 }

@@ -8,22 +8,22 @@ import { missingTeams } from "./account-findings.ts";
 import { ticketOfLink } from "../joining/account-link.ts";
 import { enterAccount } from "./enter-account.ts";
 import { awaitReceipts } from "./sources/holders.ts";
-import type { Upkeep } from "./upkeep.ts";
+import type { AccountTasks } from "./background/account-tasks.ts";
 
 /** Waits for a device to use a link. `isDone` says whether all teams have admitted it, and their keepers know that. */
 export async function awaitLinked(
-  upkeep: Upkeep,
+  tasks: AccountTasks,
   link: string,
   signal: AbortSignal,
 ): Promise<{ name: string; isDone: boolean }> {
-  const { own } = upkeep.parts;
+  const { own } = tasks.parts;
   const token = decodeInviteToken(ticketOfLink(link));
   const userOf = (): PubKey | undefined =>
     own
       .open()
       .system.invite(inviteId(token))
       ?.users.find((key) => own.open().system.isMember(key as PubKey)) as PubKey | undefined;
-  const isUsed = await upkeep.until(() => userOf() !== undefined, {
+  const isUsed = await tasks.until(() => userOf() !== undefined, {
     timeoutMs: token.expiresMs - own.ports.clock.now(),
     signal,
   });
@@ -35,8 +35,8 @@ export async function awaitLinked(
   const isThere = async (): Promise<boolean> =>
     own.notes.consents.has(bytesKey(device) + bytesKey(own.ports.self)) &&
     own.teams().every(isAdmitted) &&
-    (await upkeep.areTold());
-  const isDone = await upkeep.until(isThere, { timeoutMs: LINK_WAIT_MS, signal });
+    (await tasks.tellAllKeepers());
+  const isDone = await tasks.until(isThere, { timeoutMs: LINK_WAIT_MS, signal });
   return {
     name: own.nameOf(device),
     isDone: isDone && own.teams().every((team) => team.system.isMember(device)),
@@ -45,21 +45,21 @@ export async function awaitLinked(
 
 /** Makes this device one of the account that has made the link. `isDone` says whether it has all teams, and their keepers know it. */
 export async function joinByLink(
-  upkeep: Upkeep,
+  tasks: AccountTasks,
   link: string,
   { name, signal }: Pick<JoinChoices, "name" | "signal"> = {},
 ): Promise<{ isDone: boolean }> {
-  const { own } = upkeep.parts;
+  const { own } = tasks.parts;
   const ticket = ticketOfLink(link);
   const { genesisHash, person } = decodeInviteToken(ticket);
   if (!person?.length) throw new LatticeError("invite-invalid", "the link is damaged: ask for a new one");
-  await enterAccount(upkeep, { genesisHash, token: ticket }, { name, signal }).catch(explainForLink);
+  await enterAccount(tasks, { genesisHash, token: ticket }, { name, signal }).catch(explainForLink);
   const isThere = async (): Promise<boolean> => {
     if (own.notes.phraseKey === undefined) return false;
-    await upkeep.chores.fetches.runAfresh();
-    return missingTeams(own).length === 0 && (await upkeep.areTold());
+    await tasks.fetches.runAfresh();
+    return missingTeams(own).length === 0 && (await tasks.tellAllKeepers());
   };
-  const isDone = await upkeep.until(isThere, { timeoutMs: LINK_WAIT_MS, signal });
+  const isDone = await tasks.until(isThere, { timeoutMs: LINK_WAIT_MS, signal });
   const over = signal ?? new AbortController().signal;
   await Promise.all([own.open(), ...own.teams()].map((root) => own.ports.custody.catchUp(root, over)));
   await awaitReceipts(own);

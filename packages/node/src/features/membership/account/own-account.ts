@@ -27,7 +27,7 @@ import { isCovered } from "../people/phrases.ts";
 import { ACCOUNT_TYPE, accountGenesis, accountSeed, isPhraseKeyOf } from "./account-genesis.ts";
 import type { AccountPorts } from "./account-ports.ts";
 import { dataChildName, hasNoData } from "./data-store.ts";
-import { Ledger, type ListedTeam, type Note, type Notes } from "./ledger.ts";
+import { AccountNotes, type ListedTeam, type Note, type Notes } from "./account-notes.ts";
 import { pendingMove } from "./move/pending-move.ts";
 
 const STORE_NAME = "my-account";
@@ -40,7 +40,7 @@ const NO_NOTES: Notes = {
 };
 
 export class OwnAccount {
-  readonly #ledgers = new WeakMap<Store, Ledger>();
+  readonly #notesByRoot = new WeakMap<Store, AccountNotes>();
   readonly #turns = new Turns();
   readonly ports: AccountPorts;
   readonly encryption: Encryption;
@@ -76,7 +76,7 @@ export class OwnAccount {
   }
 
   notesOf(root: Store | undefined): Notes {
-    return root === undefined ? NO_NOTES : this.#ledgerOf(root).read();
+    return root === undefined ? NO_NOTES : this.#notesIn(root).read();
   }
 
   /** The present devices of the account's person. */
@@ -163,7 +163,7 @@ export class OwnAccount {
   }
 
   write(note: Note): Promise<void> {
-    return this.#ledgerOf(this.open()).write(note);
+    return this.#notesIn(this.open()).write(note);
   }
 
   listed({ genesisHash }: { readonly genesisHash: Hash }): ListedTeam | undefined {
@@ -245,7 +245,7 @@ export class OwnAccount {
     const root = await factory.draft(async (create) => {
       const wanted = { name: STORE_NAME, type: ACCOUNT_TYPE, parent: undefined, isEncrypted: true };
       const made = (await create({ ...wanted, founding: { genesis, admit } })).store!;
-      await this.#ledgerOf(made).write({ oneofKind: "phraseKey", phraseKey: keys.publicKey });
+      await this.#notesIn(made).write({ oneofKind: "phraseKey", phraseKey: keys.publicKey });
       await features.emit("onCreated", made);
       return made;
     });
@@ -300,9 +300,9 @@ export class OwnAccount {
     if (this.unsavedPhrase !== undefined) await this.ports.inventory.putSetting("account-phrase", "");
   }
 
-  #ledgerOf(root: Store): Ledger {
-    if (!this.#ledgers.has(root)) this.#ledgers.set(root, new Ledger(root));
-    return this.#ledgers.get(root)!;
+  #notesIn(root: Store): AccountNotes {
+    if (!this.#notesByRoot.has(root)) this.#notesByRoot.set(root, new AccountNotes(root));
+    return this.#notesByRoot.get(root)!;
   }
 }
 

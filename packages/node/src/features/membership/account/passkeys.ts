@@ -4,7 +4,7 @@ import type { Named } from "../../../reach/dialler.ts";
 import { needsPhrase } from "./own-account.ts";
 import { blameKeeper } from "./recovery.ts";
 import { sourcesOfAccount } from "./sources/whom-to-ask.ts";
-import type { Upkeep } from "./upkeep.ts";
+import type { AccountTasks } from "./background/account-tasks.ts";
 import { askAdmins } from "../joining/ask-admins.ts";
 import { otherMembers } from "../joining/follow-link.ts";
 import { claimOf, openWithPasskey, sealForPasskey, type Passkey } from "../passkeys/passkey-box.ts";
@@ -24,22 +24,22 @@ interface Adding extends Asking {
 }
 
 export class Passkeys {
-  readonly #upkeep: Upkeep;
+  readonly #tasks: AccountTasks;
 
-  constructor(upkeep: Upkeep) {
-    this.#upkeep = upkeep;
+  constructor(tasks: AccountTasks) {
+    this.#tasks = tasks;
   }
 
   /** Returns what a new passkey needs. Throws if `add` would lack the phrase, so that no useless passkey is made. */
   prepare(phrase: string | undefined): { genesisHash: Hash; personName: string } {
-    const { own } = this.#upkeep.parts;
+    const { own } = this.#tasks.parts;
     this.#phrase(phrase);
     return { genesisHash: own.active().genesisHash, personName: own.ports.people.name };
   }
 
   /** Resolves once the keeper has given the phrase back, as at a sign-in. It can be repeated. */
   async add(passkey: Passkey, adding: Adding): Promise<void> {
-    const { own, keepers } = this.#upkeep.parts;
+    const { own, keepers } = this.#tasks.parts;
     const root = own.active();
     const phrase = this.#phrase(adding.phrase);
     if (!equalBytes(root.genesisHash, passkey.genesisHash)) {
@@ -48,7 +48,7 @@ export class Passkeys {
     }
     if (this.openHere(passkey) === undefined)
       await writeBox(root, sealForPasskey(phrase, passkey, own.ports.random));
-    await this.#upkeep.settle(...own.teams());
+    await this.#tasks.settle(...own.teams());
     const keeper = await this.#find(adding);
     const untold = await own.encryption.keepers.untold(root);
     const isKept =
@@ -60,12 +60,12 @@ export class Passkeys {
       throw new LatticeError("unavailable", coded("passkey-not-kept", {}, text));
     }
     if (adding.isSynced) await own.confirmPhrase(phrase);
-    this.#upkeep.noteChange();
+    this.#tasks.noteChange();
   }
 
   /** Undefined unless this device has the box. */
   openHere(passkey: Passkey): string | undefined {
-    const copy = this.#upkeep.parts.own.ports.catalog.byGenesis(passkey.genesisHash)?.store;
+    const copy = this.#tasks.parts.own.ports.catalog.byGenesis(passkey.genesisHash)?.store;
     return (
       copy &&
       claimedBoxes(copy, claimOf(passkey))
@@ -82,7 +82,7 @@ export class Passkeys {
   }
 
   async #find(asking: Asking): Promise<Named> {
-    const { own } = this.#upkeep.parts;
+    const { own } = this.#tasks.parts;
     return otherMembers({ members: await sourcesOfAccount(own, undefined, asking) }, own.ports.self)[0];
   }
 
@@ -91,7 +91,7 @@ export class Passkeys {
     { peer: inviter, addresses }: Named,
     signal: AbortSignal,
   ): Promise<string | undefined> {
-    const { own } = this.#upkeep.parts;
+    const { own } = this.#tasks.parts;
     const { genesisHash } = passkey;
     const { self, clock, reach } = own.ports;
     const shown = { secret: new Uint8Array(0), recoveryTag: genesisHash, passkeyClaim: claimOf(passkey) };
@@ -109,14 +109,14 @@ export class Passkeys {
 
   #open(sealed: Uint8Array | undefined, passkey: Passkey): string | undefined {
     const phrase = sealed && openWithPasskey(sealed, passkey);
-    const { own } = this.#upkeep.parts;
+    const { own } = this.#tasks.parts;
     return phrase !== undefined && equalBytes(own.genesisOf(phrase).hash, passkey.genesisHash)
       ? phrase
       : undefined;
   }
 
   #phrase(given: string | undefined): string {
-    const { own } = this.#upkeep.parts;
+    const { own } = this.#tasks.parts;
     own.active();
     const phrase = given ?? own.unsavedPhrase;
     if (phrase === undefined)

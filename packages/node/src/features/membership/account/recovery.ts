@@ -8,7 +8,7 @@ import { enterAccount } from "./enter-account.ts";
 import { awaitReceipts } from "./sources/holders.ts";
 import { sourcesOfAccount } from "./sources/whom-to-ask.ts";
 import type { TeamFailure } from "./team-entry.ts";
-import type { Upkeep } from "./upkeep.ts";
+import type { AccountTasks } from "./background/account-tasks.ts";
 
 export interface RecoveryRequest extends Pick<JoinChoices, "name" | "force" | "signal"> {
   readonly phrase: string;
@@ -18,10 +18,10 @@ export interface RecoveryRequest extends Pick<JoinChoices, "name" | "force" | "s
 
 /** Enters the account with its phrase, and then each team that it has ever listed. Returns those that have failed. */
 export async function recover(
-  upkeep: Upkeep,
+  tasks: AccountTasks,
   { phrase, keeper, ...choices }: RecoveryRequest,
 ): Promise<TeamFailure[]> {
-  const { own, entry } = upkeep.parts;
+  const { own, entry } = tasks.parts;
   const { hash, body, signature } = own.genesisOf(phrase);
   const losses = new Map<string, Reason>();
   const onLoss = (warning: Reason): void => void losses.set(say(warning), warning);
@@ -33,7 +33,7 @@ export async function recover(
     if (copy === undefined || copy !== own.root || own.ending !== undefined || copy.gate.find("locked")) {
       const members = await sourcesOfAccount(own, copy, { keeper, ...choices });
       const token = encodeStoreLink({ genesis: { body, signature: signature! }, members });
-      await enterAccount(upkeep, { genesisHash: hash, token }, { ...choices, phrase, onLoss }).catch(
+      await enterAccount(tasks, { genesisHash: hash, token }, { ...choices, phrase, onLoss }).catch(
         blameKeeper,
       );
     }
@@ -47,7 +47,7 @@ export async function recover(
       lines: [...losses.values(), ...lines],
       untilMs: own.ports.clock.now() + RETIRED_NOTICE_MS,
     };
-    await upkeep.settle(...own.teams());
+    await tasks.settle(...own.teams());
     await awaitReceipts(own);
     return failures;
   } finally {

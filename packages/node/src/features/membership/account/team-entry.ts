@@ -4,7 +4,7 @@ import { bytesKey, codeIn, LatticeError, reasonOf, storeIdOf, type Reason } from
 import { encodeStoreLink } from "@lattice/systemstore";
 import { Turns } from "../../../turns.ts";
 import { startJoin, type JoinChoices, type JoinStep } from "../joining/joining.ts";
-import { linksTo, type ListedTeam } from "./ledger.ts";
+import { linksTo, type ListedTeam } from "./account-notes.ts";
 import { withFormerPhrases } from "./move/former-phrases.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { absenceOf, keepInvite, keptInvite, listTeam } from "./team-listing.ts";

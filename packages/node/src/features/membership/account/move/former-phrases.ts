@@ -4,7 +4,7 @@ import { open, seal } from "@lattice/keyring/hpke";
 import { equalBytes, SEED_BYTES, utf8, type PubKey, type Random } from "@lattice/model";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { recoveryKeysFor } from "../../people/phrases.ts";
-import type { Notes } from "../ledger.ts";
+import type { Notes } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
 
 const CONTEXT = utf8("lattice/former-phrase/1");

@@ -14,11 +14,11 @@ import { isOwnPerson } from "../../members/role-steps.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { isCovered } from "../../people/phrases.ts";
 import { missingTeams } from "../account-findings.ts";
-import { isDoubtful } from "../ledger.ts";
+import { isAddedByRemovedDevice } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
-import { removeCopy } from "../partings.ts";
+import { removeCopy } from "../leaving/leave-team.ts";
 import { listTeam } from "../team-listing.ts";
-import type { Upkeep } from "../upkeep.ts";
+import type { AccountTasks } from "../background/account-tasks.ts";
 import { noteFormerPhrase, sealPhrase, seniorPhrase, withFormerPhrases } from "./former-phrases.ts";
 import { actorsOf, mayMerge, mergePersons, twoMembers } from "./merge-persons.ts";
 import { MOVE_UNFINISHED, moveWarnings } from "./move-findings.ts";
@@ -39,13 +39,13 @@ export interface MoveRequest {
 type Request = MoveRequest & { readonly isFresh?: boolean };
 
 export class Move {
-  readonly #upkeep: Upkeep;
+  readonly #tasks: AccountTasks;
   readonly #own: OwnAccount;
   readonly #turns = new Turns();
 
-  constructor(upkeep: Upkeep) {
-    this.#upkeep = upkeep;
-    this.#own = upkeep.parts.own;
+  constructor(tasks: AccountTasks) {
+    this.#tasks = tasks;
+    this.#own = tasks.parts.own;
   }
 
   /** `enter` joins, recovers or founds the new account. Repeating a move finishes it. */
@@ -83,7 +83,7 @@ export class Move {
       await inventory.putSetting("account", move.account);
       await setPendingMove(inventory, undefined);
     });
-    this.#upkeep.noteChange();
+    this.#tasks.noteChange();
   }
 
   /** Fetches what the old account has, and refuses while the move would lose something. Returns warnings. */
@@ -97,10 +97,10 @@ export class Move {
     const [isSynced] = await Promise.all(
       [account, ...own.teams()].map((root) => custody.catchUp(root, signal)),
     );
-    await this.#upkeep.chores.duties.run();
-    await this.#upkeep.chores.fetches.runAfresh();
+    await this.#tasks.writes.run();
+    await this.#tasks.fetches.runAfresh();
     if (oldPhrase !== undefined)
-      await this.#upkeep.parts.entry.enterAll({ phrase: oldPhrase, signal }, missingTeams(own));
+      await this.#tasks.parts.entry.enterAll({ phrase: oldPhrase, signal }, missingTeams(own));
     const isAlone = account.system.allKeys().length === 2;
     const isCurrent =
       isSynced || isAlone || own.ending !== undefined || membership.keepersOf(account).length === 0;
@@ -162,8 +162,8 @@ export class Move {
     const [, oldPhrase] = withFormerPhrases({ formerPhrases }, phrase);
     const warnings = former ? await this.#takeOver(former, { phrase, oldPhrase, signal }) : [];
     await setPendingMove(inventory, undefined);
-    this.#upkeep.noteChange();
-    await this.#upkeep.settle(...own.teams());
+    this.#tasks.noteChange();
+    await this.#tasks.settle(...own.teams());
     return warnings;
   }
 
@@ -178,7 +178,7 @@ export class Move {
     const warnings: Reason[] = [];
     for (const listed of notes.teams.values()) {
       const root = own.ports.catalog.byGenesis(listed.genesisHash)?.store;
-      if (root && own.isActive(root) && !listed.isGone && !isDoubtful(listed))
+      if (root && own.isActive(root) && !listed.isGone && !isAddedByRemovedDevice(listed))
         warnings.push(...(await this.#takeTeam(root, phrase)));
     }
     warnings.push(...(await copyPrivateTables(own, former, signal)), ...moveWarnings(own, former));

@@ -1,23 +1,23 @@
 /** Background work that many events ask for. Runs never overlap, and one that leaves something undone is repeated after a growing pause. */
 import type { Clock } from "@lattice/model";
-import { ACCOUNT_RETRY_MS_MAX, ACCOUNT_RETRY_MS_MIN } from "../../../limits.ts";
+import { ACCOUNT_RETRY_MS_MAX, ACCOUNT_RETRY_MS_MIN } from "../../../../limits.ts";
 
-interface ChoreOptions {
+interface RetryingTaskOptions {
   readonly clock: Clock;
   readonly onError: (error: unknown) => void;
   /** Resolves with whether all is done. */
   readonly work: (signal: AbortSignal) => Promise<boolean>;
 }
 
-export class Chore {
-  readonly #options: ChoreOptions;
+export class RetryingTask {
+  readonly #options: RetryingTaskOptions;
   readonly #stopping = new AbortController();
   #last: Promise<void> = Promise.resolve();
   #next: Promise<void> | undefined;
   #pauseMs = ACCOUNT_RETRY_MS_MIN;
   #cancelRetry: (() => void) | undefined;
 
-  constructor(options: ChoreOptions) {
+  constructor(options: RetryingTaskOptions) {
     this.#options = options;
   }
 

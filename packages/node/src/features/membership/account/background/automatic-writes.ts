@@ -1,12 +1,12 @@
 /** What a device writes unasked: its consents, the listings of its teams, and the admissions that it owes. */
 import type { Store } from "@lattice/kernel";
 import { equalBytes } from "@lattice/model";
-import { NODE_NAME_CHARS_MAX } from "../../../limits.ts";
+import { NODE_NAME_CHARS_MAX } from "../../../../limits.ts";
 import { admitDevices, writeConsents } from "./device-admission.ts";
-import type { OwnAccount } from "./own-account.ts";
-import { entering, isListedAsItIs, listTeam, setAbsence, setEntering } from "./team-listing.ts";
+import type { OwnAccount } from "../own-account.ts";
+import { entering, isListedAsItIs, listTeam, setAbsence, setEntering } from "../team-listing.ts";
 
-export class AccountDuties {
+export class AutomaticWrites {
   readonly #own: OwnAccount;
   #personName: string | undefined;
 
@@ -19,7 +19,7 @@ export class AccountDuties {
     this.#personName = this.#own.root && nameIn(this.#own.root);
   }
 
-  async fulfil(): Promise<void> {
+  async writeDue(): Promise<void> {
     const own = this.#own;
     const root = own.writable;
     if (root === undefined) return;

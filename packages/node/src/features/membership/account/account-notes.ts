@@ -45,7 +45,7 @@ interface Opened {
 
 const INVALID: Opened = { note: { oneofKind: undefined } };
 
-export class Ledger {
+export class AccountNotes {
   readonly #root: Store;
   readonly #source: KeySource;
   /** By the id of each op of an unknown kind, unless it is locked. */
@@ -152,7 +152,7 @@ export function linksTo({ listings }: ListedTeam): Listing["link"][] {
 }
 
 /** Whether only a removed device has listed the team, and after the time of its removal. */
-export function isDoubtful({ listings }: ListedTeam): boolean {
+export function isAddedByRemovedDevice({ listings }: ListedTeam): boolean {
   return !listings.some(({ isCut, devices }) => !isCut && devices.length > 0);
 }
 
@@ -167,5 +167,5 @@ function teamOf(listings: readonly Listing[], isGone: boolean): ListedTeam {
 }
 
 function weightOf(team: ListedTeam): number {
-  return isDoubtful(team) ? 2 : Number(team.isGone);
+  return isAddedByRemovedDevice(team) ? 2 : Number(team.isGone);
 }

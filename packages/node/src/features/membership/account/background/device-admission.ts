@@ -9,9 +9,9 @@ import { cipherOf } from "@lattice/kernel/internal";
 import type { RootCipher } from "@lattice/keyring";
 import { bytesKey, equalBytes, type PubKey } from "@lattice/model";
 import { KeyKind, signStandingConsent, verifyStandingConsent } from "@lattice/systemstore";
-import { mayWriteUnasked } from "../../secrecy/encryption/key-duties.ts";
-import { isUnconfirmed } from "../people/grants.ts";
-import type { OwnAccount } from "./own-account.ts";
+import { mayWriteUnasked } from "../../../secrecy/encryption/key-duties.ts";
+import { isUnconfirmed } from "../../people/grants.ts";
+import type { OwnAccount } from "../own-account.ts";
 
 /** Lets each other device of the account admit this one. */
 export async function writeConsents(own: OwnAccount): Promise<void> {

@@ -18,18 +18,18 @@ import {
   type PubKey,
   type Reason,
 } from "@lattice/model";
-import { teamName } from "../../../stores/store-name.ts";
-import { RoleChanges } from "../members/role-changes.ts";
-import { presentKeys } from "../people/grants.ts";
-import { copyOf, missingTeams, type AccountParts } from "./account-findings.ts";
-import type { ListedTeam } from "./ledger.ts";
-import { keysAtHand } from "./move/former-phrases.ts";
-import { MOVE_UNFINISHED } from "./move/move-findings.ts";
-import type { OwnAccount } from "./own-account.ts";
-import { otherDevices } from "./sources/holders.ts";
-import { setAbsence, setEntering } from "./team-listing.ts";
+import { teamName } from "../../../../stores/store-name.ts";
+import { RoleChanges } from "../../members/role-changes.ts";
+import { presentKeys } from "../../people/grants.ts";
+import { copyOf, missingTeams, type AccountParts } from "../account-findings.ts";
+import type { ListedTeam } from "../account-notes.ts";
+import { keysAtHand } from "../move/former-phrases.ts";
+import { MOVE_UNFINISHED } from "../move/move-findings.ts";
+import type { OwnAccount } from "../own-account.ts";
+import { otherDevices } from "../sources/holders.ts";
+import { setAbsence, setEntering } from "../team-listing.ts";
 
-export interface PartingRequest {
+export interface LeaveRequest {
   readonly phrase?: string | undefined;
   /** Goes ahead even if only another device of the person may hold something, or if a team cannot be reached. */
   readonly force?: boolean | undefined;
@@ -47,7 +47,7 @@ type Seat =
   | { kind: "out" };
 
 /** Takes all devices and the phrase out of a team. For a team that has ended, it only takes that off the list. */
-export async function leaveTeam(parts: AccountParts, team: Hash, request: PartingRequest): Promise<Reason[]> {
+export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveRequest): Promise<Reason[]> {
   const { own } = parts;
   if (own.root !== undefined) own.active();
   const listed = own.listed({ genesisHash: team });
@@ -60,7 +60,7 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: Partin
   const root = own.ports.catalog.byGenesis(team)?.store;
   // An older device that could not be removed still needs the team on the list.
   const isInUse = rest.length > 0 && otherDevices(own).some((key) => root?.system.isMember(key));
-  if (!isInUse) await noteParting(own, team);
+  if (!isInUse) await noteTeamGone(own, team);
   const state = root && own.ports.departures.stateOf(root);
   return state?.kind === "leaving" ? [coded("leaving", {}, state.text), ...rest] : rest;
 }
@@ -73,7 +73,7 @@ function seatInCopy(own: OwnAccount, genesisHash: Hash): Seat {
   return isOutside && root.system.recoveryKeyOf(root.author) ? { kind: "shut-out", root } : { kind: "out" };
 }
 
-async function enter({ own, entry }: AccountParts, team: ListedTeam, request: PartingRequest): Promise<Seat> {
+async function enter({ own, entry }: AccountParts, team: ListedTeam, request: LeaveRequest): Promise<Seat> {
   const phrase = phraseFor(own, request, "leaving a team");
   if (phrase === undefined) return { kind: "missing", listed: team };
   const [failure] = await entry.enterAll({ phrase, signal: request.signal }, [team]);
@@ -93,13 +93,13 @@ export async function destroyTeam(own: OwnAccount, genesisHash: Hash): Promise<R
   if (entry?.store === undefined)
     throw new LatticeError("failed-precondition", "the team is not open on this device");
   await own.ports.lifecycle.setStatus(entry, "destroyed");
-  if (own.ending === undefined) await noteParting(own, genesisHash);
+  if (own.ending === undefined) await noteTeamGone(own, genesisHash);
   const text = "a keeper has not heard of that yet: keep this device online until it has";
   return (await own.encryption.keepers.tell(entry.store)) ? [] : [coded("keeper-unreachable", {}, text)];
 }
 
 /** Leaves the shared teams, destroys the others and the account, and removes their copies. Repeating it finishes what has failed. */
-export async function deleteAccount(parts: AccountParts, request: PartingRequest): Promise<Reason[]> {
+export async function deleteAccount(parts: AccountParts, request: LeaveRequest): Promise<Reason[]> {
   const { own } = parts;
   const account = own.open();
   const isRemoved = own.ending !== undefined && codeIn(own.ending)?.code === "device-removed";
@@ -126,7 +126,7 @@ export async function deleteAccount(parts: AccountParts, request: PartingRequest
   ];
 }
 
-async function endAccount({ own, entry }: AccountParts, request: PartingRequest): Promise<Reason[]> {
+async function endAccount({ own, entry }: AccountParts, request: LeaveRequest): Promise<Reason[]> {
   const phrase = phraseFor(own, request, "deleting an account");
   await assertCurrent(own, own.open(), request);
   const [failure] = phrase === undefined ? [] : await entry.enterAll({ phrase, signal: request.signal });
@@ -141,7 +141,7 @@ async function endAccount({ own, entry }: AccountParts, request: PartingRequest)
 }
 
 /** Who else is in a team decides its fate, so all are brought up to date before any is changed. */
-async function endTeams(own: OwnAccount, request: PartingRequest): Promise<Reason[]> {
+async function endTeams(own: OwnAccount, request: LeaveRequest): Promise<Reason[]> {
   const teams = own.teams();
   const reached = await Promise.all(teams.map((root) => assertCurrent(own, root, request)));
   // Without news, a team that seems to have nobody else must not be destroyed, so it stays as it is.
@@ -151,13 +151,13 @@ async function endTeams(own: OwnAccount, request: PartingRequest): Promise<Reaso
   for (const root of current)
     if (isShared(root)) {
       rest.push(...(await leave(own, root, request)));
-      await noteParting(own, root.genesisHash);
+      await noteTeamGone(own, root.genesisHash);
     } else if (root.roster.can(root.author, "own")) await destroyTeam(own, root.genesisHash);
   return rest;
 }
 
 /** Returns a warning if older keys of the person remain, as they do without the oldest phrase. */
-async function leave(own: OwnAccount, root: Store, request: PartingRequest): Promise<Reason[]> {
+async function leave(own: OwnAccount, root: Store, request: LeaveRequest): Promise<Reason[]> {
   const { system, roster, author } = root;
   const { force = false, signal } = request;
   assertNotOnlyOwner(root);
@@ -177,7 +177,7 @@ async function leave(own: OwnAccount, root: Store, request: PartingRequest): Pro
 }
 
 /** Returns the given phrase, or the one that is still on this device. Undefined only if the caller says that it is lost. */
-function phraseFor(own: OwnAccount, request: PartingRequest, action: string): string | undefined {
+function phraseFor(own: OwnAccount, request: LeaveRequest, action: string): string | undefined {
   const phrase = request.phrase ?? own.unsavedPhrase;
   if (phrase !== undefined) own.assertPhrase(phrase);
   if (phrase !== undefined || request.withoutPhrase === true) return phrase;
@@ -194,7 +194,7 @@ function remainder(team: string, keys: string): Reason {
   return coded("keys-remain", { team, keys }, text);
 }
 
-async function noteParting(own: OwnAccount, parting: Hash): Promise<void> {
+async function noteTeamGone(own: OwnAccount, parting: Hash): Promise<void> {
   await setEntering(own, parting, false);
   await setAbsence(own, parting, "");
   if (own.listed({ genesisHash: parting })?.isGone !== false) return;
@@ -224,7 +224,7 @@ function assertNotOnlyOwner(root: Store): void {
 async function assertCurrent(
   own: OwnAccount,
   root: Store,
-  { force, signal }: PartingRequest,
+  { force, signal }: LeaveRequest,
 ): Promise<boolean> {
   const isCurrent =
     own.ports.membership.peersOf(root).length === 0 ||
@@ -234,7 +234,7 @@ async function assertCurrent(
   return isCurrent;
 }
 
-async function assertTold(own: OwnAccount, root: Store, { force, signal }: PartingRequest): Promise<void> {
+async function assertTold(own: OwnAccount, root: Store, { force, signal }: LeaveRequest): Promise<void> {
   const { departures, holdings, membership } = own.ports;
   if (departures.stateOf(root)?.kind === "leaving") await departures.leave(root, { signal });
   else await own.encryption.keepers.tell(root);

@@ -11,11 +11,11 @@ import {
   type Reason,
 } from "@lattice/model";
 import { TICKET_LEVEL } from "@lattice/systemstore";
-import { GUEST_RENEWAL_MS, KEEPERS_MAX } from "../../../limits.ts";
-import { keeperKey } from "../../../stores/inventory.ts";
-import { addressOf, askKeeper, type KeeperChoice } from "../../secrecy/keepers/ask-keeper.ts";
-import type { NamedKeeper } from "../../../stores/keeper-list.ts";
-import type { OwnAccount } from "./own-account.ts";
+import { GUEST_RENEWAL_MS, KEEPERS_MAX } from "../../../../limits.ts";
+import { keeperKey } from "../../../../stores/inventory.ts";
+import { addressOf, askKeeper, type KeeperChoice } from "../../../secrecy/keepers/ask-keeper.ts";
+import type { NamedKeeper } from "../../../../stores/keeper-list.ts";
+import type { OwnAccount } from "../own-account.ts";
 
 interface Host {
   readonly team: Store;

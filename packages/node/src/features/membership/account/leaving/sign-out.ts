@@ -8,12 +8,12 @@
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
-import { teamName } from "../../../stores/store-name.ts";
-import { copyOf, PHRASE_UNSAVED, type AccountParts } from "./account-findings.ts";
-import { accountStatus, isAccountKept } from "./account-status.ts";
-import { hasNoData } from "./data-store.ts";
-import type { OwnAccount } from "./own-account.ts";
-import { removeCopy } from "./partings.ts";
+import { teamName } from "../../../../stores/store-name.ts";
+import { copyOf, PHRASE_UNSAVED, type AccountParts } from "../account-findings.ts";
+import { accountStatus, isAccountKept } from "../account-status.ts";
+import { hasNoData } from "../data-store.ts";
+import type { OwnAccount } from "../own-account.ts";
+import { removeCopy } from "./leave-team.ts";
 
 type AccountState = { kind: "unused" } | { kind: "active" | "leaving" | "ended"; root: Store };
 

@@ -1,0 +1,157 @@
+/**
+ * Runs the background work of an account, and lets commands wait for it. Service.
+ *
+ * Events of the node start three tasks, each of which is retried until it succeeds. A command whose process may end
+ * right afterwards does not wait for an event, and runs the tasks itself, usually through `settle`.
+ */
+import type { Store } from "@lattice/kernel";
+import { Broadcast, LatticeError, withTimeout } from "@lattice/model";
+import type { NodeFeature } from "../../../../feature.ts";
+import { ACCOUNT_RETRY_MS_MIN } from "../../../../limits.ts";
+import type { AccountParts } from "../account-findings.ts";
+import type { Notes } from "../account-notes.ts";
+import { AutomaticWrites } from "./automatic-writes.ts";
+import { RetryingTask } from "./retrying-task.ts";
+
+export class AccountTasks {
+  readonly parts: AccountParts;
+  /** Keeps the account's list of teams up to date, and admits its devices to those teams. */
+  readonly writes: RetryingTask;
+  /** Fetches the listed teams that this device lacks. */
+  readonly fetches: RetryingTask;
+  /** Gives the account to the keepers of its teams. */
+  readonly #keepers: RetryingTask;
+  readonly #automaticWrites: AutomaticWrites;
+  readonly #changes = new Broadcast<"change">({ pendingMax: 1, gap: () => "change" });
+  /** The account's notes at its last event. They stay the same object until its system ops change. */
+  #seenNotes: Notes | undefined;
+
+  constructor(parts: AccountParts) {
+    const { own, keepers, entry } = parts;
+    const task = (action: string, work: (signal: AbortSignal) => Promise<boolean>): RetryingTask =>
+      new RetryingTask({
+        clock: own.ports.clock,
+        onError: this.#loggerFor(action),
+        work: (signal) => work(signal).finally(() => this.noteChange()),
+      });
+
+    this.parts = parts;
+    this.#automaticWrites = new AutomaticWrites(own);
+    this.writes = task("keep the account up to date", () =>
+      this.#automaticWrites.writeDue().then(() => true),
+    );
+    this.#keepers = task("give the account to a keeper", (signal) => keepers.follow(signal));
+    this.fetches = task("fetch the teams of the account", (signal) => entry.fetchAll(signal));
+  }
+
+  /** Returns the handlers through which the node's events start the tasks. */
+  feature(): NodeFeature {
+    const { own, keepers } = this.parts;
+    // The event does not wait for the tasks.
+    const followIfRoot = (store: Store): void => {
+      if (store.parent === undefined) void this.#follow(store);
+    };
+    return {
+      onStarted: () => {
+        this.#automaticWrites.start();
+        return this.#follow(own.root);
+      },
+      onSystemChanged: followIfRoot,
+      onSessionSame: ({ store }) => followIfRoot(store),
+      onTick: () => this.#follow(undefined),
+      onRefused: ({ store, peer }) => {
+        const isByKeeperOfAccount = store === own.root && own.ports.membership.isKeeper(store, peer);
+        if (!isByKeeperOfAccount) return;
+        keepers.noteRefusal(peer);
+        // A keeper can refuse each session. Without the pause, each refusal would start the next request at once.
+        return own.ports.startup.isDone ? this.#keepers.runUnlessPaused() : undefined;
+      },
+      stop: () => {
+        for (const task of [this.writes, this.#keepers, this.fetches]) task.stop();
+        this.#changes.close();
+      },
+    };
+  }
+
+  /** Yields whenever the account's teams or devices may have changed. */
+  changes(signal: AbortSignal): AsyncIterable<unknown> {
+    return this.#changes.subscribe(signal);
+  }
+
+  noteChange(): void {
+    this.#changes.publish("change");
+  }
+
+  /** Does the background work now, and sends the account and these teams to their keepers, because the process may end next. */
+  async settle(...teams: (Store | undefined)[]): Promise<void> {
+    const { own } = this.parts;
+    const tellKeepers = (roots: (Store | undefined)[]): Promise<unknown> =>
+      Promise.all(roots.flatMap((root) => (root?.isOpen === true ? own.encryption.keepers.tell(root) : [])));
+
+    await this.writes.run();
+    // A keeper takes the account only from a device that it knows as a member of a team, so the teams go first.
+    await tellKeepers(teams);
+    await this.#keepers.runAfresh();
+    // Admissions wait until the account is connected to a keeper, so more writes may be due now.
+    await this.writes.run();
+    await tellKeepers([...teams, own.root]);
+  }
+
+  /** Writes what is due. Resolves with whether the keepers of the account and of all its teams then have the latest writes. */
+  async tellAllKeepers(): Promise<boolean> {
+    const { own } = this.parts;
+    await this.writes.run();
+    const told = await Promise.all(
+      [own.open(), ...own.teams()].map((root) => own.encryption.keepers.tell(root)),
+    );
+    return !told.includes(false);
+  }
+
+  /**
+   * Waits until the condition holds, and resolves with false if the time is up first. It checks after each change, and also
+   * at intervals, because a keeper's receipt arrives without an event here.
+   */
+  async until(
+    condition: () => boolean | Promise<boolean>,
+    { timeoutMs, signal }: { timeoutMs: number; signal: AbortSignal | undefined },
+  ): Promise<boolean> {
+    const { clock } = this.parts.own.ports;
+    const endMs = clock.now() + timeoutMs;
+    const nextChange = async (over: AbortSignal): Promise<void> => {
+      for await (const _ of this.changes(over)) break;
+    };
+    while (!(await condition())) {
+      signal?.throwIfAborted();
+      if (clock.now() >= endMs) return false;
+      await withTimeout({ clock, timeoutMs: ACCOUNT_RETRY_MS_MIN, signal }, nextChange);
+    }
+    return true;
+  }
+
+  /** Runs the tasks after an event in a root, or after a tick, which has no root. Never rejects. */
+  #follow(changed: Store | undefined): Promise<void> {
+    return this.#runAll(changed).catch(this.#loggerFor("follow the account"));
+  }
+
+  async #runAll(changed: Store | undefined): Promise<void> {
+    const { own } = this.parts;
+    if (own.root === undefined || !own.ports.startup.isDone) return;
+    await this.writes.run();
+
+    // New notes may list a team or renew its link, so a failed fetch need not wait for its retry.
+    const before = this.#seenNotes;
+    if (changed !== undefined && changed === own.root) this.#seenNotes = own.notes;
+    const hasNewNotes = this.#seenNotes !== before;
+    await Promise.all([
+      this.#keepers.runUnlessPaused(),
+      hasNewNotes ? this.fetches.runAfresh() : this.fetches.runUnlessPaused(),
+    ]);
+  }
+
+  /** A store may close while a task uses it, so that error is not logged. */
+  #loggerFor(action: string): (error: unknown) => void {
+    return (error) => {
+      if (LatticeError.from(error).code !== "closed") this.parts.own.ports.logged(action)(error);
+    };
+  }
+}
