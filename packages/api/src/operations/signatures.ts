@@ -15,9 +15,19 @@ export interface Topics {
   keepers: "addKeeper" | "removeKeeper" | "listKeepers";
   person: "newPhrase" | "createPerson" | "replacePhrase" | "renamePerson";
   account:
-    | `${"create" | "copy" | "leave" | "destroy"}Team`
-    | `${"get" | "save" | "join" | "recover" | "renew" | "removeFrom" | "delete"}Account`
-    | `${"show" | "confirm"}Phrase`
+    | "createTeam"
+    | "copyTeam"
+    | "leaveTeam"
+    | "destroyTeam"
+    | "getAccount"
+    | "saveAccount"
+    | "joinAccount"
+    | "recoverAccount"
+    | "renewAccount"
+    | "removeFromAccount"
+    | "deleteAccount"
+    | "showPhrase"
+    | "confirmPhrase"
     | "linkDevice"
     | "awaitLink";
 }
