@@ -32,8 +32,8 @@ const UNNEEDED = "$1/* @__PURE__ */ ";
 const LOG_CALL = /^( +)(?=(?:this\.)?log(?:\??\.(?:trace|error)|(?:Local|Remote|Cipher)\w+)?(?:\?\.)?\()/gm;
 /** A page passes yamux the same constants as a node, which does check them. */
 const CONFIG_CHECK = /^( +)(?=verifyConfig\()/gm;
-/** Only the command line and the page of a node show these texts. */
-const HELP_OPTION = /"lattice\.options\.v1\.(?:summary|help|values)": "(?:[^"\\]|\\.)*",? ?/g;
+/** Only the command line and a node's HTTP server and page read these options. */
+const NODE_OPTION = /"lattice\.options\.v1\.(?:summary|help|values|paired_device)": "(?:[^"\\]|\\.)*",? ?/g;
 
 /** Without these methods, protobuf-ts reads and writes a message by reflection, with the same bytes. */
 const GENERATED_METHOD =
@@ -83,7 +83,7 @@ export const slimPage: Plugin = {
       text
         .replace(GENERATED_METHOD, "")
         .replace(BARE_MESSAGE, "export const $1 = new MessageType$2")
-        .replace(HELP_OPTION, ""),
+        .replace(NODE_OPTION, ""),
     );
     change(LABELLING, (text) => text.replace(/^import \{ multiaddr \} .*/m, LABEL));
     change("@libp2p/(noise/dist/src/proto/payload|crypto/dist/src/keys/keys).js", (text) =>

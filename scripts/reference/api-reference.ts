@@ -3,6 +3,7 @@ import {
   FIELD_OPTIONS,
   METHOD_OPTIONS,
   HELP_OPTION,
+  PAIRED_DEVICE_OPTION,
   SUMMARY_OPTION,
 } from "../../packages/wire/rpc/src/descriptors/custom-options.ts";
 import {
@@ -55,6 +56,11 @@ function descriptors(): readonly FileDescriptorProto[] {
   return FileDescriptorSet.fromBinary(runBuf(root, "build", "--as-file-descriptor-set", "-o", "-")).file;
 }
 
+const PAIRED_DEVICE_NOTES: ReadonlyMap<unknown, string> = new Map([
+  ["deny", "Not for paired devices"],
+  ["deny-phrase", "A paired device must not send `phrase`"],
+]);
+
 function fileSection(file: FileDescriptorProto): string[] {
   const comments = new Comments(file);
   const within = prefixOf(file.package!.split(".")[1]!);
@@ -71,11 +77,13 @@ function fileSection(file: FileDescriptorProto): string[] {
       ...table(
         ["method", "meaning"],
         method.map(({ name: called, inputType, outputType, serverStreaming, options }, index) => {
-          const summary = readOptions(options, METHOD_OPTIONS)?.[SUMMARY_OPTION];
+          const declared = readOptions(options, METHOD_OPTIONS) ?? {};
+          const summary = declared[SUMMARY_OPTION];
+          const restriction = PAIRED_DEVICE_NOTES.get(declared[PAIRED_DEVICE_OPTION]);
           const comment = comments.at(SERVICE, service, OF_SERVICE.method, index);
           return [
             `**${called}**(${typeLink(inputType!)}) → ${serverStreaming === true ? "stream of " : ""}${typeLink(outputType!)}`,
-            escapeCell([summary, comment].filter(Boolean).join(". ")),
+            escapeCell([summary, restriction, comment].filter(Boolean).join(". ")),
           ];
         }),
       ),

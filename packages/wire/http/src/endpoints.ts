@@ -11,6 +11,7 @@ import {
 } from "@lattice/rpc";
 import { LatticeError, reason, reasonOf, withOutcome } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
+import { PAIRED_DEVICE_OPTION } from "@lattice/rpc/describing";
 import type { StoreType } from "@lattice/store";
 import type { MethodInfo, ServiceInfo } from "@protobuf-ts/runtime-rpc";
 import type { WaitOptions } from "./wait-header.ts";
@@ -33,6 +34,8 @@ export interface Endpoint {
   readonly summary: string;
   /** Whether the method only reads, so that GET is allowed. */
   readonly isSafe: boolean;
+  /** The value of the option `paired_device`, which the methods of the node declare in their proto file. */
+  readonly pairedDevice: unknown;
   /** The store types that have this method; undefined for methods of the node. */
   readonly storeTypes: readonly string[] | undefined;
   /** Rejects with a `LatticeError`. */
@@ -88,16 +91,17 @@ export class Endpoints {
   }
 }
 
-/** We cannot annotate the health service, because gRPC defines it. */
-const READ_ONLY_SERVICES: ReadonlySet<string> = new Set(["grpc.health.v1.Health"]);
+/** We cannot annotate the health service, because gRPC defines it. It only reads, and paired devices may call it. */
+const HEALTH_SERVICE = "grpc.health.v1.Health";
 
 function ownEndpoint(handlers: AnyServiceHandlers, method: MethodInfo): Endpoint {
-  const isSafe =
-    method.idempotency === "NO_SIDE_EFFECTS" || READ_ONLY_SERVICES.has(handlers.service.typeName);
+  const isHealth = handlers.service.typeName === HEALTH_SERVICE;
+  const isSafe = isHealth || method.idempotency === "NO_SIDE_EFFECTS";
   return {
     method,
     summary: summaryOf(method),
     isSafe,
+    pairedDevice: isHealth ? "allow" : method.options[PAIRED_DEVICE_OPTION],
     storeTypes: undefined,
     async unary(request, { signal, wait, atMs }) {
       if (atMs !== undefined) throw noPast(method);
@@ -160,6 +164,8 @@ function storeEndpoint(
     method,
     summary: summaryOf(method),
     isSafe,
+    // The method is only another way to reach `DynamicStoreService`, so it is as open as that.
+    pairedDevice: dynamicMethod(method.serverStreaming ? "Subscribe" : "Call").options[PAIRED_DEVICE_OPTION],
     storeTypes,
     async unary(request, call) {
       const { atMs, signal } = call;

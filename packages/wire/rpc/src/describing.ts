@@ -1,3 +1,3 @@
 /** Descriptors of services, without the rest of the API, for servers that are not nodes. */
-export { SUMMARY_OPTION } from "./descriptors/custom-options.ts";
+export { PAIRED_DEVICE_OPTION, SUMMARY_OPTION } from "./descriptors/custom-options.ts";
 export { describeService } from "./descriptors/describe-service.ts";

@@ -3,8 +3,7 @@
  *
  * Invariants
  *  1. Only the cookie of a paired device counts. The token, its cookie and login links mean nothing here.
- *  2. A paired device cannot call the methods that give or take access to the page. Nor can it add a device to the
- *     node's person or choose its recovery phrase, which would let it act as that person after it is unpaired.
+ *  2. A paired device can call only the methods that allow it; see `forPairedDevice`.
  *  3. `Host` must be an IP address or a name of this machine. DNS rebinding needs a name of the attacker. The
  *     port is not checked, because routers and containers may map it.
  */
@@ -17,33 +16,10 @@ import { requireMethod, sendJson, type Exchange } from "../exchange.ts";
 import { COOKIE_S, DEVICE_NAME_LENGTH_MAX, PAIRING_BYTES_MAX, CONNECTIONS_MAX } from "../limits.ts";
 import { HttpError } from "../problem.ts";
 import { SESSION_PATH, type Access } from "./access.ts";
+import { forPairedDevice } from "./for-paired-device.ts";
 import { cookieOf, requireOwnPage } from "./own-page.ts";
 import type { PairedDevice, PairedDevices } from "./paired-devices.ts";
 import type { PairingCode } from "./pairing-code.ts";
-
-/** These are for the node's own machine only. */
-const LOCAL_METHODS: ReadonlySet<string> = new Set([
-  "lattice.daemon.v1.NodeService/WebLink",
-  "lattice.daemon.v1.NodeService/PairDevice",
-  "lattice.daemon.v1.NodeService/ListDevices",
-  "lattice.daemon.v1.NodeService/RemoveDevice",
-  "lattice.daemon.v1.NodeService/NewPhrase",
-  "lattice.daemon.v1.NodeService/CreatePerson",
-  "lattice.daemon.v1.NodeService/ReplacePhrase",
-  "lattice.daemon.v1.NodeService/ShowPhrase",
-  "lattice.daemon.v1.NodeService/ConfirmPhrase",
-  "lattice.daemon.v1.NodeService/SaveAccount",
-  "lattice.daemon.v1.NodeService/RenewAccount",
-  "lattice.daemon.v1.NodeService/LinkDevice",
-  "lattice.daemon.v1.NodeService/JoinAccount",
-  "lattice.daemon.v1.NodeService/RecoverAccount",
-  "lattice.daemon.v1.NodeService/DeleteAccount",
-  "lattice.daemon.v1.StoreService/AddDevice",
-]);
-/** A node without a phrase takes the one that these are given. */
-const TAKE_PHRASE = ["Join", "JoinTeam", "CreateTeam", "CopyTeam"].map(
-  (name) => `lattice.daemon.v1.NodeService/${name}`,
-);
 
 export interface RemoteAccessOptions {
   readonly port: number;
@@ -83,18 +59,7 @@ export class RemoteAccess implements Access {
   }
 
   restrict(endpoint: Endpoint): Endpoint {
-    const method = `${endpoint.method.service.typeName}/${endpoint.method.name}`;
-    if (LOCAL_METHODS.has(method)) throw onlyLocally();
-    if (!TAKE_PHRASE.includes(method)) return endpoint;
-    const checked = (request: { phrase?: string }): object => {
-      if (request.phrase !== undefined) throw onlyLocally();
-      return request;
-    };
-    return {
-      ...endpoint,
-      unary: async (request, call) => await endpoint.unary(checked(request), call),
-      stream: (request, call) => endpoint.stream(checked(request), call),
-    };
+    return forPairedDevice(endpoint);
   }
 
   isForSession({ path }: Exchange): boolean {
@@ -154,8 +119,4 @@ export class RemoteAccess implements Access {
       `${this.cookieName}=${value}; Path=/; Max-Age=${maxAgeS}; Secure; HttpOnly; SameSite=Strict`,
     );
   }
-}
-
-function onlyLocally(): LatticeError {
-  return new LatticeError("permission-denied", "a paired device cannot do this: use the node's own machine");
 }

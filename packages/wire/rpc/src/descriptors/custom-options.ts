@@ -12,6 +12,7 @@ import {
 
 export const SUMMARY_OPTION = "lattice.options.v1.summary";
 const ROLE_OPTION = "lattice.options.v1.role";
+export const PAIRED_DEVICE_OPTION = "lattice.options.v1.paired_device";
 export const HELP_OPTION = "lattice.options.v1.help";
 export const NAMED_OPTION = "lattice.options.v1.named";
 export const VALUES_OPTION = "lattice.options.v1.values";
@@ -28,6 +29,7 @@ interface CustomOption {
 export const METHOD_OPTIONS: readonly CustomOption[] = [
   { no: 50001, name: SUMMARY_OPTION, type: "string" },
   { no: 50002, name: ROLE_OPTION, type: "string" },
+  { no: 50003, name: PAIRED_DEVICE_OPTION, type: "string" },
 ];
 /** Extensions of `google.protobuf.FieldOptions`. */
 export const FIELD_OPTIONS: readonly CustomOption[] = [
