@@ -1,6 +1,7 @@
 import type { AccountStatus } from "@lattice/handle";
 import { liveOf } from "@lattice/store/live";
-import { derived, Watched } from "../people/watched.ts";
+import { derived } from "../reading/derived.ts";
+import { Watched } from "../reading/watched.ts";
 import { afterWrites } from "../writing/after-writes.ts";
 import { heldEdits } from "../writing/held-edits.ts";
 import type { WithAccount } from "./account.ts";

@@ -1,14 +1,15 @@
 /** Who has the app open, and what each wants the others to see. Nothing of it is stored. */
 import { LatticeError, toHex, utf8 } from "@lattice/model";
+import { later } from "@lattice/model/internal/later";
 import { PRESENCE_BYTES_MAX, type RowsClient, type rowsV1 } from "@lattice/rows/client";
 import { PRESENCE_LIFE_MS, type Methods } from "@lattice/store";
 import type { LiveSource, Snapshot } from "@lattice/store/live";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
-import { later } from "../later.ts";
+import { derived } from "../reading/derived.ts";
+import { Watched } from "../reading/watched.ts";
 import { invalid } from "../schema/table-schema.ts";
 import { validate, validateToStore } from "../schema/validate.ts";
 import type { People, Person } from "./people.ts";
-import { derived, Watched } from "./watched.ts";
 
 export interface Present<State> {
   /** Differs between the devices, tabs and programs of one person, which have the same `member.id`. */

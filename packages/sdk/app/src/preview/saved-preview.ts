@@ -6,8 +6,8 @@
  */
 import type { Holding, MemberInfo, StoreHandle } from "@lattice/handle";
 import { fromHex, toHex } from "@lattice/model";
+import { later } from "@lattice/model/internal/later";
 import { rowsV1 } from "@lattice/rows/client";
-import { later } from "../later.ts";
 import { PREVIEW_LENGTH_MAX, PREVIEW_ROW_COUNT_MAX, PREVIEW_SAVE_MS, SPARE_ROW_COUNT } from "../limits.ts";
 import type { RowSlice, SavedSlice } from "../reading/row-slice.ts";
 import { StoredRow } from "../reading/stored-row.ts";

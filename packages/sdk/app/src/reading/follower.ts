@@ -8,13 +8,13 @@
  * If the node runs in a tab of an older release, only the slices that need a newer one fail, until a newer tab leads.
  */
 import { fromHex, LatticeError, toHex } from "@lattice/model";
+import { later } from "@lattice/model/internal/later";
 import { QUERY_COUNT_MAX, rowsV1, type RowsClient } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
-import { later } from "../later.ts";
 import { RETRY_MS } from "../limits.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
-import { storeClosed } from "./live-reads.ts";
 import type { RowSlice } from "./row-slice.ts";
+import { storeClosed } from "./store-closed.ts";
 import { StoredRow } from "./stored-row.ts";
 
 export interface FollowerOptions {

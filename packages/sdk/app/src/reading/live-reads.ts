@@ -1,10 +1,11 @@
 /** Live values that the node works out, such as totals. Equal calls share one, while it is in use and a little longer. */
 import { LatticeError } from "@lattice/model";
+import { later } from "@lattice/model/internal/later";
 import type { RowsClient } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
 import { Listeners, liveOf, type Live, type Snapshot } from "@lattice/store/live";
-import { later } from "../later.ts";
 import { LINGER_MS, RETRY_MS } from "../limits.ts";
+import { storeClosed } from "./store-closed.ts";
 
 interface Read<Value> {
   /** The same for calls that can share a value. */
@@ -154,9 +155,4 @@ export class LiveReads {
       if (error.code !== "closed" && !signal.aborted) later(RETRY_MS, again);
     }
   }
-}
-
-/** For a stream that has ended by itself. */
-export function storeClosed(): LatticeError {
-  return new LatticeError("closed", "the store is closed: open the team again");
 }

@@ -2,9 +2,9 @@
  * The live queries of one table. Each shows a slice of rows from the node, with own writes over it, and without the rows that
  * fail the schema or the predicate. Queries that differ only in their predicate share a slice.
  */
+import { later } from "@lattice/model/internal/later";
 import type { rowsV1 } from "@lattice/rows/client";
 import { liveOf, type Listeners, type Live, type LiveSource, type Snapshot } from "@lattice/store/live";
-import { later } from "../later.ts";
 import { LINGER_MS } from "../limits.ts";
 import type { Follower } from "../reading/follower.ts";
 import { RowSlice, type SavedSlice } from "../reading/row-slice.ts";

@@ -4,7 +4,7 @@ import type { RowsClient, rowsV1 } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
 import type { Live } from "@lattice/store/live";
 import type { People } from "../people/people.ts";
-import { storeClosed, type LiveReads } from "../reading/live-reads.ts";
+import type { LiveReads } from "../reading/live-reads.ts";
 import {
   checkComparable,
   checkOptionNames,
@@ -12,6 +12,7 @@ import {
   selectionOf,
   withDevices,
 } from "../reading/selection.ts";
+import { storeClosed } from "../reading/store-closed.ts";
 import type { Fields } from "../schema/fields.ts";
 import type { Total, Where } from "../schema/row-types.ts";
 import type { TableSchema } from "../schema/table-schema.ts";

@@ -3,7 +3,7 @@ import type { StoreHandle } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
 import type { JsonClient, JsonStoreType } from "@lattice/store";
 import { liveOf } from "@lattice/store/live";
-import { Watched } from "../people/watched.ts";
+import { Watched } from "../reading/watched.ts";
 import type { JsonStore } from "./json-store.ts";
 
 export interface OwnStoreHost {

@@ -1,9 +1,9 @@
 /** Turns a stream of whole values into a live value. */
 import { LatticeError } from "@lattice/model";
+import { later } from "@lattice/model/internal/later";
 import { Listeners, type LiveSource, type Snapshot } from "@lattice/store/live";
-import { later } from "../later.ts";
 import { LINGER_MS, RETRY_MS } from "../limits.ts";
-import { storeClosed } from "../reading/live-reads.ts";
+import { storeClosed } from "./store-closed.ts";
 
 export interface WatchedOptions<Value> {
   readonly empty: Value;
@@ -108,28 +108,4 @@ export class Watched<Value> implements LiveSource<Snapshot<Value>> {
     this.#snapshot = snapshot;
     this.#listeners.notify();
   }
-}
-
-/**
- * Returns a source whose value is worked out from others. It is ready and fails with the first of them. Values count as unchanged
- * if their JSON is equal.
- */
-export function derived<Value>(
-  [first, ...others]: readonly [LiveSource<Snapshot<unknown>>, ...Pick<LiveSource<unknown>, "watch">[]],
-  compute: () => Value,
-): LiveSource<Snapshot<Value>> {
-  let last: { readonly json: string; readonly snapshot: Snapshot<Value> } | undefined;
-  return {
-    read() {
-      const { isReady, error } = first.read();
-      const value = compute();
-      const json = JSON.stringify([value, isReady, error?.message]);
-      if (last?.json !== json) last = { json, snapshot: { value, isReady, error } };
-      return last.snapshot;
-    },
-    watch(onChange) {
-      const stops = [first, ...others].map((source) => source.watch(onChange));
-      return () => stops.forEach((stop) => stop());
-    },
-  };
 }
