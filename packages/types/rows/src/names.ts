@@ -1,8 +1,8 @@
 /** What tables, fields and rows may be called. Core; no I/O. */
 import { LatticeError } from "@lattice/model";
 import { ID_BYTES_MAX, NAME_BYTES_MAX } from "./limits.ts";
-import { BEYOND_ASCII } from "./plain-letters.ts";
 import { splitName } from "./rules.ts";
+import { byteCount, fitsInBytes } from "./utf8.ts";
 
 export function checkTableName(name: string): void {
   check(tableProblem(name));
@@ -38,26 +38,9 @@ export function idProblem(id: string): string | undefined {
   return textProblem("the id of a row", id, ID_BYTES_MAX);
 }
 
-/** A code unit takes at most three bytes, so most texts need no counting. */
-export function isWithin(text: string, bytesMax: number): boolean {
-  return 3 * text.length <= bytesMax || byteCount(text) <= bytesMax;
-}
-
-/** The length of a text in UTF-8. */
-export function byteCount(text: string): number {
-  let count = text.length;
-  // The call of a pattern pays off only for longer texts.
-  if (count > 16 && !BEYOND_ASCII.test(text)) return count;
-  for (let at = 0; at < text.length; at++) {
-    const unit = text.charCodeAt(at);
-    if (unit >= 0x80) count += unit < 0x800 || (unit & 0xf800) === 0xd800 ? 1 : 2;
-  }
-  return count;
-}
-
 function textProblem(what: string, text: string, bytesMax: number): string | undefined {
   if (typeof text !== "string" || text === "") return `${what} must be a text that is not empty`;
-  if (!isWithin(text, bytesMax))
+  if (!fitsInBytes(text, bytesMax))
     return `${what} has ${byteCount(text)} bytes; at most ${bytesMax} are allowed`;
   // Some decoders drop a byte order mark at the start of a text.
   return /[\p{Cc}\p{Cs}\uFEFF]/u.test(text)

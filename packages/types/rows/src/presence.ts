@@ -10,8 +10,7 @@ import {
 } from "./gen/lattice/rows/v1/rows.ts";
 import { isCanonical, parseJson } from "./json.ts";
 import { CLIENT_BYTES_MAX, ENTRY_WEIGHT, PRESENCE_BYTES_MAX, PRESENCE_LIST_BYTES_MAX } from "./limits.ts";
-import { byteCount } from "./names.ts";
-import { textOf } from "./state/keys.ts";
+import { byteCount, decodeUtf8 } from "./utf8.ts";
 
 type Context = Pick<QueryContext<unknown>, "presence">;
 
@@ -54,7 +53,7 @@ function listOf(presence: Presence): PresenceList {
   let bytes = 0;
   for (const { author, key, value } of presence.list()) {
     if (!key.startsWith(PREFIX)) continue;
-    const state = textOf(value);
+    const state = decodeUtf8(value);
     if ((bytes += ENTRY_WEIGHT + byteCount(state)) > PRESENCE_LIST_BYTES_MAX) break;
     if (isCanonical(state)) clients.push({ author, client: key.slice(PREFIX.length), state });
   }

@@ -2,7 +2,7 @@
  * What a query means. Core; no I/O. Nodes select rows with these rules, and apps use them to place their own writes before a
  * node has answered.
  */
-import { plainLetters } from "./plain-letters.ts";
+import { foldForSearch } from "./fold-for-search.ts";
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 export type Scalar = null | boolean | number | string;
@@ -80,18 +80,18 @@ export function holds(condition: Condition, value: Json): boolean {
     (contains === undefined ||
       (typeof value === "string" && value.toLowerCase().includes(contains.toLowerCase()))) &&
     (search === undefined ||
-      (typeof value === "string" && plainLetters(value).includes(plainLetters(search)))) &&
+      (typeof value === "string" && foldForSearch(value).includes(foldForSearch(search)))) &&
     (words === undefined || hasWords(value, words))
   );
 }
 
 function hasWords(value: Json, words: string): boolean {
-  const text = typeof value === "string" ? plainLetters(value) : "";
+  const text = typeof value === "string" ? foldForSearch(value) : "";
   return wordsIn(words).every((word) => text.includes(word));
 }
 
 export function wordsIn(text: string): string[] {
-  return plainLetters(text).match(/\S+/g) ?? [];
+  return foldForSearch(text).match(/\S+/g) ?? [];
 }
 
 function compareToBound(value: Json, bound: number | string): number {

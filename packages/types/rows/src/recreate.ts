@@ -11,7 +11,7 @@ import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "./limits.ts";
 import { hiddenIn, isHidden } from "./parents/hidden.ts";
 import { shownName } from "./rules.ts";
 import { contentFields, fileOf, isFile, PRESENT, REMOVED } from "./state/content.ts";
-import { rowKey, SEEN } from "./state/keys.ts";
+import { rowKey, SEEN_FIELD } from "./state/keys.ts";
 import { allRows } from "./state/scan.ts";
 import { StoredRow, versionsOf } from "./state/stored-row.ts";
 import { documentName, textFieldsOf, textWriteOf } from "./text/document-name.ts";
@@ -37,7 +37,7 @@ export function* recreate(
   for (const row of allRows(read)) {
     if (!row.exists || isHidden(hidden, row)) continue;
     // An edit that has outlived a delete leaves its marks behind.
-    row.sets.delete(SEEN);
+    row.sets.delete(SEEN_FIELD);
     if (row.isCropped)
       warn(
         `the row "${row.id}" of "${shownName(row.table)}" is over its limits, so the copy has only the part that it shows`,

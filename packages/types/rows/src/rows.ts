@@ -18,7 +18,7 @@ import { dump } from "./methods/dump.ts";
 import { explain } from "./methods/explain.ts";
 import { load } from "./methods/load.ts";
 import { conflicts, count, countRelated, download, fields, get, list, tables } from "./methods/queries.ts";
-import { byName } from "./methods/table-names.ts";
+import { withTypedTableName } from "./methods/table-names.ts";
 import { watch } from "./methods/watch.ts";
 import { followOrphans } from "./parents/orphans.ts";
 import { deleteHidden, trash } from "./parents/trash.ts";
@@ -29,10 +29,10 @@ import { apply, applyCut, namesFile, replaceIds } from "./state/apply.ts";
 import { convertRow, isObsolete, RECORD_LAYOUT } from "./state/cells.ts";
 import { indexes } from "./state/fill-indexes.ts";
 import { filesInState } from "./state/indexes.ts";
-import { CELLS, SEEN } from "./state/keys.ts";
+import { CELLS, SEEN_FIELD } from "./state/keys.ts";
 import { loadedEditing, loadEditing } from "./text/load-editing.ts";
 import { followTotals } from "./totals/follow-totals.ts";
-import { forget } from "./write/forget.ts";
+import { prepareErasure } from "./write/prepare-erasure.ts";
 import { restoreRows } from "./write/restore-rows.ts";
 import { write } from "./write/write.ts";
 import { ROWS_TYPE } from "./type-name.ts";
@@ -56,7 +56,7 @@ export const rows: StoreType<RowsClient> = defineStore({
   idsInState: updateIds,
   isObsolete,
   convertRow,
-  beforeErasure: forget,
+  beforeErasure: prepareErasure,
   allows: (op) => op.payload.rows.every((row) => mayWriteRow(row, op)),
   apply,
   applyCut,
@@ -66,12 +66,12 @@ export const rows: StoreType<RowsClient> = defineStore({
   describe,
   past: { restore: restoreRows },
   commands: {
-    insert: byName(insert),
-    update: byName(update),
-    delete: byName(remove),
-    restore: byName(restore),
-    attach: byName(attach),
-    load: byName(load),
+    insert: withTypedTableName(insert),
+    update: withTypedTableName(update),
+    delete: withTypedTableName(remove),
+    restore: withTypedTableName(restore),
+    attach: withTypedTableName(attach),
+    load: withTypedTableName(load),
     write,
     writeRelated: write,
     deleteHidden,
@@ -80,21 +80,21 @@ export const rows: StoreType<RowsClient> = defineStore({
   },
   queries: {
     tables,
-    fields: byName(fields),
-    download: byName(download),
-    dump: byName(dump),
-    list: byName(list),
-    get: byName(get),
+    fields: withTypedTableName(fields),
+    download: withTypedTableName(download),
+    dump: withTypedTableName(dump),
+    list: withTypedTableName(list),
+    get: withTypedTableName(get),
     count,
     countRelated,
-    conflicts: byName(conflicts),
+    conflicts: withTypedTableName(conflicts),
     trash,
     setPresence,
     activity,
     setCursor: async (context, request) => (await loadEditing()).setCursor(context, request),
   },
   streams: {
-    watch: byName(watch),
+    watch: withTypedTableName(watch),
     follow,
     followRelated: follow,
     followOrphans,
@@ -115,7 +115,7 @@ function describe({ rows }: RowsOp): Effect[] {
     const parts =
       action === "changed"
         ? [...new Set([...row.cells, ...row.texts].map(({ field }) => field))].filter(
-            (field) => field !== SEEN,
+            (field) => field !== SEEN_FIELD,
           )
         : [];
     return parts.length > 0 ? { action, subject, parts } : { action, subject };

@@ -8,7 +8,7 @@ import { rows, type RowsClient, type rowsV1 } from "../src/index.ts";
 import { RECORD_VALUE_BYTES_MAX } from "../src/limits.ts";
 import { storedName } from "../src/rules.ts";
 import { readCells } from "../src/state/cells.ts";
-import { BIRTH, cellKey, cellOf, EXISTENCE } from "../src/state/keys.ts";
+import { BIRTH, cellKey, cellName, EXISTENCE } from "../src/state/keys.ts";
 import { loadEditing } from "../src/text/load-editing.ts";
 import { changeOf, DELETE, fileNamed, INSERT, RESTORE, UPSERT, type Replica } from "./replicas.ts";
 
@@ -41,7 +41,7 @@ const row = {
   id,
   isDeleted: fc.nat(4).map((n) => n === 0),
   birth: sometimes(fc.record({ generation: fc.constantFrom(0, 0, 0, 1), createdMs: sometimes(fc.nat(2)) })),
-  cells: fc.uniqueArray(cell, { selector: cellOf, maxLength: 3 }),
+  cells: fc.uniqueArray(cell, { selector: cellName, maxLength: 3 }),
   texts: fc.array(fc.record({ field, update, snapshot: sometimes(fc.record({ cutCount: fc.nat(1) })) }), {
     maxLength: 1,
   }),
@@ -62,7 +62,7 @@ const ops = (picks: fc.Arbitrary<number[] | undefined>) =>
             named?.map((pick) => pool[pick % pool.length]!) ??
             readHeads(readCells(on.state), cellKey(each, name), 9).map((head) => head.id),
         });
-        const cells = each.cells.map((one) => naming(one, cellOf(one)));
+        const cells = each.cells.map((one) => naming(one, cellName(one)));
         return { ...naming(each, EXISTENCE), birth: each.birth && naming(each.birth, BIRTH), cells };
       }),
     }));

@@ -11,7 +11,6 @@ import {
   VALUE_BYTES_MAX,
 } from "../src/limits.ts";
 import { valueOf } from "../src/state/content.ts";
-import { textOf } from "../src/state/keys.ts";
 import { decodeRecord } from "../src/state/record.ts";
 import { conflictOf, rowMessage } from "../src/state/row-message.ts";
 import { StoredRow } from "../src/state/stored-row.ts";
@@ -27,6 +26,7 @@ import {
   write,
   type Replica,
 } from "./replicas.ts";
+import { decodeUtf8 } from "../src/utf8.ts";
 
 const at = { table: "t", id: "a" };
 const cells = (...all: Partial<rowsV1.CellWrite>[]) => [
@@ -241,7 +241,7 @@ test("a reply counts the bytes of a set's name and elements", () => {
 
 test("stored texts keep every letter, and damage is reported as such", () => {
   const texts = ["", "short", "é", "\x80", "\uFEFFmark", "longer than twelve bytes"];
-  expect(texts.flatMap((text) => [textOf(utf8(text)), textOf(utf8(`ab${text}`), 2)])).toEqual(
+  expect(texts.flatMap((text) => [decodeUtf8(utf8(text)), decodeUtf8(utf8(`ab${text}`), 2)])).toEqual(
     texts.flatMap((text) => [text, text]),
   );
   expect(() => valueOf("{")).toThrow(expect.objectContaining({ code: "corrupt" }));

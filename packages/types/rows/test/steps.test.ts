@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { partOf } from "../../../../test/harness/part-of.ts";
 import { EventPacker } from "../src/follow/event-packer.ts";
 import { follow } from "../src/follow/follow.ts";
-import { Trail, type Context } from "../src/follow/trail.ts";
+import { ChangeTracker, type Context } from "../src/follow/change-tracker.ts";
 import { rowsV1 } from "../src/index.ts";
 import * as limits from "../src/limits.ts";
 import { DELETE, firstStep, INSERT, pair, replica, write, type Replica } from "./replicas.ts";
@@ -71,10 +71,10 @@ describe("a step", () => {
     };
     const touched = [undefined, change].map((given) => {
       let now = 0;
-      const trail = new Trail(
+      const tracker = new ChangeTracker(
         partOf<Context>({ position: () => Uint8Array.of(now++), opsSince: () => [{ payload: { rows } }] }),
       );
-      return trail.advance(new Set("t"), given)?.length;
+      return tracker.advance(new Set("t"), given)?.length;
     });
     expect(touched).toEqual(counts);
   });
@@ -82,9 +82,11 @@ describe("a step", () => {
   test("ignores the events of a write that it has shown, and is a gap if the log has lost its position", () => {
     let now: number = 0;
     let ops: object[] | undefined = [];
-    const trail = new Trail(partOf<Context>({ position: () => Uint8Array.of(now), opsSince: () => ops }));
+    const tracker = new ChangeTracker(
+      partOf<Context>({ position: () => Uint8Array.of(now), opsSince: () => ops }),
+    );
     const advance = (to: number) =>
-      trail
+      tracker
         .advance(new Set("t"), { kind: "change", position: Uint8Array.of(to), events: [`t\0${to}`] })
         ?.map(({ id }) => id);
     now = 2;

@@ -14,11 +14,12 @@ import {
   PAGE_COUNT_DEFAULT,
   REPLY_BYTES_MAX,
 } from "../limits.ts";
-import { checkRowId, checkStoredName, isWithin } from "../names.ts";
+import { checkRowId, checkStoredName } from "../names.ts";
 import { Turn } from "../select/turn.ts";
-import { rowKey, SEEN } from "../state/keys.ts";
+import { rowKey, SEEN_FIELD } from "../state/keys.ts";
 import { timeOf } from "../state/stored-row.ts";
 import { wantedRows, writesBackwards } from "./writes-backwards.ts";
+import { fitsInBytes } from "../utf8.ts";
 
 /** Of decoding one row of a write; see `TURN_COST_MAX`. */
 const ROW_COST = 16;
@@ -58,10 +59,10 @@ export async function activity(
 }
 
 function entryOf({ id: write, author }: Op<RowsOp>, row: RowWrite): ActivityEntry {
-  const written = row.cells.filter(({ field }) => field !== SEEN);
+  const written = row.cells.filter(({ field }) => field !== SEEN_FIELD);
   const fields = [...new Set([...written, ...row.texts].map(({ field }) => field))].sort();
   const cells = written
-    .filter(({ file, value }) => file === undefined && isWithin(value, ACTIVITY_VALUE_BYTES_MAX))
+    .filter(({ file, value }) => file === undefined && fitsInBytes(value, ACTIVITY_VALUE_BYTES_MAX))
     .map((cell) => ({ ...cell, supersedes: [] }));
   const action = actionOf(row, fields);
   return { write, author, timeMs: timeOf(write), action, table: row.table, id: row.id, fields, cells };

@@ -10,7 +10,8 @@ import type { Op, QueryContext } from "@lattice/store";
 import type { ActivityRequest, RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { ACTIVITY_START_COUNT_MAX } from "../limits.ts";
 import { readCells } from "../state/cells.ts";
-import { below, cellKey, CELLS, EXISTENCE, rowNameOf, textOf, type RowName } from "../state/keys.ts";
+import { rangeUnder, cellKey, CELLS, EXISTENCE, rowNameOf, type RowName } from "../state/keys.ts";
+import { decodeUtf8 } from "../utf8.ts";
 
 type Context = QueryContext<RowsOp>;
 
@@ -35,8 +36,9 @@ function fewRows({ read, log }: Context, { tables, id }: ActivityRequest): RowNa
   if (id !== "") return tables.map((table) => ({ table, id }));
   const rows: RowName[] = [];
   for (const table of tables)
-    for (const [key] of read.table(CELLS).range(below(table)))
-      if (rows.push(rowNameOf(textOf(key))) > ACTIVITY_START_COUNT_MAX && log !== undefined) return undefined;
+    for (const [key] of read.table(CELLS).range(rangeUnder(table)))
+      if (rows.push(rowNameOf(decodeUtf8(key))) > ACTIVITY_START_COUNT_MAX && log !== undefined)
+        return undefined;
   return rows;
 }
 

@@ -20,7 +20,7 @@ import { rowKey, type RowName } from "../state/keys.ts";
 import { rowMessage } from "../state/row-message.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { EventPacker } from "./event-packer.ts";
-import { Trail, type Context } from "./trail.ts";
+import { ChangeTracker, type Context } from "./change-tracker.ts";
 
 /** A short query never pauses by itself. */
 const QUERIES_PER_TURN = 4;
@@ -42,7 +42,7 @@ export async function* follow(
     const changes = context.changes(AbortSignal.any([signal, left.signal]));
     const isNew = request.since.length === 0;
     const since = relations.length === 0 ? request.since : request.since.slice(0, -DIGEST_BYTES);
-    const trail = new Trail(context, isNew ? undefined : since);
+    const tracker = new ChangeTracker(context, isNew ? undefined : since);
     const packer = new EventPacker();
     if (!isNew && context.opsSince(since) === undefined) return yield packer.gap();
     const first = await withHidden(context, relations, (hidden) => hidden);
@@ -53,7 +53,7 @@ export async function* follow(
     let known = [earlier, first];
     const step = (among: ReadonlySet<string>, change?: Change<string>): Promise<boolean> =>
       withHidden(context, relations, (hidden) => {
-        const written = trail.advance(among, change);
+        const written = tracker.advance(among, change);
         if (written === undefined) return false;
         const others = known
           .flatMap((each) => differing(each, hidden))
@@ -62,7 +62,7 @@ export async function* follow(
         known = [hidden];
         if (!packChanges(context, packer, { touched, hidden })) return false;
         if (change === undefined || touched.length > 0)
-          packer.endStep(concatBytes(trail.position, hidden.digest));
+          packer.endStep(concatBytes(tracker.position, hidden.digest));
         return true;
       });
     const visible = selections.map((each) => ({ ...each, hidden: first.ids.get(each.table) }));

@@ -5,8 +5,8 @@ import { isCanonical } from "../json.ts";
 import { idProblem } from "../names.ts";
 import type { FieldReader, Json } from "../query.ts";
 import { orderedField, readerOf, type Selection } from "../select/selection.ts";
-import { textOf } from "../state/keys.ts";
 import { StoredRow } from "../state/stored-row.ts";
+import { decodeUtf8 } from "../utf8.ts";
 
 /** Of a longer text, the cursor has only the start. The row has the rest, unless it has changed. */
 const LENGTH_MAX = 256;
@@ -17,7 +17,7 @@ export function encodeCursor(row: StoredRow, selection: Selection): Uint8Array {
 }
 
 export function decodeCursor(read: StateReader, selection: Selection, cursor: Uint8Array): FieldReader {
-  const text = textOf(cursor);
+  const text = decodeUtf8(cursor);
   const [id, ...values] = text[0] === "[" && isCanonical(text) ? (JSON.parse(text) as Json[]) : [];
   if (typeof id !== "string" || idProblem(id) !== undefined || values.length !== selection.orderBy.length)
     throw invalidCursor();

@@ -4,11 +4,10 @@ import type { QueryContext, StateReader } from "@lattice/store";
 import type { DumpReply, DumpRequest, RowsOp } from "../gen/lattice/rows/v1/rows.ts";
 import type { JsonObject } from "../json.ts";
 import { BATCH_ROW_COUNT_MAX, REPLY_BYTES_MAX, TEXTS_BYTES_MAX } from "../limits.ts";
-import { byteCount } from "../names.ts";
 import { selectRows } from "../select/select.ts";
 import { selectionOf } from "../select/selection.ts";
 import { kindsOf } from "../state/catalog.ts";
-import { NOTHING } from "../state/keys.ts";
+import { NO_BYTES } from "../state/keys.ts";
 import { rowMessage } from "../state/row-message.ts";
 import type { StoredRow } from "../state/stored-row.ts";
 import { documentName } from "../text/document-name.ts";
@@ -17,6 +16,7 @@ import { decodeCursor, encodeCursor } from "./cursor.ts";
 import { assertTable } from "./known-names.ts";
 import { shownTextsOf } from "./plain-row.ts";
 import type { Form } from "./table-editor.ts";
+import { byteCount } from "../utf8.ts";
 
 export async function dump(
   context: QueryContext<RowsOp>,
@@ -26,7 +26,7 @@ export async function dump(
   assertTable(read, table);
   const selection = selectionOf({ table, limit: BATCH_ROW_COUNT_MAX });
   const after = cursor.length === 0 ? undefined : decodeCursor(read, selection, cursor);
-  const reply: DumpReply = { rows: [], next: NOTHING, fileCount: 0, conflictCount: 0, textCount: 0 };
+  const reply: DumpReply = { rows: [], next: NO_BYTES, fileCount: 0, conflictCount: 0, textCount: 0 };
   let bytes = 0;
   for await (const row of selectRows(context, { ...selection, after })) {
     const { fields, files, conflicts } = rowMessage(read, row).message;

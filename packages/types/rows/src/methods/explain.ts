@@ -3,9 +3,10 @@ import { cutText, LatticeError, sizeText, utf8 } from "@lattice/model";
 import type { Contest, ContestResolution, QueryContext } from "@lattice/store";
 import { checkFieldName, checkRowId, checkStoredName } from "../names.ts";
 import { fileOf, isFile, REMOVED } from "../state/content.ts";
-import { textOf, type RowName } from "../state/keys.ts";
+import { type RowName } from "../state/keys.ts";
 import { StoredRow, versionsOf } from "../state/stored-row.ts";
-import { tableCalled } from "./table-names.ts";
+import { storedTableName } from "./table-names.ts";
+import { decodeUtf8 } from "../utf8.ts";
 
 const RULE =
   "a value wins over a removal that had not seen it. Among several values, the latest wins; if the times are " +
@@ -15,10 +16,10 @@ const SHOWN_LENGTH_MAX = 60;
 /** The subject is TABLE/ID/FIELD. Only the id may contain a slash. */
 export function explain({ read }: QueryContext<unknown>, subject: Uint8Array): Contest {
   const [, table, id = "", field = ""] =
-    /^([^/]+)\/(.+)\/([^/]+)$/.exec(textOf(subject.subarray(0, 1024))) ?? [];
+    /^([^/]+)\/(.+)\/([^/]+)$/.exec(decodeUtf8(subject.subarray(0, 1024))) ?? [];
   if (table === undefined)
     throw new LatticeError("invalid-argument", "name a field as TABLE/ID/FIELD, such as issues/a1/title");
-  const name = { table: tableCalled(read, table), id };
+  const name = { table: storedTableName(read, table), id };
   checkStoredName(name.table);
   checkRowId(id);
   checkFieldName(field);

@@ -3,12 +3,12 @@ import { cutText } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { Row } from "../gen/lattice/rows/v1/rows.ts";
 import { TEXTS_BYTES_MAX } from "../limits.ts";
-import { byteCount } from "../names.ts";
 import { REMOVED } from "../state/content.ts";
 import { rowMessage, type Sized } from "../state/row-message.ts";
 import type { StoredRow } from "../state/stored-row.ts";
 import { documentName, textFieldsOf } from "../text/document-name.ts";
 import { loadEditing } from "../text/load-editing.ts";
+import { byteCount } from "../utf8.ts";
 
 /** Texts beyond the limit end with "…". */
 export async function plainRow(read: StateReader, row: StoredRow): Promise<Sized<Row>> {

@@ -19,14 +19,15 @@ import { selectionOf } from "../select/selection.ts";
 import { fieldsOf, rowCount, tableNames } from "../state/catalog.ts";
 import { readCells } from "../state/cells.ts";
 import { fileOf, isFile } from "../state/content.ts";
-import { below, FIELD, NOTHING, textOf } from "../state/keys.ts";
+import { rangeUnder, FIELD, NO_BYTES } from "../state/keys.ts";
 import { conflictOf } from "../state/row-message.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { RowDraft } from "../write/row-draft.ts";
 import { decodeCursor, encodeCursor, invalidCursor } from "./cursor.ts";
 import { assertField, assertSelectable, assertTable } from "./known-names.ts";
 import { plainRow } from "./plain-row.ts";
-import { nameOfTable, tableCalled } from "./table-names.ts";
+import { typedTableName, storedTableName } from "./table-names.ts";
+import { decodeUtf8 } from "../utf8.ts";
 
 type Context = QueryContext<v1.RowsOp>;
 
@@ -42,13 +43,13 @@ export function tables({ read }: Context, { prefix }: v1.TablesRequest): v1.Tabl
   const start = prefix.split("@")[0]!;
   const all = start.length > NAME_BYTES_MAX ? [] : tableNames(read, start);
   const names = all.filter(
-    (table) => nameOfTable(read, table).startsWith(prefix) && (table !== COLUMN_ORDERS || prefix !== ""),
+    (table) => typedTableName(read, table).startsWith(prefix) && (table !== COLUMN_ORDERS || prefix !== ""),
   );
   return {
     tables: names.map((name) => {
       const own = bytes > 2 * REPLY_BYTES_MAX ? [] : fieldsOf(read, name);
       bytes += own.length * ENTRY_WEIGHT;
-      return { name: nameOfTable(read, name), count: rowCount(read, name), fields: own };
+      return { name: typedTableName(read, name), count: rowCount(read, name), fields: own };
     }),
   };
 }
@@ -75,7 +76,7 @@ export async function list(context: Context, request: v1.ListRequest): Promise<v
     if (rows.push({ ...plain.message, writes: [], tips: [] }) % ROWS_PER_TURN === 0) await context.pause?.();
     last = row;
   }
-  return { rows, next: NOTHING, partial: false };
+  return { rows, next: NO_BYTES, partial: false };
 }
 
 export async function get({ read }: Context, request: v1.GetRequest): Promise<v1.GetReply> {
@@ -99,7 +100,7 @@ export function download({ read }: Context, { table, id, field }: v1.DownloadReq
 export async function count(context: Context, request: v1.CountRequest): Promise<v1.CountReply> {
   const isOfPeople = request.defaults === "";
   const selection = selectionOf(
-    isOfPeople ? { ...request, table: tableCalled(context.read, request.table) } : request,
+    isOfPeople ? { ...request, table: storedTableName(context.read, request.table) } : request,
   );
   if (isOfPeople) assertSelectable(context.read, selection);
   return { count: await countRows(context, selection) };
@@ -116,7 +117,7 @@ export function conflicts(
   { table, limit, cursor }: v1.ConflictsRequest,
 ): v1.ConflictsReply {
   if (table !== "") assertTable(read, table);
-  const { gte, lt } = table === "" ? { gte: NOTHING, lt: Uint8Array.of(0xff) } : below(table);
+  const { gte, lt } = table === "" ? { gte: NO_BYTES, lt: Uint8Array.of(0xff) } : rangeUnder(table);
   const isResumed = cursor.length > 0;
   if (
     isResumed &&
@@ -135,16 +136,16 @@ export function conflicts(
     const isFull = found.length === pageCount(limit);
     if (isFull || bytes > REPLY_BYTES_MAX || ++cost > 4 * TURN_COST_MAX)
       return { conflicts: found, next: key, partial: !isFull, conflicted: found.length > 0 };
-    const [name = "", id = "", cell = ""] = textOf(key).split("\0");
+    const [name = "", id = "", cell = ""] = decodeUtf8(key).split("\0");
     if (cell[0] !== FIELD || readRegister(registers, key)?.conflicted !== true) continue;
     if (row?.table !== name || row.id !== id) cost += (row = new StoredRow(read, { table: name, id })).cost;
     const field = cell.slice(1);
     if (!row.exists || row.sets.has(field)) continue;
     const conflict = conflictOf(read, row, { field, bytesMax: CONFLICTS_BYTES_MAX });
     bytes += conflict.bytes;
-    found.push({ table: nameOfTable(read, name), id, ...conflict.message });
+    found.push({ table: typedTableName(read, name), id, ...conflict.message });
   }
-  return { conflicts: found, next: NOTHING, partial: false, conflicted: found.length > 0 };
+  return { conflicts: found, next: NO_BYTES, partial: false, conflicted: found.length > 0 };
 }
 
 function pageCount(limit: number): number {

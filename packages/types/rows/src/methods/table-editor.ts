@@ -96,7 +96,7 @@ export class TableEditor {
       return row.exists && row.generation === generationOf(each).generation;
     });
     const name = documentName({ table, id, generation }, field);
-    const update = this.#editing.replacement(this.#read, {
+    const update = this.#editing.plainTextUpdate(this.#read, {
       name,
       text,
       sample,

@@ -1,6 +1,6 @@
 /** The stream `Watch`: the rows that meet some conditions, then their changes, one row in each event. */
 import { WatchEvent, WatchEvent_Kind, type WatchRequest } from "../gen/lattice/rows/v1/rows.ts";
-import { Trail, type Context } from "../follow/trail.ts";
+import { ChangeTracker, type Context } from "../follow/change-tracker.ts";
 import { matches } from "../query.ts";
 import { selectRows } from "../select/select.ts";
 import { readerOf, selectionOf, type Selection } from "../select/selection.ts";
@@ -21,16 +21,16 @@ export async function* watch(
     const left = new AbortController();
     try {
       const changes = context.changes(AbortSignal.any([signal, left.signal]));
-      const trail = new Trail(context);
+      const tracker = new ChangeTracker(context);
       const watcher = new Watcher(context, selection);
       for await (const row of selectRows(context, selection, signal)) yield await watcher.put(row);
       if (signal.aborted) return;
-      let touched = trail.advance(tables);
+      let touched = tracker.advance(tables);
       if (touched !== undefined) {
         yield* watcher.tell(touched);
         yield WatchEvent.create({ kind: WatchEvent_Kind.READY });
         for await (const change of changes) {
-          touched = change.kind === "gap" ? undefined : trail.advance(tables, change);
+          touched = change.kind === "gap" ? undefined : tracker.advance(tables, change);
           if (touched === undefined) break;
           yield* watcher.tell(touched);
         }

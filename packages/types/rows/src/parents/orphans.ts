@@ -1,6 +1,6 @@
 /** The stream `FollowOrphans`. */
 import type { StateReader } from "@lattice/store";
-import type { Context } from "../follow/trail.ts";
+import type { Context } from "../follow/change-tracker.ts";
 import type { FollowOrphansRequest, Orphan, OrphanList } from "../gen/lattice/rows/v1/rows.ts";
 import { EVENT_ROW_COUNT_MAX, REPLY_BYTES_MAX } from "../limits.ts";
 import { rowMessage } from "../state/row-message.ts";

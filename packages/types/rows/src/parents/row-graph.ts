@@ -10,7 +10,7 @@ import type { Relation } from "../gen/lattice/rows/v1/rows.ts";
 import { TURN_COST_MAX } from "../limits.ts";
 import { idProblem } from "../names.ts";
 import { compareValues } from "../query.ts";
-import { below, rowKey, type RowName } from "../state/keys.ts";
+import { rangeUnder, rowKey, type RowName } from "../state/keys.ts";
 import { scanBatch } from "../state/scan.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { hasSeen, writesOf, type Mark, type Writes } from "./seen.ts";
@@ -55,7 +55,7 @@ export class RowGraph {
     this.#read = read;
     this.#relations = relations;
     for (const { table, parent } of relations) this.#vertices.set(parent, new Map()).set(table, new Map());
-    this.#unread = Array.from(this.#vertices.keys(), below);
+    this.#unread = Array.from(this.#vertices.keys(), rangeUnder);
   }
 
   touch(name: RowName): void {

@@ -8,7 +8,7 @@
 import { bytesKey, toHex } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import { contentOf } from "../state/content.ts";
-import { SEEN } from "../state/keys.ts";
+import { SEEN_FIELD } from "../state/keys.ts";
 import { existenceHeads } from "../state/row-message.ts";
 import { timeOf, type StoredRow } from "../state/stored-row.ts";
 
@@ -38,7 +38,7 @@ export function writesOf(read: StateReader, row: StoredRow): Writes {
         timeMs: timeOf(head.id),
       })),
     deleteIds: heads.filter(({ value }) => value === undefined).map(({ id }) => bytesKey(id)),
-    marks: (row.sets.get(SEEN) ?? []).map(decodeMark),
+    marks: (row.sets.get(SEEN_FIELD) ?? []).map(decodeMark),
   };
 }
 

@@ -7,7 +7,7 @@ import { BATCH_ROW_COUNT_MAX, PAGE_COUNT_DEFAULT, REPLY_BYTES_MAX } from "../lim
 import { checkStoredName } from "../names.ts";
 import { Turn } from "../select/turn.ts";
 import { REMOVED } from "../state/content.ts";
-import { below, SEEN } from "../state/keys.ts";
+import { rangeUnder, SEEN_FIELD } from "../state/keys.ts";
 import { existenceHeads, rowMessage } from "../state/row-message.ts";
 import { scanBatch, type Batch } from "../state/scan.ts";
 import { StoredRow } from "../state/stored-row.ts";
@@ -25,7 +25,7 @@ export async function trash(
   const turn = new Turn();
   const found: { id: string; timeMs: number }[] = [];
   const deletions = new Map<string, Head>();
-  for (let range: StateRange | undefined = below(table); range !== undefined;) {
+  for (let range: StateRange | undefined = rangeUnder(table); range !== undefined;) {
     const batch: Batch = scanBatch(read, range);
     for (const row of batch.rows) {
       if (row.exists || row.whole.existence === undefined) continue;
@@ -53,7 +53,9 @@ export async function trash(
 
 /** An erasure leaves none in a deleted row. */
 export function hasValues({ fields, sets }: StoredRow): boolean {
-  return fields.values().some(({ content }) => content !== REMOVED) || sets.size > Number(sets.has(SEEN));
+  return (
+    fields.values().some(({ content }) => content !== REMOVED) || sets.size > Number(sets.has(SEEN_FIELD))
+  );
 }
 
 /** The lowest rows go first, so no hidden row becomes an orphan in between. */

@@ -8,7 +8,7 @@ import type { StateRange } from "@lattice/store";
 import { idProblem } from "../names.ts";
 import { compareRows, matches, type FieldReader } from "../query.ts";
 import { kindsOf, rowCount, WIDE_IDS } from "../state/catalog.ts";
-import { below, rowKey } from "../state/keys.ts";
+import { rangeUnder, rowKey } from "../state/keys.ts";
 import { scanBatch, type Batch } from "../state/scan.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { inOrder } from "./in-order.ts";
@@ -47,7 +47,7 @@ export class Search {
     if (found !== undefined && this.#isFew(found.size, count)) return yield* this.#sorted(found);
     if (this.#isInOrderOfKeys) return yield* this.#read(this.#scan(this.#rest));
     const search = yield* indexedSearch(context, selection, { turn, isOrdered: true });
-    const scanned = (): Steps<FieldReader> => this.#ordersOf(this.#scan(below(selection.table)));
+    const scanned = (): Steps<FieldReader> => this.#ordersOf(this.#scan(rangeUnder(selection.table)));
     yield* this.#confirmed(
       search?.candidates() ?? inOrder(scanned, selection),
       MISSED_COUNT_MIN + count * MISSED_PART_MAX,
@@ -69,7 +69,7 @@ export class Search {
       : undefined;
     if (search !== undefined) return yield* search.count();
     let count = 0;
-    for (const found of ids === undefined ? this.#scan(below(selection.table)) : this.#read(ids)) {
+    for (const found of ids === undefined ? this.#scan(rangeUnder(selection.table)) : this.#read(ids)) {
       if (found === undefined) yield;
       else count += 1;
     }
@@ -113,10 +113,10 @@ export class Search {
   /** The keys after the cursor. */
   get #rest(): StateRange {
     const { table, orderBy, after } = this.#selection;
-    const all = below(table);
+    const all = rangeUnder(table);
     const reverse = orderBy[0] !== "id";
     if (after === undefined) return { ...all, reverse };
-    const last = below(rowKey({ table, id: after("id") as string }));
+    const last = rangeUnder(rowKey({ table, id: after("id") as string }));
     return reverse ? { ...all, lt: last.gte, reverse } : { ...all, gte: last.lt };
   }
 
@@ -175,7 +175,7 @@ export class Search {
 
   *#allIds(): Steps<never, ReadonlySet<string>> {
     const ids = new Set<string>();
-    for (const id of this.#scan(below(this.#selection.table))) {
+    for (const id of this.#scan(rangeUnder(this.#selection.table))) {
       if (id === undefined) yield;
       else ids.add(id);
     }

@@ -11,7 +11,7 @@ import type { Cache, QueryContext, StateReader } from "@lattice/store";
 import type { RowsOp } from "../gen/lattice/rows/v1/rows.ts";
 import { INDEX_COUNT_MAX } from "../limits.ts";
 import type { Json } from "../query.ts";
-import { below } from "../state/keys.ts";
+import { rangeUnder } from "../state/keys.ts";
 import { scanBatch } from "../state/scan.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { Column } from "./column.ts";
@@ -70,7 +70,7 @@ export class TableIndex {
     const name = `${field}\0${JSON.stringify(fallback)}`;
     const column =
       this.#columns.get(name) ??
-      new Column({ field, fallback, ids: this.slots.ids, unread: below(this.#table) });
+      new Column({ field, fallback, ids: this.slots.ids, unread: rangeUnder(this.#table) });
     this.#columns.delete(name);
     this.#columns.set(name, column);
     if (this.#columns.size > INDEX_COUNT_MAX) this.#columns.delete(this.#columns.keys().next().value!);

@@ -2,7 +2,7 @@
 import type { Cache } from "@lattice/store";
 import type { RowsOp } from "../gen/lattice/rows/v1/rows.ts";
 import { INDEX_COUNT_MAX, TEXT_COLUMNS_BYTES_MAX } from "../limits.ts";
-import { plainLetters } from "../plain-letters.ts";
+import { foldForSearch } from "../fold-for-search.ts";
 import { alternativesIn, holds, requiredConditions, wordsIn } from "../query.ts";
 import { rowCount } from "../state/catalog.ts";
 import type { Selection } from "./selection.ts";
@@ -10,7 +10,7 @@ import { weightOf, type IndexContext } from "./table-index.ts";
 import { TextColumn } from "./text-column.ts";
 import type { Steps, Turn } from "./turn.ts";
 
-const FOLDS = { contains: (text: string): string => text.toLowerCase(), search: plainLetters };
+const FOLDS = { contains: (text: string): string => text.toLowerCase(), search: foldForSearch };
 
 /** With more candidates than so many and this part of the table, a scan is cheaper than reading each. */
 const FOUND_COUNT_MIN = 64;

@@ -6,7 +6,7 @@
  */
 import type { StateRange, StateReader } from "@lattice/store";
 import { TEXT_COLUMNS_BYTES_MAX } from "../limits.ts";
-import { below } from "../state/keys.ts";
+import { rangeUnder } from "../state/keys.ts";
 import { scanBatch } from "../state/scan.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import type { Steps, Turn } from "./turn.ts";
@@ -44,7 +44,7 @@ export class TextColumn {
 
   constructor(source: TextSource) {
     this.#source = source;
-    this.#unread = below(source.table);
+    this.#unread = rangeUnder(source.table);
   }
 
   get bytes(): number {

@@ -9,7 +9,7 @@ import { OpenRecord, RECORD_LAYOUT, withCells } from "./cells.ts";
 import { refusalOfOp } from "./check-op.ts";
 import { birthContent, fileContent, REMOVED } from "./content.ts";
 import { entriesOf, IndexWriter } from "./indexes.ts";
-import { BIRTH, cellKey, cellOf, CELLS, ELEMENTS, EXISTENCE, NOTHING, rowKey, TEXTS } from "./keys.ts";
+import { BIRTH, cellKey, cellName, CELLS, ELEMENTS, EXISTENCE, NO_BYTES, rowKey, TEXTS } from "./keys.ts";
 import { NewRows } from "./new-rows.ts";
 import { StoredRow } from "./stored-row.ts";
 
@@ -59,11 +59,11 @@ function applyRow(tx: StateTx, row: RowWrite, { op, isCut }: { op: Write; isCut:
   write(cellKey(row, EXISTENCE), row.isDeleted ? REMOVED : String(op.seq), row);
   if (row.birth !== undefined) write(cellKey(row, BIRTH), birthContent(row.birth), row.birth);
   for (const cell of row.cells) {
-    const key = cellKey(row, cellOf(cell));
+    const key = cellKey(row, cellName(cell));
     const after = write(key, cell.file === undefined ? cell.value : fileContent(cell.file), cell);
     if (cell.element === "") continue;
     if (after?.shown.value === undefined) tx.table(ELEMENTS).delete(key);
-    else tx.table(ELEMENTS).put(key, NOTHING);
+    else tx.table(ELEMENTS).put(key, NO_BYTES);
   }
   record?.save();
   for (const text of row.texts) {
@@ -71,7 +71,7 @@ function applyRow(tx: StateTx, row: RowWrite, { op, isCut }: { op: Write; isCut:
     (isCut ? documents.applyCut : documents.apply)(tx, { ...op, payload });
     // A document that has had an update never loses its last.
     if (tx.table(documents.UPDATES).has(documents.keyOf(payload.name, op.id)))
-      tx.table(TEXTS).put(utf8(payload.name), NOTHING);
+      tx.table(TEXTS).put(utf8(payload.name), NO_BYTES);
   }
 }
 

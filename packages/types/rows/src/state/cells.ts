@@ -15,7 +15,7 @@ import {
 import { compareBytes, concatBytes, equalBytes } from "@lattice/model";
 import type { StateReader, StateRow, StateTable, StateTx } from "@lattice/store";
 import { RECORD_CELL_COUNT_MAX, RECORD_VALUE_BYTES_MAX } from "../limits.ts";
-import { cellAt, CELLS, isElementKey, isRecordKey } from "./keys.ts";
+import { cellNameStart, CELLS, isElementKey, isRecordKey } from "./keys.ts";
 import { decodeRecord, encodeRecord, type RowRecord } from "./record.ts";
 
 export const RECORD_LAYOUT = 2;
@@ -24,8 +24,8 @@ export const RECORD_LAYOUT = 2;
 export function readCells(read: StateReader): RegisterReader {
   const table = read.table(CELLS);
   const get = (key: Uint8Array): Uint8Array | undefined => {
-    const start = key.subarray(0, cellAt(key));
-    const name = key.subarray(cellAt(key));
+    const start = key.subarray(0, cellNameStart(key));
+    const name = key.subarray(cellNameStart(key));
     const record = table.get(start);
     const row = record && decodeRecord(record).cells.find((cell) => equalBytes(cell.name, name))?.row;
     return row === undefined ? table.get(key) : encodeRow(row);
@@ -115,7 +115,7 @@ export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
 /** Takes a row of a snapshot in layout 1. */
 export function convertRow(tx: StateTx, { table, key, value }: StateRow): void {
   if (table !== CELLS) return tx.table(table).put(key, value);
-  const record = new OpenRecord(tx, key.subarray(0, cellAt(key)));
+  const record = new OpenRecord(tx, key.subarray(0, cellNameStart(key)));
   record.put(key, value);
   record.save();
 }

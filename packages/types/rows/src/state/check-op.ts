@@ -4,10 +4,11 @@ import type { IntentionId } from "@lattice/model";
 import type { CellWrite, RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { isCanonical } from "../json.ts";
 import { ELEMENT_BYTES_MAX, TIME_MS_MAX, VALUE_BYTES_MAX } from "../limits.ts";
-import { fieldProblem, idProblem, isWithin, tableProblem } from "../names.ts";
+import { fieldProblem, idProblem, tableProblem } from "../names.ts";
 import { splitName } from "../rules.ts";
 import { fileProblem, PRESENT } from "./content.ts";
-import { cellOf, rowKey } from "./keys.ts";
+import { cellName, rowKey } from "./keys.ts";
+import { fitsInBytes } from "../utf8.ts";
 
 export function refusalOfOp(id: IntentionId, { rows, hasRules = false }: RowsOp): string | undefined {
   if (rows.length === 0) return "it writes nothing";
@@ -20,7 +21,7 @@ export function isTime(ms: number): boolean {
 }
 
 export function isElement(json: string): boolean {
-  return !"[{n".includes(json[0]!) && isWithin(json, ELEMENT_BYTES_MAX) && isCanonical(json);
+  return !"[{n".includes(json[0]!) && fitsInBytes(json, ELEMENT_BYTES_MAX) && isCanonical(json);
 }
 
 /** The problems of names quote them, which older and newer engines might do differently. */
@@ -37,7 +38,7 @@ function rowProblem(id: IntentionId, row: RowWrite): string | undefined {
   if (firstOf([...cells, ...texts], ({ field }) => fieldProblem(field)) !== undefined)
     return "the name of a field is invalid";
   if (birth?.createdMs !== undefined && !isTime(birth.createdMs)) return "a time of creation is invalid";
-  if ((repeats(cells, fieldOf) && repeats(cells, cellOf)) || repeats(texts, fieldOf))
+  if ((repeats(cells, fieldOf) && repeats(cells, cellName)) || repeats(texts, fieldOf))
     return "it writes a field twice";
   return (
     firstOf(cells, cellProblem) ??
@@ -52,7 +53,7 @@ function cellProblem({ element, value, file }: CellWrite): string | undefined {
   }
   if (file !== undefined)
     return value === "" && fileProblem(file) === undefined ? undefined : "a file is invalid";
-  if (!isWithin(value, VALUE_BYTES_MAX)) return `a value has more than ${VALUE_BYTES_MAX} bytes`;
+  if (!fitsInBytes(value, VALUE_BYTES_MAX)) return `a value has more than ${VALUE_BYTES_MAX} bytes`;
   return value === "" || isCanonical(value) ? undefined : "a value is not canonical JSON";
 }
 

@@ -4,9 +4,8 @@ import type { Head } from "@lattice/kvstore/internal";
 import { damagedState } from "@lattice/store";
 import type { Birth, CellWrite, FileField } from "../gen/lattice/rows/v1/rows.ts";
 import { FILE_LABEL_BYTES_MAX } from "../limits.ts";
-import { byteCount } from "../names.ts";
 import type { Json } from "../query.ts";
-import { textOf } from "./keys.ts";
+import { byteCount, decodeUtf8 } from "../utf8.ts";
 
 export const REMOVED = "";
 /** The content of an element that is in its set. */
@@ -15,7 +14,7 @@ export const PRESENT = "true";
 const FILE_MARK = "@";
 
 export function contentOf({ value }: Head): string {
-  return value === undefined ? REMOVED : textOf(value);
+  return value === undefined ? REMOVED : decodeUtf8(value);
 }
 
 export function isFile(content: string): boolean {

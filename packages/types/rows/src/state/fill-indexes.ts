@@ -8,7 +8,7 @@ import { hasTextsIn } from "../text/document-name.ts";
 import { COUNTS } from "./catalog.ts";
 import { cellsIn } from "./cells.ts";
 import { entriesOf, FILES, IndexWriter, type Entries } from "./indexes.ts";
-import { CELLS, ELEMENTS, isElementKey, isRecordKey, NOTHING, TEXTS } from "./keys.ts";
+import { CELLS, ELEMENTS, isElementKey, isRecordKey, NO_BYTES, TEXTS } from "./keys.ts";
 import { hasLosers } from "./record.ts";
 import { scanBatch, type ScannedRow } from "./scan.ts";
 
@@ -36,17 +36,17 @@ function fillCells(tx: StateTx, after: Uint8Array | undefined): Uint8Array | und
     for (const [key, row] of cellsIn(at, value)) {
       indexRegister(registers, key, row);
       if (isElementKey(key) && toRegister(registers, key, row).shown.value !== undefined)
-        tx.table(ELEMENTS).put(key, NOTHING);
+        tx.table(ELEMENTS).put(key, NO_BYTES);
     }
   }
   return last;
 }
 
-function fillTexts(tx: StateTx, from: Uint8Array = NOTHING): Uint8Array | undefined {
+function fillTexts(tx: StateTx, from: Uint8Array = NO_BYTES): Uint8Array | undefined {
   let count = 0;
   for (const name of namesFrom(tx, from)) {
     if (++count > STEP_COUNT / 4) return utf8(name);
-    tx.table(TEXTS).put(utf8(name), NOTHING);
+    tx.table(TEXTS).put(utf8(name), NO_BYTES);
   }
   return undefined;
 }

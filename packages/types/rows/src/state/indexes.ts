@@ -21,8 +21,9 @@ import type { StateReader, StateTx } from "@lattice/store";
 import { textFieldsOf } from "../text/document-name.ts";
 import { COUNTS, WIDE_IDS } from "./catalog.ts";
 import { fileOf, isFile, kindOfContent, REMOVED } from "./content.ts";
-import { NOTHING, rowKey, textOf } from "./keys.ts";
+import { NO_BYTES, rowKey } from "./keys.ts";
 import { versionsOf, type StoredRow } from "./stored-row.ts";
+import { decodeUtf8 } from "../utf8.ts";
 
 export const FILES = "files";
 
@@ -66,7 +67,7 @@ export class IndexWriter {
     const files = new Set(after.files);
     for (const key of new Set(before.files))
       if (!files.delete(key)) this.#tx.table(FILES).delete(bytesFromKey(key));
-    for (const key of files) this.#tx.table(FILES).put(bytesFromKey(key), NOTHING);
+    for (const key of files) this.#tx.table(FILES).put(bytesFromKey(key), NO_BYTES);
     for (const key of before.counts) this.#counts.set(key, (this.#counts.get(key) ?? 0) - 1);
     for (const key of after.counts) this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1);
   }
@@ -81,7 +82,7 @@ export class IndexWriter {
     for (const [name, change] of this.#counts) {
       if (change === 0) continue;
       const key = utf8(name);
-      const count = readSeqBe(table.get(key) ?? NOTHING) + change;
+      const count = readSeqBe(table.get(key) ?? NO_BYTES) + change;
       if (count === 0) table.delete(key);
       else table.put(key, u64be(count));
     }
@@ -90,5 +91,5 @@ export class IndexWriter {
 
 export function* filesInState(read: StateReader): Iterable<FileRef & { readonly name: Uint8Array }> {
   for (const [key] of read.table(FILES).range())
-    yield { ...decodeFileRef(key), name: utf8(textOf(key, FILE_REF_BYTES).replaceAll("\0", "/")) };
+    yield { ...decodeFileRef(key), name: utf8(decodeUtf8(key, FILE_REF_BYTES).replaceAll("\0", "/")) };
 }

@@ -21,7 +21,7 @@ export const ELEMENTS = "elements";
 /** An index: the names of the rich texts, so that readers need not skip their updates. */
 export const TEXTS = "texts";
 
-export const NOTHING: Uint8Array = new Uint8Array();
+export const NO_BYTES: Uint8Array = new Uint8Array();
 
 export const EXISTENCE = "a";
 export const BIRTH = "b";
@@ -29,7 +29,7 @@ export const FIELD = "f";
 export const ELEMENT = "s";
 
 /** The set in which a deleted row keeps what it hides; see parents/seen.ts. Readers do not get it. */
-export const SEEN = "~seen";
+export const SEEN_FIELD = "~seen";
 
 export interface RowName {
   readonly table: string;
@@ -52,7 +52,7 @@ export function cellKey({ table, id }: RowName, cell: string): Uint8Array {
 }
 
 /** The end of the key of a field, or of an element if that is not empty. */
-export function cellOf({
+export function cellName({
   field,
   element = "",
 }: {
@@ -63,7 +63,7 @@ export function cellOf({
 }
 
 export function isElementKey(key: Uint8Array): boolean {
-  return key[cellAt(key)] === ELEMENT.charCodeAt(0);
+  return key[cellNameStart(key)] === ELEMENT.charCodeAt(0);
 }
 
 export function isRecordKey(key: Uint8Array): boolean {
@@ -71,24 +71,13 @@ export function isRecordKey(key: Uint8Array): boolean {
 }
 
 /** Where the key of the record ends, and the name of the cell begins. */
-export function cellAt(key: Uint8Array): number {
+export function cellNameStart(key: Uint8Array): number {
   return key.indexOf(0, key.indexOf(0) + 1) + 1;
 }
 
 /** The keys that continue `start` with a zero. */
-export function below(start: string): StateRange & { readonly gte: Uint8Array; readonly lt: Uint8Array } {
+export function rangeUnder(
+  start: string,
+): StateRange & { readonly gte: Uint8Array; readonly lt: Uint8Array } {
   return { gte: utf8(`${start}\0`), lt: utf8(`${start}\x01`) };
-}
-
-const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
-/** A decoder is slower for shorter texts. */
-const SHORT_BYTES = 12;
-
-export function textOf(bytes: Uint8Array, from = 0, to: number = bytes.length): string {
-  if (to - from <= SHORT_BYTES) {
-    let text = "";
-    for (let at = from; at < to && bytes[at]! < 0x80; at++) text += String.fromCharCode(bytes[at]!);
-    if (text.length === to - from) return text;
-  }
-  return decoder.decode(to - from === bytes.length ? bytes : bytes.subarray(from, to));
 }

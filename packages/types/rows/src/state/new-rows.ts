@@ -8,13 +8,13 @@ import { compareBytes, utf8 } from "@lattice/model";
 import type { Op, StateTx } from "@lattice/store";
 import type { RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { RECORD_CELL_COUNT_MAX, RECORD_VALUE_BYTES_MAX } from "../limits.ts";
-import { isWithin } from "../names.ts";
 import { textFieldsOf } from "../text/document-name.ts";
 import { WIDE_IDS } from "./catalog.ts";
 import { birthContent, kindOfContent, REMOVED } from "./content.ts";
 import type { Entries } from "./indexes.ts";
-import { BIRTH, cellKey, cellOf, CELLS, EXISTENCE } from "./keys.ts";
+import { BIRTH, cellKey, cellName, CELLS, EXISTENCE } from "./keys.ts";
 import { encodeNewRecord } from "./record.ts";
+import { fitsInBytes } from "../utf8.ts";
 
 /** What rows share if they have the same table, fields and kinds, as the neighbours in a write mostly do. */
 interface Shape {
@@ -56,7 +56,7 @@ export class NewRows {
 
 function shapeOf(row: RowWrite): Shape {
   const { table, cells } = row;
-  const names = cells.map((cell) => utf8(cellOf(cell)));
+  const names = cells.map((cell) => utf8(cellName(cell)));
   const order = [...names.keys()].sort((a, b) => compareBytes(names[a]!, names[b]!));
   return {
     row,
@@ -95,7 +95,7 @@ function isPlain({ isDeleted, supersedes, birth, cells, texts }: RowWrite): bool
         cell.element === "" &&
         cell.value !== REMOVED &&
         cell.supersedes.length === 0 &&
-        isWithin(cell.value, RECORD_VALUE_BYTES_MAX),
+        fitsInBytes(cell.value, RECORD_VALUE_BYTES_MAX),
     )
   );
 }

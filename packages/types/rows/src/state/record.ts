@@ -19,9 +19,8 @@ import {
 } from "@lattice/model";
 import { damagedState } from "@lattice/store";
 import { RECORD_CELL_COUNT_MAX } from "../limits.ts";
-import { byteCount } from "../names.ts";
 import { kindOfContent } from "./content.ts";
-import { textOf } from "./keys.ts";
+import { byteCount, decodeUtf8 } from "../utf8.ts";
 
 export interface RecordCell {
   /** The end of its key. */
@@ -207,7 +206,7 @@ export function findCell(record: Uint8Array, name: Uint8Array): number {
 
 /** `place` is a result of `findCell`, as below. */
 export function contentAt(record: Uint8Array, place: number): string {
-  return textOf(record, place + VALUE_AT, valueEnd(record, place));
+  return decodeUtf8(record, place + VALUE_AT, valueEnd(record, place));
 }
 
 export function hasValueAt(record: Uint8Array, place: number): boolean {

@@ -6,7 +6,7 @@ import type { Conflict, FieldWrite, FileField, Row, Tip, Version } from "../gen/
 import { CONFLICTS_BYTES_MAX, ENTRY_WEIGHT, TIP_COUNT_MAX } from "../limits.ts";
 import { readCells } from "./cells.ts";
 import { contentFields, contentOf, fileOf, isFile, REMOVED } from "./content.ts";
-import { cellKey, EXISTENCE, SEEN, type RowName } from "./keys.ts";
+import { cellKey, EXISTENCE, SEEN_FIELD, type RowName } from "./keys.ts";
 import { timeOf, versionsOf, type StoredRow } from "./stored-row.ts";
 
 export interface Sized<Message> {
@@ -39,7 +39,7 @@ export function rowMessage(read: StateReader, row: StoredRow): Sized<Row> {
     if (conflict.message.versions.length > 1) conflicts.push(conflict.message);
   }
   for (const field of row.sets.keys())
-    if (field !== SEEN) pairs.push(`${JSON.stringify(field)}:${JSON.stringify(row.value(field))}`);
+    if (field !== SEEN_FIELD) pairs.push(`${JSON.stringify(field)}:${JSON.stringify(row.value(field))}`);
   const tips = tipsOf(read, row);
   const { id, createdMs, updatedMs, origin } = row;
   const fields = `{${pairs.join()}}`;

@@ -4,9 +4,10 @@ import type { StateRange, StateReader } from "@lattice/store";
 import type { Json } from "../query.ts";
 import { kindsOf } from "./catalog.ts";
 import { isValue, valueOf } from "./content.ts";
-import { BIRTH, CELLS, cellOf, EXISTENCE, isRecordKey, textOf, type RowName } from "./keys.ts";
+import { BIRTH, CELLS, cellName, EXISTENCE, isRecordKey, type RowName } from "./keys.ts";
 import { ABSENT, contentAt, findCell, hasElements, hasValueAt, shapeOf, UNKNOWN, writeAt } from "./record.ts";
 import { StoredRow, timeOf } from "./stored-row.ts";
+import { decodeUtf8 } from "../utf8.ts";
 
 const BATCH_COST_MAX = 500;
 const EXISTENCE_NAME = utf8(EXISTENCE);
@@ -59,7 +60,7 @@ class ScannedBatch implements Batch {
 
   nameOf(field: string): Uint8Array {
     let name = this.#names.get(field);
-    if (name === undefined) this.#names.set(field, (name = utf8(cellOf({ field }))));
+    if (name === undefined) this.#names.set(field, (name = utf8(cellName({ field }))));
     return name;
   }
 
@@ -84,11 +85,11 @@ export class ScannedRow implements RowName {
   }
 
   get table(): string {
-    return textOf(this.#key, 0, this.#key.indexOf(0));
+    return decodeUtf8(this.#key, 0, this.#key.indexOf(0));
   }
 
   get id(): string {
-    return textOf(this.#key, this.#key.indexOf(0) + 1, this.#key.lastIndexOf(0));
+    return decodeUtf8(this.#key, this.#key.indexOf(0) + 1, this.#key.lastIndexOf(0));
   }
 
   get whole(): StoredRow {

@@ -17,21 +17,21 @@ import { authorOf } from "../rules.ts";
 import { readCells } from "./cells.ts";
 import { contentOf, isValue, valueOf } from "./content.ts";
 import {
-  below,
+  rangeUnder,
   BIRTH,
-  cellAt,
+  cellNameStart,
   cellKey,
-  cellOf,
+  cellName,
   CELLS,
   ELEMENTS,
   EXISTENCE,
   isElementKey,
-  NOTHING,
+  NO_BYTES,
   rowKey,
-  textOf,
   type RowName,
 } from "./keys.ts";
 import { decodeRecord } from "./record.ts";
+import { decodeUtf8 } from "../utf8.ts";
 
 export interface StoredField {
   readonly content: string;
@@ -74,8 +74,8 @@ export class StoredRow implements RowName {
       if (!this.#add(name, register)) return;
     }
     const hasAll = stored !== undefined && cells.length < RECORD_CELL_COUNT_MAX;
-    if (hasAll ? hasElements : this.#addLoose(registers, concatBytes(start, cells.at(-1)?.name ?? NOTHING)))
-      this.#addElements(read.table(ELEMENTS).range(below(rowKey(this))), start.length + 1);
+    if (hasAll ? hasElements : this.#addLoose(registers, concatBytes(start, cells.at(-1)?.name ?? NO_BYTES)))
+      this.#addElements(read.table(ELEMENTS).range(rangeUnder(rowKey(this))), start.length + 1);
   }
 
   /** Undefined if the row was never written. */
@@ -151,15 +151,15 @@ export class StoredRow implements RowName {
     if (kind === EXISTENCE) this.#existence = register;
     else if (kind === BIRTH) this.#birth = register;
     else if (!this.#takes(name.length - 1, register.shown.value?.length ?? 0)) return false;
-    else this.fields.set(textOf(name, 1), { content: contentOf(register.shown), register });
+    else this.fields.set(decodeUtf8(name, 1), { content: contentOf(register.shown), register });
     return true;
   }
 
   /** Adds the cells after a key. Returns whether elements follow them. */
   #addLoose(registers: RegisterReader, gt: Uint8Array): boolean {
-    for (const [key, register] of rangeRegisters(registers, { gt, lt: below(rowKey(this)).lt })) {
+    for (const [key, register] of rangeRegisters(registers, { gt, lt: rangeUnder(rowKey(this)).lt })) {
       if (isElementKey(key)) return true;
-      if (!this.#add(key.subarray(cellAt(gt)), register)) break;
+      if (!this.#add(key.subarray(cellNameStart(gt)), register)) break;
     }
     return false;
   }
@@ -168,7 +168,7 @@ export class StoredRow implements RowName {
     for (const [key] of keys) {
       const fieldBytes = key.indexOf(0, fieldAt) - fieldAt;
       if (!this.#takes(fieldBytes, key.length - fieldAt - fieldBytes - 1)) return;
-      const [field = "", element = ""] = textOf(key, fieldAt).split("\0");
+      const [field = "", element = ""] = decodeUtf8(key, fieldAt).split("\0");
       const elements = this.sets.get(field);
       if (elements === undefined) this.sets.set(field, [element]);
       else elements.push(element);
@@ -189,7 +189,7 @@ export class StoredRow implements RowName {
 /** Returns the heads of a field whose contents differ, the shown one first. */
 export function versionsOf(read: StateReader, row: RowName, field: string): StoredVersion[] {
   const versions = new Map<string, StoredVersion>();
-  for (const head of readHeads(readCells(read), cellKey(row, cellOf({ field })), VERSION_COUNT_MAX)) {
+  for (const head of readHeads(readCells(read), cellKey(row, cellName({ field })), VERSION_COUNT_MAX)) {
     const content = contentOf(head);
     if (!versions.has(content)) versions.set(content, { head, content });
   }

@@ -7,7 +7,8 @@ import type { StateReader } from "@lattice/store";
 import { UPDATES, type DocumentOp } from "@lattice/yjs/internal";
 import type { TextWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { NAME_COUNT_MAX, TEXT_COUNT_MAX } from "../limits.ts";
-import { below, textOf, TEXTS, type RowName } from "../state/keys.ts";
+import { rangeUnder, TEXTS, type RowName } from "../state/keys.ts";
+import { decodeUtf8 } from "../utf8.ts";
 
 export interface Generation extends RowName {
   readonly generation: number;
@@ -47,13 +48,13 @@ export function textFieldsOf(read: StateReader, row: Generation): string[] {
   if (!hasTexts(read)) return [];
   const range = namesWithin(`${row.table}\t${row.id}\t${row.generation}`);
   const names = read.table(TEXTS).range({ ...range, limit: TEXT_COUNT_MAX });
-  return Array.from(names, ([key]) => textOf(key, range.gte.length));
+  return Array.from(names, ([key]) => decodeUtf8(key, range.gte.length));
 }
 
 /** Yields the first documents of a table that belong to a field. */
 export function* documentsOf(read: StateReader, table: string, field: string): Iterable<string> {
   const keys = [...read.table(TEXTS).range({ ...namesWithin(table), limit: NAME_COUNT_MAX })];
-  for (const [key] of keys) if (textOf(key).endsWith(`\t${field}`)) yield textOf(key);
+  for (const [key] of keys) if (decodeUtf8(key).endsWith(`\t${field}`)) yield decodeUtf8(key);
 }
 
 function namesWithin(start: string): { gte: Uint8Array; lt: Uint8Array } {
@@ -66,7 +67,7 @@ function namesWithin(start: string): { gte: Uint8Array; lt: Uint8Array } {
 /** The id of the last write of each rich text of a row. */
 export function lastTextWrites(read: StateReader, row: Generation): Uint8Array[] {
   return textFieldsOf(read, row).flatMap((field) => {
-    const range = below(documentName(row, field));
+    const range = rangeUnder(documentName(row, field));
     const last = read.table(UPDATES).range({ ...range, reverse: true, limit: 1 });
     return Array.from(last, ([key]) => new Uint8Array(key.subarray(range.gte.length)));
   });

@@ -1,5 +1,5 @@
 /** Everything that needs Yjs. Only load-editing.ts may import it. */
 export { recreateDocument, withoutAnyText, withoutDeletedText } from "@lattice/yjs/internal/editing";
 export { followText, pushText, setCursor } from "./methods.ts";
-export { readText, replacement } from "./plain-text.ts";
-export { reversal } from "./reversal.ts";
+export { readText, plainTextUpdate } from "./plain-text.ts";
+export { restoringUpdate } from "./restoring-update.ts";

@@ -21,7 +21,7 @@ export function readText(read: StateReader, name: string): { text: string; hasBl
 }
 
 /** Returns the update that gives the document this text, or undefined if it has it. It keeps the parts that are equal. */
-export function replacement(read: StateReader, request: Replacement): Uint8Array | undefined {
+export function plainTextUpdate(read: StateReader, request: Replacement): Uint8Array | undefined {
   const { name, text, sample } = request;
   const { doc } = readDocument(read, name).parsed;
   if (textIn(doc) === text) return undefined;

@@ -1,6 +1,6 @@
 /** The stream `FollowTotals`. As in `Follow`, the rows that writes touch during the first count are read again at its end. */
 import type { Change } from "@lattice/store";
-import { Trail, type Context } from "../follow/trail.ts";
+import { ChangeTracker, type Context } from "../follow/change-tracker.ts";
 import type { TotalsEvent, TotalsRequest } from "../gen/lattice/rows/v1/rows.ts";
 import { ENTRY_WEIGHT, REPLY_BYTES_MAX, STEP_ROW_COUNT_MAX } from "../limits.ts";
 import { checkFieldName } from "../names.ts";
@@ -25,11 +25,11 @@ export async function* followTotals(
   const gap = { ...emptyEvent(false), isGap: true };
   try {
     const changes = context.changes(AbortSignal.any([signal, left.signal]));
-    const trail = new Trail(context);
+    const tracker = new ChangeTracker(context);
     let known = await withHidden(context, request.relations, (hidden) => hidden);
     const recount = (change?: Change<string>): Promise<boolean> =>
       withHidden(context, request.relations, (hidden) => {
-        const written = trail.advance(tables, change);
+        const written = tracker.advance(tables, change);
         const others = differing(known, hidden).filter(({ table }) => tables.has(table));
         if (written === undefined || others.length > STEP_ROW_COUNT_MAX) return false;
         known = hidden;

@@ -3,9 +3,10 @@ import { LatticeError, sizeText } from "@lattice/model";
 import type { FileField } from "../gen/lattice/rows/v1/rows.ts";
 import type { JsonObject } from "../json.ts";
 import { ELEMENT_BYTES_MAX, VALUE_BYTES_MAX } from "../limits.ts";
-import { byteCount, checkFieldName, isWithin } from "../names.ts";
+import { checkFieldName } from "../names.ts";
 import type { Json } from "../query.ts";
 import { fileContent, fileProblem, REMOVED } from "../state/content.ts";
+import { byteCount, fitsInBytes } from "../utf8.ts";
 
 export interface Given {
   readonly values: JsonObject;
@@ -42,7 +43,7 @@ export function elementOf(field: string, value: Json): string {
 
 function valueContent(field: string, value: Json): string {
   const content = JSON.stringify(value);
-  if (isWithin(content, VALUE_BYTES_MAX)) return content;
+  if (fitsInBytes(content, VALUE_BYTES_MAX)) return content;
   throw new LatticeError(
     "too-large",
     `the value of "${field}" has ${byteCount(content)} bytes; at most ${VALUE_BYTES_MAX} (${sizeText(VALUE_BYTES_MAX)}) are allowed: store it as a file`,

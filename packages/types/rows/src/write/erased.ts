@@ -7,7 +7,7 @@ import type { RowDraft } from "./row-draft.ts";
 import type { Context } from "./submit.ts";
 
 /**
- * A row may never have had values, such as one with only a rich text. So it also needs the trace of `forget`: a further deletion,
+ * A row may never have had values, such as one with only a rich text. So it also needs the trace of `prepareErasure`: a further deletion,
  * which replaces no write or is covered by a checkpoint.
  */
 export function isErased({ read, op }: Context, { stored, exists }: RowDraft): boolean {

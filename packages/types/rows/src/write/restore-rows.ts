@@ -10,13 +10,14 @@ import type { RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "../limits.ts";
 import { shownName, splitName } from "../rules.ts";
 import { isFile, REMOVED } from "../state/content.ts";
-import { below, rowKey, rowNameOf, textOf, type RowName } from "../state/keys.ts";
+import { rangeUnder, rowKey, rowNameOf, type RowName } from "../state/keys.ts";
 import { scanBatch } from "../state/scan.ts";
 import { StoredRow, versionsOf } from "../state/stored-row.ts";
 import { documentName, hasTexts, textFieldsOf } from "../text/document-name.ts";
 import { loadEditing, type Editing } from "../text/load-editing.ts";
 import { RowDraft } from "./row-draft.ts";
 import { assertAllowed, opOf, rowBytes, type Context } from "./submit.ts";
+import { decodeUtf8 } from "../utf8.ts";
 
 interface Task extends RestoreTask {
   readonly context: Context;
@@ -124,7 +125,7 @@ function restoreFields(draft: RowDraft, earlier: StoredRow, { past, context }: T
 function restoreTexts(draft: RowDraft, earlier: StoredRow, { past, context, editing }: Task): void {
   const now = { table: earlier.table, id: earlier.id, generation: draft.generation };
   for (const field of new Set([...textFieldsOf(past, earlier), ...textFieldsOf(context.read, now)])) {
-    const update = editing?.reversal(
+    const update = editing?.restoringUpdate(
       { read: context.read, name: documentName(now, field) },
       { read: past, name: documentName(earlier, field) },
     );
@@ -150,11 +151,11 @@ function rowsOfBoth(
       rows.map(({ table, id }) => [rowKey({ table, id }), { table, id }] as const),
     ),
   );
-  const keyed = Array.from(all, ([key, name]) => ({ ...below(key), name }))
+  const keyed = Array.from(all, ([key, name]) => ({ ...rangeUnder(key), name }))
     .filter(({ gte }) => end === undefined || compareBytes(gte, end) <= 0)
     .sort((a, b) => compareBytes(a.gte, b.gte));
   // The states may differ in their layout, so a step must end between two rows.
-  const last = end && below(rowKey(rowNameOf(textOf(end)))).lt;
+  const last = end && rangeUnder(rowKey(rowNameOf(decodeUtf8(end)))).lt;
   return { names: keyed.map(({ name }) => name), rest: last && { gte: last } };
 }
 

@@ -4,7 +4,7 @@ import { LatticeError, sizeText } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { CellWrite, FileField, RowWrite, TextWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { ROW_BYTES_MAX, ROW_ENTRY_COUNT_MAX } from "../limits.ts";
-import { byteCount, checkRowId, checkStoredName } from "../names.ts";
+import { checkRowId, checkStoredName } from "../names.ts";
 import type { Json } from "../query.ts";
 import { hasRule, shownName } from "../rules.ts";
 import { readCells } from "../state/cells.ts";
@@ -19,8 +19,9 @@ import {
   REMOVED,
   valueOf,
 } from "../state/content.ts";
-import { BIRTH, cellKey, cellOf, EXISTENCE, SEEN, type RowName } from "../state/keys.ts";
+import { BIRTH, cellKey, cellName, EXISTENCE, SEEN_FIELD, type RowName } from "../state/keys.ts";
 import { StoredRow, type StoredVersion } from "../state/stored-row.ts";
+import { byteCount } from "../utf8.ts";
 
 /** Chooses the heads that a change replaces. The others stay, as a conflict. */
 export type Scope = (heads: readonly StoredVersion[]) => readonly StoredVersion[];
@@ -68,9 +69,9 @@ export class RowDraft {
   }
 
   /** A row that stays deleted is written only to change its marks. */
-  get isVoid(): boolean {
+  get staysAbsent(): boolean {
     if (this.#exists || this.stored.exists) return false;
-    return this.#birth !== undefined || !this.changes().some(({ field }) => field === SEEN);
+    return this.#birth !== undefined || !this.changes().some(({ field }) => field === SEEN_FIELD);
   }
 
   get generation(): number {
@@ -110,13 +111,13 @@ export class RowDraft {
   /** A delete that lost to an edit has left its marks, which must not count for this one. A redo renews its own. */
   delete(): void {
     if (!this.#exists) return;
-    for (const element of this.stored.sets.get(SEEN) ?? [])
-      if (!this.#renewed.has(cellOf({ field: SEEN, element }))) this.remove(SEEN, element);
+    for (const element of this.stored.sets.get(SEEN_FIELD) ?? [])
+      if (!this.#renewed.has(cellName({ field: SEEN_FIELD, element }))) this.remove(SEEN_FIELD, element);
     this.#exists = false;
   }
 
   restore(): void {
-    if (this.isDeleted) for (const mark of this.elements(SEEN)) this.remove(SEEN, mark);
+    if (this.isDeleted) for (const mark of this.elements(SEEN_FIELD)) this.remove(SEEN_FIELD, mark);
     this.#exists ||= this.isDeleted;
   }
 
@@ -143,7 +144,7 @@ export class RowDraft {
   /** Like `add`. If the set has the element already, the addition still wins over a removal that has not seen it. */
   renew(field: string, element: string): void {
     this.add(field, element);
-    this.#renewed.add(cellOf({ field, element }));
+    this.#renewed.add(cellName({ field, element }));
   }
 
   remove(field: string, element: string): void {
@@ -179,7 +180,7 @@ export class RowDraft {
   /** Undefined if nothing changes. Throws `too-large` if the row grows beyond a limit. */
   write(): RowWrite | undefined {
     const { stored } = this;
-    if (this.isVoid) return undefined;
+    if (this.staysAbsent) return undefined;
     const cells = [...this.#cells.values()]
       .map((cell) => this.#cellWrite(cell))
       .filter((cell) => cell !== undefined);
@@ -236,13 +237,13 @@ export class RowDraft {
   }: CellChange & { readonly scopes: readonly Scope[] }): CellWrite | undefined {
     const register = this.#register({ field, element });
     if (register === undefined && isValue(after)) return { field, element, value: after, supersedes: [] };
-    const heads = this.#heads(cellOf({ field, element }), register);
+    const heads = this.#heads(cellName({ field, element }), register);
     const chosen = new Set(scopes.flatMap((scope) => scope(heads)));
     const replaced = heads.filter(
       (each) => chosen.has(each) || each.content === REMOVED || each.content === after,
     );
     // A new row writes even the values that the deleted one had, so that they are its own.
-    const isForced = this.#birth !== undefined || this.#renewed.has(cellOf({ field, element }));
+    const isForced = this.#birth !== undefined || this.#renewed.has(cellName({ field, element }));
     const isShown = after === REMOVED || (before === after && !isForced);
     const replacesOther =
       replaced.some(({ content }) => content !== after) && (element === "" || before !== after);
@@ -297,7 +298,7 @@ export class RowDraft {
     const { stored } = this;
     if (stored.existence === undefined) return undefined;
     if (cell.element === "" && !stored.isCropped) return stored.fields.get(cell.field)?.register;
-    return readRegister(readCells(this.#read), cellKey(stored, cellOf(cell)));
+    return readRegister(readCells(this.#read), cellKey(stored, cellName(cell)));
   }
 
   #heads(cell: string, register: Register | undefined): StoredVersion[] {

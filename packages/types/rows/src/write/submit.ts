@@ -3,10 +3,10 @@ import { bytesKey, ID_BYTES, LatticeError } from "@lattice/model";
 import type { CommandContext } from "@lattice/store";
 import type { CellWrite, FileField, RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { WRITE_BYTES_MAX } from "../limits.ts";
-import { byteCount } from "../names.ts";
 import { forbiddenText, hasRule, mayWriteRow } from "../rules.ts";
 import type { RowName } from "../state/keys.ts";
 import type { RowDraft } from "./row-draft.ts";
+import { byteCount } from "../utf8.ts";
 
 export type Context = CommandContext<RowsOp>;
 

@@ -3,21 +3,21 @@ import { HEAD_COUNT_MAX, readHeads } from "@lattice/kvstore/internal";
 import { bytesKey, equalBytes } from "@lattice/model";
 import { Change_Kind, type Change, type FileField, type SetChange } from "../gen/lattice/rows/v1/rows.ts";
 import { ENTRY_WEIGHT, UNDO_BYTES_MAX } from "../limits.ts";
-import { byteCount } from "../names.ts";
 import { cellsIn, readCells } from "../state/cells.ts";
 import { fileOf, isFile, isValue, REMOVED } from "../state/content.ts";
-import { below, CELLS, rowKey } from "../state/keys.ts";
+import { rangeUnder, CELLS, rowKey } from "../state/keys.ts";
 import type { StoredRow } from "../state/stored-row.ts";
 import { lastTextWrites } from "../text/document-name.ts";
 import type { CellChange, RowDraft } from "./row-draft.ts";
 import type { Context } from "./submit.ts";
+import { byteCount } from "../utf8.ts";
 
 export function undoOf(drafts: readonly RowDraft[], context: Context): Change[] {
   const undo: Change[] = [];
   let bytes = 0;
   for (const draft of drafts.toReversed()) {
     const { stored, exists } = draft;
-    if (draft.isVoid) continue;
+    if (draft.staysAbsent) continue;
     const { table, id } = stored;
     const add = (kind: Change_Kind, rest?: Partial<Change>): void => {
       undo.push({ kind, table, id, fields: "", files: [], unset: [], sets: [], references: [], ...rest });
@@ -41,7 +41,7 @@ export function undoOf(drafts: readonly RowDraft[], context: Context): Change[] 
 /** The ids of the writes of other members that the row has. A rich text does not keep its authors, so its last write counts too. */
 export function foreignWrites(row: StoredRow, { read, author }: Context): Uint8Array[] {
   if (row.existence === undefined) return [];
-  const cells = [...read.table(CELLS).range(below(rowKey(row)))].flatMap(([key, value]) =>
+  const cells = [...read.table(CELLS).range(rangeUnder(rowKey(row)))].flatMap(([key, value]) =>
     cellsIn(key, value),
   );
   const heads = cells.flatMap(([key, { winner, loserCount }]) =>

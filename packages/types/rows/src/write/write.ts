@@ -14,7 +14,7 @@ import { graphOf } from "../parents/hidden.ts";
 import { marksFor, uncovered, type Mark } from "../parents/seen.ts";
 import { shownName } from "../rules.ts";
 import { isValue, REMOVED, valueOf } from "../state/content.ts";
-import { rowKey, SEEN, type RowName } from "../state/keys.ts";
+import { rowKey, SEEN_FIELD, type RowName } from "../state/keys.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { contentsOf, elementOf } from "./contents.ts";
 import { erasedError, isErased } from "./erased.ts";
@@ -96,7 +96,7 @@ class Transaction {
       case Change_Kind.UPDATE:
         if (expected === undefined) draft.assertExists();
         // An undo also takes back the marks of a second delete.
-        return draft.exists || (draft.isDeleted && sets.some(({ field }) => field === SEEN));
+        return draft.exists || (draft.isDeleted && sets.some(({ field }) => field === SEEN_FIELD));
       case Change_Kind.INSERT:
       case Change_Kind.UPSERT:
         if (expected !== undefined && kind === Change_Kind.INSERT && (draft.exists || draft.isDeleted))
@@ -135,8 +135,8 @@ class Transaction {
     if (!this.#relations.some(({ parent }) => parent === draft.stored.table)) return;
     if (isUndo) this.#undoneParents.add(draft);
     const graph = graphOf(this.#context, this.#relations);
-    const tips = uncovered(draft.elements(SEEN), graph.tipsBelow(draft.stored));
-    for (const mark of marksFor(isUndo ? this.#ownWork(tips) : tips)) draft.add(SEEN, mark);
+    const tips = uncovered(draft.elements(SEEN_FIELD), graph.tipsBelow(draft.stored));
+    for (const mark of marksFor(isUndo ? this.#ownWork(tips) : tips)) draft.add(SEEN_FIELD, mark);
   }
 
   /** An undo or a redo hides no new work of others. A mark covers all earlier writes, so it ends before the first shared row. */

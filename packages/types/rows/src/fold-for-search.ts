@@ -17,7 +17,7 @@ const SPELLINGS: Readonly<Record<string, string>> = {
 };
 const SPELLED = /[ßæœøđħıłς]/g;
 
-export function plainLetters(text: string): string {
+export function foldForSearch(text: string): string {
   if (!BEYOND_ASCII.test(text)) return text.toLowerCase();
   return text
     .normalize("NFKD")

@@ -26,8 +26,7 @@ import {
   isRecordKey,
   rowKey,
   rowNameOf,
-  SEEN,
-  textOf,
+  SEEN_FIELD,
   type RowName,
 } from "../state/keys.ts";
 import { findCell, hasValueAt } from "../state/record.ts";
@@ -35,11 +34,12 @@ import { StoredRow } from "../state/stored-row.ts";
 import { generationOf, hasTexts, textWriteOf } from "../text/document-name.ts";
 import { loadEditing } from "../text/load-editing.ts";
 import { opOf, rowBytes, type Context } from "./submit.ts";
+import { decodeUtf8 } from "../utf8.ts";
 
 const STEP_ENTRY_COUNT = 1000;
 const EXISTENCE_NAME = utf8(EXISTENCE);
 
-export async function forget(context: Context): Promise<void> {
+export async function prepareErasure(context: Context): Promise<void> {
   for (let after: Uint8Array | undefined = new Uint8Array(); after !== undefined; await context.pause?.()) {
     const step = planStep(context.read, after);
     if (step.rows.length > 0) await context.submit(opOf(step.rows));
@@ -60,7 +60,7 @@ function planStep(read: StateReader, after: Uint8Array): { rows: RowWrite[]; las
       last = at.slice();
       continue;
     }
-    const row = rowNameOf(textOf(at));
+    const row = rowNameOf(decodeUtf8(at));
     const exists = readRegister(readCells(read), cellKey(row, EXISTENCE))?.shown.value !== undefined;
     for (const [key, stored] of cellsIn(at, value)) {
       // The next step finds the other cells of this record.
@@ -86,13 +86,13 @@ function removalOf(
   read: StateReader,
   { exists, key, register }: { exists: boolean; key: Uint8Array; register: Register },
 ): CellWrite | undefined {
-  const [, , cell = "", element = ""] = textOf(key).split("\0");
+  const [, , cell = "", element = ""] = decodeUtf8(key).split("\0");
   if (!cell.startsWith(FIELD) && !cell.startsWith(ELEMENT)) return undefined;
   // Without its marks, a deleted row would stop hiding the rows below it.
   const isLeftOver =
     register.shown.value === undefined
       ? element !== "" && register.loserCount > 0
-      : !exists && cell !== ELEMENT + SEEN;
+      : !exists && cell !== ELEMENT + SEEN_FIELD;
   if (!isLeftOver) return undefined;
   const supersedes = readHeads(readCells(read), key, HEAD_COUNT_MAX).map(({ id }) => id);
   return { field: cell.slice(1), element, value: "", supersedes };

@@ -18,7 +18,7 @@ interface Piece {
 }
 
 /** Returns the update, or undefined if the two are equal. It keeps the start and the end that they share. */
-export function reversal(present: Place, wanted: Place): Uint8Array | undefined {
+export function restoringUpdate(present: Place, wanted: Place): Uint8Array | undefined {
   const [doc, model] = [present, wanted].map(({ read, name }) => readDocument(read, name).parsed.doc) as [
     Y.Doc,
     Y.Doc,

@@ -12,7 +12,7 @@ import { rowKey, rowNameOf, type RowName } from "../state/keys.ts";
 
 export type Context = StreamContext<RowsOp, string>;
 
-export class Trail {
+export class ChangeTracker {
   readonly #context: Context;
   #position: Uint8Array;
   /** Where the next change begins, as far as that is known. */
