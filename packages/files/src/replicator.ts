@@ -1,5 +1,6 @@
 /** Asks as few members as necessary to fetch files, and waits until they have them. */
 import { steadyNow, toHex, withTimeout, type FileRef, type PubKey } from "@lattice/model";
+import { pause } from "@lattice/model/internal/waiting";
 import { keyOf } from "./disk/chunk-list.ts";
 import type { Copies } from "./copies.ts";
 import { POLL_MS, STALL_MS } from "./limits.ts";
@@ -77,7 +78,7 @@ export class Replicator {
       replication.isDone = files.length === 0 || shortfall(replication.holders) === 0;
       if (replication.isDone || (replication.full.length > 0 && shortfall(this.#withRoom(replication)) > 0))
         return;
-      await unlessAborted(new Promise<void>((resolve) => void host.clock.after(POLL_MS, resolve)), signal);
+      await unlessAborted(pause(host.clock, POLL_MS), signal);
     }
   }
 

@@ -19,7 +19,7 @@ export { confirmIntention, signIntention, verifyIntention } from "./intention-si
 export * from "./keys.ts";
 export * from "./limits.ts";
 export * from "./ports.ts";
-export { raceSignal } from "./race-signal.ts";
+export { raceSignal } from "./waiting/race-signal.ts";
 export * from "./set-sum.ts";
 export { Needle } from "./text/needle.ts";
 export { sizeText } from "./text/size-text.ts";
@@ -30,4 +30,4 @@ export { decodeText, decodeTextParts, isText } from "./text/text-input.ts";
 export { TransientMap } from "./collections/transient-map.ts";
 export type * from "./verdict.ts";
 export { versioned } from "./collections/versioned.ts";
-export { nextAbort, withTimeout } from "./with-timeout.ts";
+export { nextAbort, withTimeout } from "./waiting/with-timeout.ts";

@@ -42,6 +42,7 @@ export class SortedKeys {
 
   /** Returns the index of the first chunk that does not end before `key`, or the number of chunks. */
   #chunkOf(key: string): number {
+    // This search runs for every key, and `partitionPoint` would make it slower.
     let low = 0;
     let high = this.#chunks.length;
     while (low < high) {
@@ -96,6 +97,7 @@ function compareText(a: string, b: string): number {
 
 /** Returns the index of the first key that is not less than `key`, or greater than `key` if `after` is set. */
 function position(sorted: readonly string[], key: string, after: boolean): number {
+  // This search runs for every key, and `partitionPoint` would make it slower.
   let low = 0;
   let high = sorted.length;
   const last = sorted[high - 1];

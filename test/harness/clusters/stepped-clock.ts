@@ -5,8 +5,8 @@
  *     await clock.hurry(until(() => member.status().advice ?? false));
  *     await clock.pass(5_000);
  */
+import { pause } from "../../../packages/model/src/waiting/pause.ts";
 import {
-  pause,
   systemMonotonicClock,
   type MonotonicClock,
 } from "../../../packages/consensus/raft-node/src/index.ts";

@@ -39,7 +39,7 @@ import type { Session } from "../session/session.ts";
 import { dataStore } from "../session/data-store.ts";
 import { storeKey } from "../session/store-key.ts";
 import { defaultMethods, shippedMethod, type StoreMethod } from "../session/store-methods.ts";
-import { describeEnd, untilAborted, type StreamSource } from "../session/subscriptions.ts";
+import { describeEnd, itemsUntilAborted, type StreamSource } from "../session/subscriptions.ts";
 import { writeAndWait } from "../session/wait.ts";
 
 const ALIKE_COUNT_MAX = 3;
@@ -406,7 +406,7 @@ async function follow(context: Context, source: StreamSource): Promise<void> {
   const { session, output } = context;
   if (session.options.mode === "one-shot") {
     const over = AbortSignal.any([context.signal, session.options.unread]);
-    for await (const line of untilAborted(source.open(over), over)) output.line(line);
+    for await (const line of itemsUntilAborted(source.open(over), over)) output.line(line);
     return;
   }
   const { console } = session.options;

@@ -12,7 +12,7 @@ import { oneLine } from "../print/text.ts";
 import { asksForJson, runWords } from "../line/run-line.ts";
 import type { Session } from "../session/session.ts";
 import { storeHex } from "../session/store-key.ts";
-import { untilAborted } from "../session/subscriptions.ts";
+import { itemsUntilAborted } from "../session/subscriptions.ts";
 import { isUnfinished, joinLines, splitWords, tokenize } from "../line/tokenizer.ts";
 import type { World } from "../world.ts";
 import { hasSecret } from "../line/pasted-secrets.ts";
@@ -181,7 +181,7 @@ async function printEvents(options: {
   const { client, session, signal } = options;
   const { console } = session.options;
   try {
-    for await (const { kind, text } of untilAborted(client.node.events({}, { signal }), signal)) {
+    for await (const { kind, text } of itemsUntilAborted(client.node.events({}, { signal }), signal)) {
       if (!SILENT_EVENTS.has(kind)) console.err(console.paintError("faint", `* ${oneLine(text)}`));
     }
     if (!signal.aborted) console.err("* the node has stopped");

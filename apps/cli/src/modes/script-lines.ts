@@ -1,6 +1,6 @@
 /** Splits a script into commands, with any kind of line ending. */
 import { decodeTextParts, isText } from "@lattice/model";
-import { untilAborted } from "../session/subscriptions.ts";
+import { itemsUntilAborted } from "../session/subscriptions.ts";
 import { isUnfinished, joinLines } from "../line/tokenizer.ts";
 
 export interface ScriptLine {
@@ -16,7 +16,7 @@ export async function* scriptLines(
 ): AsyncGenerator<readonly ScriptLine[]> {
   let count = 0;
   let begun: ScriptLine | undefined;
-  for await (const lines of untilAborted(linesOf(decodeTextParts(input)), signal)) {
+  for await (const lines of itemsUntilAborted(linesOf(decodeTextParts(input)), signal)) {
     const complete: ScriptLine[] = [];
     for (const line of lines) {
       count++;

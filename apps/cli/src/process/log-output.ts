@@ -4,6 +4,7 @@
  */
 import { constants, writeFile } from "node:fs";
 import { Writable } from "node:stream";
+import { foregroundTimers, waitAtMost } from "@lattice/model/internal/waiting";
 
 export type WriteLine = (line: string) => void;
 /** Returns the line that reports dropped lines. */
@@ -76,7 +77,5 @@ export async function flushLogs(): Promise<void> {
 }
 
 export async function withinFlushTime(written: Promise<unknown>): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  await Promise.race([written, new Promise((resolve) => (timer = setTimeout(resolve, FLUSH_MS_MAX)))]);
-  clearTimeout(timer);
+  await waitAtMost(foregroundTimers, FLUSH_MS_MAX, written);
 }

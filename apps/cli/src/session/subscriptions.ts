@@ -82,7 +82,7 @@ export class Subscriptions {
     const { id, source, sink, signal } = pump;
     let failure: LatticeError | undefined;
     try {
-      for await (const line of untilAborted(source.open(signal), signal)) sink.line(id, line);
+      for await (const line of itemsUntilAborted(source.open(signal), signal)) sink.line(id, line);
     } catch (error) {
       failure = LatticeError.from(error);
     }
@@ -94,7 +94,10 @@ export class Subscriptions {
 }
 
 /** Ends without an error as soon as the signal aborts, even if the stream ignores the signal. */
-export async function* untilAborted<T>(stream: AsyncIterable<T>, signal: AbortSignal): AsyncGenerator<T> {
+export async function* itemsUntilAborted<T>(
+  stream: AsyncIterable<T>,
+  signal: AbortSignal,
+): AsyncGenerator<T> {
   const iterator = stream[Symbol.asyncIterator]();
   const aborted = Promise.withResolvers<"aborted">();
   const onAbort = () => aborted.resolve("aborted");

@@ -1,5 +1,6 @@
 /** Finds out which rows of a file a store already holds. It keeps an 8-byte hash of each entry. */
 import { createHash } from "node:crypto";
+import { partitionPoint } from "@lattice/model/internal/partition-point";
 import type { Row } from "./entry-fields.ts";
 import type { Entry } from "./key-value-store.ts";
 
@@ -40,14 +41,9 @@ export class StoredEntries {
 
   #has(entry: Entry): boolean {
     const hash = hashOf(entry);
-    let low = 0;
-    let high = this.#sortedHashes.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#sortedHashes[middle]! < hash) low = middle + 1;
-      else high = middle;
-    }
-    return this.#sortedHashes[low] === hash;
+    const hashes = this.#sortedHashes;
+    const found = partitionPoint(0, hashes.length, (at) => hashes[at]! < hash);
+    return hashes[found] === hash;
   }
 }
 

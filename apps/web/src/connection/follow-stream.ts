@@ -1,7 +1,7 @@
 /**
  * Follows a stream and reopens it when the node is unreachable, with growing pauses. Other errors end it.
  */
-import { pause } from "@lattice/rpc/calling";
+import { backOffMs, foregroundTimers, pause } from "@lattice/model/internal/waiting";
 import { isAway, isCancelled } from "./call-problem.ts";
 
 const RETRY_FIRST_MS = 500;
@@ -26,12 +26,12 @@ export interface FollowStreamOptions<Item> {
 /** Resolves when the stream has ended or failed permanently, or when the signal aborts. Never rejects. */
 export async function followStream<Item>(options: FollowStreamOptions<Item>): Promise<void> {
   const { open, onItem, onState, signal, isEndless = false } = options;
-  let waitMs = RETRY_FIRST_MS;
+  let retryCount = 0;
   while (!signal.aborted) {
     onState({ kind: "open" });
     try {
       for await (const item of open(signal)) {
-        waitMs = RETRY_FIRST_MS;
+        retryCount = 0;
         onItem(item);
       }
       if (signal.aborted) return;
@@ -48,7 +48,11 @@ export async function followStream<Item>(options: FollowStreamOptions<Item>): Pr
       }
       onState({ kind: "away", error });
     }
-    await pause(waitMs, signal);
-    waitMs = Math.min(waitMs * 2, RETRY_MS_MAX);
+    await pause(
+      foregroundTimers,
+      backOffMs(retryCount, { minMs: RETRY_FIRST_MS, maxMs: RETRY_MS_MAX }),
+      signal,
+    );
+    retryCount++;
   }
 }

@@ -1,5 +1,6 @@
 /** Has the browser download a signed export straight from the node, so that its size does not matter to the page. */
 import { LatticeError, type ErrorCode } from "@lattice/model/errors";
+import { backOffMs, foregroundTimers, pause } from "@lattice/model/internal/waiting";
 
 const PAUSE_MS_MIN = 25;
 const PAUSE_MS_MAX = 1_000;
@@ -36,7 +37,7 @@ export async function downloadBackup({
 }: DownloadOptions): Promise<void> {
   const { id } = await ask<{ id: string }>("POST", `?store=${store}&accept_incomplete=${acceptIncomplete}`);
   let isSaving = false;
-  for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
+  for (let pollCount = 0; ; pollCount++) {
     const status = await ask<BackupStatus>("GET", `/${id}`);
     if (status.problem !== undefined) throw errorOf(status.problem);
     onStatus(status);
@@ -46,7 +47,7 @@ export async function downloadBackup({
       const download = `${name}${status.missing.length > 0 ? "-incomplete" : ""}.lattice`;
       Object.assign(document.createElement("a"), { href: `/api/backups/${id}/file`, download }).click();
     }
-    await new Promise((resolve) => setTimeout(resolve, pauseMs));
+    await pause(foregroundTimers, backOffMs(pollCount, { minMs: PAUSE_MS_MIN, maxMs: PAUSE_MS_MAX }));
   }
 }
 

@@ -28,7 +28,7 @@ export const SILENT_MS_MAX = 7000;
  * The delay between attempts to connect doubles from the first to the last value. It ends when the other
  * member connects.
  */
-export const RETRY_MS: readonly [first: number, last: number] = [10, 500];
+export const RETRY_MS = { minMs: 10, maxMs: 500 } as const;
 /** Chunks of snapshots that wait for their connection. */
 export const BULK_WAITING_MAX = 4;
 /** After this, an unused connection for snapshots is closed. */

@@ -9,6 +9,7 @@
  * The delay grows with each failed attempt. It ends early when the other member connects to this one.
  */
 import type { Socket } from "node:net";
+import { backOffMs } from "@lattice/model/internal/waiting";
 import type { MemberId } from "@lattice/raft";
 import { Connection } from "./connection.ts";
 import { notSent } from "./errors.ts";
@@ -227,8 +228,7 @@ export class OutboundConnection {
   }
 
   #retryLater(): void {
-    const [first, last] = RETRY_MS;
-    const waitMs = Math.min(last, first * 2 ** Math.max(0, this.#tries - 1));
+    const waitMs = backOffMs(Math.max(0, this.#tries - 1), RETRY_MS);
     this.#timer = setTimeout(() => {
       this.#timer = undefined;
       const isWanted = this.#options.lane === Lane.STREAM || this.#waiting.length > 0;

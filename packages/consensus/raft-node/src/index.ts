@@ -5,7 +5,7 @@ export { reasonOf, type Reason } from "./errors.ts";
 export { historyFaultOf } from "./history/history-guard.ts";
 export type { TimelineFile } from "./history/timeline-file.ts";
 export { forceSoleVoter } from "./members/force-sole-voter.ts";
-export { pause, systemMonotonicClock, type MonotonicClock } from "./time/monotonic-clock.ts";
+export { systemMonotonicClock, type MonotonicClock } from "./time/monotonic-clock.ts";
 export { RaftNode, type RaftNodeStatus } from "./raft-node.ts";
 export type { DiskChange, RaftNodeEvents, RaftNodeOptions } from "./raft-node-options.ts";
 export { fetchState, type FetchStateOptions } from "./repair/fetch-state.ts";

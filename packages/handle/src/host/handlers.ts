@@ -7,6 +7,7 @@
 import { betweenSwitches, freeFiles, putChunk, putFile } from "@lattice/api/internal";
 import type { Store } from "@lattice/kernel";
 import { LatticeError } from "@lattice/model";
+import { foregroundTimers, pause } from "@lattice/model/internal/waiting";
 import { FetchProgress } from "@lattice/node";
 import type { Handlers } from "../calls.ts";
 import { inviteIn } from "../invite-link.ts";
@@ -164,7 +165,7 @@ async function untilSynced(
     if (!wasOnline) await waitUntil(isOnline, signal);
     if (!wait && (wasOnline || !isOnline()))
       throw new LatticeError("unavailable", "no member or keeper that has all of the store is reachable");
-    if (wasOnline) await new Promise((resolve) => setTimeout(resolve, SYNC_AGAIN_MS));
+    if (wasOnline) await pause(foregroundTimers, SYNC_AGAIN_MS);
     signal.throwIfAborted();
   }
 }

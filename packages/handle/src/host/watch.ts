@@ -1,6 +1,7 @@
 /** Turns something that can be read from a node into a stream of its changes. */
 import { betweenSwitches } from "@lattice/api/internal";
 import type { Store, StoreListener } from "@lattice/kernel";
+import { foregroundTimers, pause } from "@lattice/model/internal/waiting";
 import { STATUS_IDLE_MS } from "../limits.ts";
 import { isForgotten, openedStore } from "./find-store.ts";
 import type { Host } from "./host.ts";
@@ -73,7 +74,7 @@ export async function* watch<T>(host: Host, id: string, options: WatchOptions<T>
         last = text;
         yield value;
       }
-      if (options.pauseMs) await new Promise((resolve) => setTimeout(resolve, options.pauseMs));
+      if (options.pauseMs) await pause(foregroundTimers, options.pauseMs);
       const timer = setTimeout(wake, againMs?.(value) ?? STATUS_IDLE_MS);
       await change.promise;
       clearTimeout(timer);

@@ -1,5 +1,6 @@
 /** Knows whether any node in memory has work that is ready to run, because all of it passes through here. */
 import { systemClock, type Clock } from "@lattice/model";
+import { pause } from "@lattice/model/internal/waiting";
 
 export class Activity {
   #startedCount = 0;
@@ -22,7 +23,7 @@ export class Activity {
     let count: number;
     do {
       count = this.#startedCount;
-      await new Promise<void>((resolve) => systemClock.after(0, resolve));
+      await pause(systemClock, 0);
     } while (count !== this.#startedCount || this.#pendingCount > 0);
   }
 

@@ -1,4 +1,5 @@
 import { steadyNow, type Clock } from "@lattice/model";
+import { pause } from "@lattice/model/internal/waiting";
 import { TURN_MS, TURN_STEP_COUNT } from "./limits.ts";
 
 /** Spreads the steps of long work over turns of the event loop, so that the node answers meanwhile. Driver. */
@@ -19,7 +20,7 @@ export class Pacer {
   async pause(): Promise<void> {
     this.#stepCount += 1;
     if (this.#stepCount >= TURN_STEP_COUNT || steadyNow(this.#clock) - this.#sinceMs >= TURN_MS) {
-      await new Promise<void>((resolve) => this.#clock.after(0, resolve));
+      await pause(this.#clock, 0);
       this.#sinceMs = steadyNow(this.#clock);
       this.#stepCount = 0;
     }

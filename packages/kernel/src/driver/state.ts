@@ -18,6 +18,7 @@ import {
   type Clock,
   type Hash,
 } from "@lattice/model";
+import { pause } from "@lattice/model/internal/waiting";
 import { Caches, checkingRequests } from "@lattice/store";
 import type {
   Cache,
@@ -132,7 +133,7 @@ export class State<Client = unknown> {
       cached: (cache) => this.#cached(cache),
       presence: options.presence,
       pause: async () => {
-        await new Promise<void>((resolve) => options.clock.after(0, resolve));
+        await pause(options.clock, 0);
         options.assertOpen();
         await options.catchUp.whenReadable({ stale: true });
       },
@@ -260,7 +261,7 @@ export class State<Client = unknown> {
       call: ({ name, request }, submit) => this.call(name, request, { ...options, submit }),
       submit: (payload, onWritten) => writer.submit(payload, onWritten),
       has: (id) => guard(() => this.#replica.log.has(id)),
-      gather: () => commits.gather(new Promise((resolve) => clock.after(0, resolve))),
+      gather: () => commits.gather(pause(clock, 0)),
       clock,
     });
   }

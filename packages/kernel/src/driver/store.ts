@@ -16,6 +16,7 @@ import {
   type RejectReason,
   type StoreId,
 } from "@lattice/model";
+import { pause } from "@lattice/model/internal/waiting";
 import { type weaver } from "@lattice/proto";
 import type { Change, Gap, Methods, StoreType, Submitted } from "@lattice/store";
 import type { RoleSource, SystemState } from "@lattice/systemstore";
@@ -318,7 +319,7 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
 
   /** Lets all other work that is ready run. */
   turn(): Promise<void> {
-    return new Promise((resolve) => this.#options.clock.after(0, resolve));
+    return pause(this.#options.clock, 0);
   }
 
   /** Returns a pacer for one piece of long work. */

@@ -4,6 +4,7 @@
  * The log grows between two batches, so this keeps positions in the log instead of an open range scan.
  */
 import { bytesKey, type PubKey } from "@lattice/model";
+import { partitionPoint } from "@lattice/model/internal/partition-point";
 import { CHAIN_POSITIONS_MAX, CHAIN_STEP_COUNT } from "../base/limits.ts";
 import type { Tip } from "../base/tips.ts";
 import type { WitnessLog } from "../log/log.ts";
@@ -111,14 +112,7 @@ function leastCountOf(log: WitnessLog, missing: readonly Missing[]): number {
 
 /** Returns where to insert a chain into `chains`, which is in descending order. */
 function indexFor(chains: readonly Chain[], wseq: number): number {
-  let low = 0;
-  let high = chains.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (chains[middle]!.nextWseq! > wseq) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(0, chains.length, (at) => chains[at]!.nextWseq! > wseq);
 }
 
 /** The missing records of one author. Looks up the positions of `stepCount` records at a time. */

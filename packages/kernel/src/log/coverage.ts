@@ -21,6 +21,7 @@ import {
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
+import { partitionPoint } from "@lattice/model/internal/partition-point";
 import { authorKey } from "../base/author-key.ts";
 import type { Tip } from "../base/tips.ts";
 import { citationsOf, prevOf } from "./citations.ts";
@@ -169,13 +170,8 @@ export class Coverage {
     const chain = this.#chains.get(authorKey(author));
     if (chain === undefined || !(seq <= chain.reach.at(-1)!)) return undefined;
     const { spans, reach } = chain;
-    let low = 0;
-    for (let high = spans.length; low < high;) {
-      const middle = (low + high) >>> 1;
-      if (spans[middle]!.firstSeq <= seq) low = middle + 1;
-      else high = middle;
-    }
-    for (let at = low - 1; at >= 0 && reach[at]! >= seq; at--)
+    const begunCount = partitionPoint(0, spans.length, (at) => spans[at]!.firstSeq <= seq);
+    for (let at = begunCount - 1; at >= 0 && reach[at]! >= seq; at--)
       if (spans[at]!.last.seq >= seq && isMatch(spans[at]!)) return spans[at];
     return undefined;
   }

@@ -1,5 +1,6 @@
 /** The tips of the part of a log that is on disk. Core. */
 import { bytesKey, equalBytes } from "@lattice/model";
+import { partitionPoint } from "@lattice/model/internal/partition-point";
 import type { WitnessLog } from "./log.ts";
 import { compareTips, type Tip } from "../base/tips.ts";
 
@@ -42,11 +43,7 @@ function nearDurable(log: WitnessLog, tip: Tip, durableWseq: number): Pick<Tip, 
     const [first] = log.chain(tip.author, seq);
     return first?.wseq ?? 0;
   };
-  let low = Math.max(1, tip.seq - pendingCount);
-  for (let high = tip.seq; low < high;) {
-    const middle = Math.floor((low + high) / 2);
-    if (wseqAt(middle) <= durableWseq) low = middle + 1;
-    else high = middle;
-  }
-  return log.at(wseqAt(low)).intention;
+  const firstSeq = Math.max(1, tip.seq - pendingCount);
+  const pendingSeq = partitionPoint(firstSeq, tip.seq, (seq) => wseqAt(seq) <= durableWseq);
+  return log.at(wseqAt(pendingSeq)).intention;
 }

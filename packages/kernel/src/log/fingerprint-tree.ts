@@ -115,6 +115,7 @@ export class FingerprintTree {
       (finger === this.#length || !this.#isBelow(finger, bound))
     )
       return finger;
+    // This search runs for every key, and `partitionPoint` would make it slower.
     let low = 0;
     for (let high = this.#length; low < high;) {
       const middle = (low + high) >>> 1;

@@ -7,6 +7,7 @@
  * the cut means. In a pruned log, it does so for every number that a covered write may have.
  */
 import { bytesKey, compareBytes, equalBytes, parentsOf, type IntentionId, type PubKey } from "@lattice/model";
+import { partitionPoint } from "@lattice/model/internal/partition-point";
 import { damagedState } from "@lattice/store";
 import { CUT_TIPS_MAX, type Ancestry, type ChainPosition } from "@lattice/systemstore";
 import type { Tip } from "../base/tips.ts";
@@ -91,14 +92,8 @@ export class Lineage implements Ancestry {
 
   /** The greatest sequence number whose first intention passes the test; 0 if none does. Those that pass must come first, and none of the author's writes may be covered. */
   lastSeqWhere(author: PubKey, test: (wseq: number) => boolean): number {
-    let low = 0;
-    let high = this.#log.tipsOf(author).reduce((top, { seq }) => Math.max(top, seq), 0);
-    while (low < high) {
-      const middle = Math.ceil((low + high) / 2);
-      if (test(this.positionsAt(author, middle)[0]!)) low = middle;
-      else high = middle - 1;
-    }
-    return low;
+    const lastSeq = this.#log.tipsOf(author).reduce((top, { seq }) => Math.max(top, seq), 0);
+    return partitionPoint(1, lastSeq + 1, (seq) => test(this.positionsAt(author, seq)[0]!)) - 1;
   }
 
   /** The log positions of the author's first two intentions with this sequence number. */
@@ -121,14 +116,9 @@ export class Lineage implements Ancestry {
     const at = (seq: number): Witnessed =>
       this.#log.at(this.#predecessor(this.#branchOf(tip.intention.id), seq)!);
     const bottom = this.lastCovered(tip.intention)?.seq ?? 0;
-    let low = bottom;
-    let high = top;
-    while (low < high) {
-      const middle = Math.ceil((low + high) / 2);
-      if (compareBytes(at(middle).intention.id, before) < 0) low = middle;
-      else high = middle - 1;
-    }
-    return low === bottom ? undefined : at(low);
+    const isEarlier = (seq: number): boolean => compareBytes(at(seq).intention.id, before) < 0;
+    const lastSeq = partitionPoint(bottom + 1, top + 1, isEarlier) - 1;
+    return lastSeq === bottom ? undefined : at(lastSeq);
   }
 
   #isWithin({ intention, wseq }: Witnessed, tips: readonly Uint8Array[]): boolean {

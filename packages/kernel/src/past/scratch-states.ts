@@ -7,13 +7,13 @@
  *  3. Each store keeps at most one unused state, for `PAST_KEPT_MS`. No state outlives its store.
  */
 import type { Hlc } from "@lattice/model";
+import { raceSignal } from "@lattice/model/internal/waiting";
 import type { StateReader } from "@lattice/store";
 import { PAST_STATE_COUNT_MAX } from "../base/limits.ts";
 import { stateOf } from "../driver/state.ts";
 import type { Store } from "../driver/store.ts";
 import { Basis, Outdated } from "./basis.ts";
 import { SharedScratch } from "./shared-scratch.ts";
-import { untilAborted } from "./until-aborted.ts";
 
 interface Wanted {
   readonly store: Store;
@@ -63,7 +63,7 @@ export class ScratchStates {
 
   async #makeRoom(signal: AbortSignal | undefined): Promise<void> {
     [...this.#all].find(({ isUnused }) => isUnused)?.retire();
-    await untilAborted(this.#change.promise, signal);
+    await raceSignal(this.#change.promise, { signal });
   }
 
   #keepOnly(kept: SharedScratch): void {

@@ -6,12 +6,12 @@
  * A retired state accepts no new call, and is removed when its last call ends. Closing the store removes it at once.
  */
 import { LatticeError } from "@lattice/model";
+import { raceSignal } from "@lattice/model/internal/waiting";
 import type { StateReader } from "@lattice/store";
 import { PAST_KEPT_MS } from "../base/limits.ts";
 import { stateOf } from "../driver/state.ts";
 import { Outdated, type Basis } from "./basis.ts";
 import { replay, type Scratch } from "./replay.ts";
-import { untilAborted } from "./until-aborted.ts";
 
 export class SharedScratch {
   readonly basis: Basis;
@@ -52,7 +52,7 @@ export class SharedScratch {
     this.#userCount += 1;
     try {
       await this.basis.confirm(this.basis.store.pacer(signal));
-      const { read } = await untilAborted(this.#scratch, signal);
+      const { read } = await raceSignal(this.#scratch, { signal });
       this.#stop.signal.throwIfAborted();
       return await body(read);
     } catch (error) {

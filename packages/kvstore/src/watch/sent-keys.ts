@@ -5,6 +5,7 @@
  *   entry  flags u8 ‖ winner's id [40] ‖ winner's author [32] ‖ shown id [40] ‖ key
  */
 import { compareBytes, ID_BYTES, PUBKEY_BYTES, type IntentionId, type PubKey } from "@lattice/model";
+import { partitionPoint } from "@lattice/model/internal/partition-point";
 import { SENT_COUNT_MAX } from "../limits.ts";
 import type { KeyRow } from "../pagination.ts";
 import type { Head } from "../registers/head.ts";
@@ -73,16 +74,10 @@ export class SentKeys {
     for (const { bytes, starts } of this.#pages) {
       const compare = (at: number): number =>
         compareBytes(key, bytes.subarray(starts[at]! + KEY_AT, starts[at + 1]));
-      let low = 0;
-      let high = starts.length - 2;
-      if (compare(low) < 0 || compare(high) > 0) continue;
-      while (low <= high) {
-        const middle = (low + high) >> 1;
-        const order = compare(middle);
-        if (order === 0) return bytes.subarray(starts[middle], starts[middle + 1]);
-        if (order < 0) high = middle - 1;
-        else low = middle + 1;
-      }
+      const last = starts.length - 2;
+      if (compare(0) < 0 || compare(last) > 0) continue;
+      const found = partitionPoint(0, last, (at) => compare(at) > 0);
+      if (compare(found) === 0) return bytes.subarray(starts[found], starts[found + 1]);
     }
     return undefined;
   }

@@ -8,6 +8,7 @@
 import type { Connection, Stream } from "@libp2p/interface";
 import { setMaxListeners } from "main-event";
 import { LatticeError, raceSignal, type PubKey } from "@lattice/model";
+import { foregroundTimers, waitAtMost } from "@lattice/model/internal/waiting";
 import { acceptChannel, type Accept } from "../accept.ts";
 import { Cancellation } from "../cancellation.ts";
 import type { Channel } from "../channel.ts";
@@ -158,9 +159,7 @@ export class Libp2pTransport implements Transport {
     const ended = Promise.all(
       channels.map(async (channel) => await Promise.all([channel.close(), channel.ended])),
     );
-    const grace = Promise.withResolvers<void>();
-    const timer = setTimeout(grace.resolve, CLOSE_GRACE_MS);
-    await Promise.race([ended, grace.promise]).finally(() => clearTimeout(timer));
+    await waitAtMost(foregroundTimers, CLOSE_GRACE_MS, ended);
     for (const channel of channels) channel.abort();
   }
 

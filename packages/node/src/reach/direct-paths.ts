@@ -10,7 +10,7 @@ import {
 } from "@lattice/model";
 import type { Channel } from "@lattice/net";
 import { SYNC_PROTOCOL } from "@lattice/sync";
-import { backOffMs } from "../sessions/back-off.ts";
+import { jitteredBackOffMs } from "../sessions/jittered-back-off.ts";
 import type { Connector } from "../sessions/connector.ts";
 import { DIAL_WAIT_MS } from "../limits.ts";
 import type { Dialler } from "./dialler.ts";
@@ -92,7 +92,7 @@ export class DirectPaths {
     search.cancelTimer = undefined;
     search.hasNews = false;
     await withTimeout({ clock, timeoutMs: DIAL_WAIT_MS, signal }, (over) => this.#try(search, over));
-    const pauseMs = backOffMs(search.roundCount++, {
+    const pauseMs = jitteredBackOffMs(search.roundCount++, {
       minMs: DIRECT_RETRY_MS_MIN,
       maxMs: DIRECT_RETRY_MS_MAX,
       random,

@@ -2,7 +2,7 @@
 import { LatticeError, type Clock, type PubKey, type Random } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Beacons, Transport } from "@lattice/net";
-import { backOffMs } from "../sessions/back-off.ts";
+import { jitteredBackOffMs } from "../sessions/jittered-back-off.ts";
 import { Allowance } from "./allowance.ts";
 import { beaconKey, encodeBeacon, findSender, type Sender } from "./beacon.ts";
 import { BEACON_MS_MAX, BEACON_MS_MIN, TAGS_PER_SECOND_MAX } from "./limits.ts";
@@ -80,7 +80,7 @@ export class NearbySearch implements Beacons {
   #search(count: number): void {
     const { transport, clock, random, isAnybodyMissing } = this.#options;
     if (count === 0 || isAnybodyMissing()) transport.traversal!.searchNearby(this);
-    const pauseMs = backOffMs(count, { minMs: BEACON_MS_MIN, maxMs: BEACON_MS_MAX, random });
+    const pauseMs = jitteredBackOffMs(count, { minMs: BEACON_MS_MIN, maxMs: BEACON_MS_MAX, random });
     this.#cancelTimer = clock.after(pauseMs, () => this.#search(count + 1));
   }
 }

@@ -13,7 +13,7 @@ import type { Store } from "@lattice/kernel";
 import { type Channel, type Transport, UnreachableError } from "@lattice/net";
 import { SyncSession, makeAppeal, type Frame, REMOVED, type SessionEnd, SYNC_PROTOCOL } from "@lattice/sync";
 import { Acceptor, type AcceptPolicy } from "./acceptor.ts";
-import { backOffMs } from "./back-off.ts";
+import { jitteredBackOffMs } from "./jittered-back-off.ts";
 import { DialTimer } from "./dial-timer.ts";
 import {
   DIAL_RESTARTS_MAX,
@@ -353,7 +353,8 @@ export class Connector {
     peering.failure = failure;
     peering.restartCount = 0;
     peering.notBeforeMs =
-      clock.now() + backOffMs(peering.failures, { minMs: REDIAL_MS_MIN, maxMs: REDIAL_MS_MAX, random });
+      clock.now() +
+      jitteredBackOffMs(peering.failures, { minMs: REDIAL_MS_MIN, maxMs: REDIAL_MS_MAX, random });
     peering.failures += 1;
     wakeWaiters(peering);
     this.#timer.include(peering);

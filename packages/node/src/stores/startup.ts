@@ -12,6 +12,7 @@
  *  3. Whatever concerns a root and all its children waits for `isDone`, since they share one clock and one list of members.
  */
 import { bytesKey, LatticeError, type Clock } from "@lattice/model";
+import { pause } from "@lattice/model/internal/waiting";
 import type { ClockRepair } from "../features/health/clocks/clock-repair.ts";
 import type { Inventory, StoreRow } from "./inventory.ts";
 import { START_DELAY_MS } from "../limits.ts";
@@ -144,7 +145,7 @@ export class Startup {
 
   async #finishInBackground(): Promise<void> {
     const { clock, features } = this.#options;
-    const turn = (): Promise<void> => new Promise((resolve) => clock.after(0, resolve));
+    const turn = (): Promise<void> => pause(clock, 0);
     const cancel = clock.after(START_DELAY_MS, () => this.#endRest());
     await turn();
     if (!this.#isStopped && this.isServing) void features.emit("onStoresChanged");

@@ -6,6 +6,7 @@
 import type { Span as OtelSpan } from "@opentelemetry/api";
 import type { Span, SpanFacts, Tracing } from "@lattice/api";
 import { LatticeError } from "@lattice/model";
+import { foregroundTimers, waitAtMost } from "@lattice/model/internal/waiting";
 import type * as Sdk from "@opentelemetry/sdk-trace";
 import { VERSION } from "../version.ts";
 
@@ -75,16 +76,14 @@ export async function openTracing(env: NodeJS.ProcessEnv = process.env): Promise
     return contexts.with(context, work);
   };
   let closed: Promise<void> | undefined;
-  const close = (): Promise<void> => (closed ??= withinMs(provider.shutdown(), CLOSE_WAIT_MS));
+  const close = (): Promise<void> => (closed ??= closeInTime(provider.shutdown()));
   return { start, within, close };
 }
 
-async function withinMs(work: Promise<void>, ms: number): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<void>();
-  const timer = setTimeout(resolve, ms);
+async function closeInTime(shutdown: Promise<void>): Promise<void> {
   // Traces that cannot be sent must not fail the program.
-  await Promise.race([work.catch(() => undefined), promise]);
-  clearTimeout(timer);
+  const ended = shutdown.catch(() => undefined);
+  await waitAtMost(foregroundTimers, CLOSE_WAIT_MS, ended);
 }
 
 /**

@@ -14,13 +14,13 @@ import {
   clientOf,
   decodeMessage,
   encodeMessage,
-  pause,
   replyStream,
   unanswered,
   type Caller,
   type LatticeClient,
 } from "@lattice/rpc/calling";
 import { LatticeError } from "@lattice/model/errors";
+import { backOffMs, foregroundTimers, pause } from "@lattice/model/internal/waiting";
 import type { CallOptions } from "@lattice/store/methods";
 import type { MethodInfo } from "@protobuf-ts/runtime-rpc";
 import { readEvents } from "./event-reader.ts";
@@ -167,7 +167,7 @@ class Attempts {
   readonly #withinMs: number;
   readonly #signal: AbortSignal;
   #sinceMs: number | undefined;
-  #pauseMs = RETRY_MS_MIN;
+  #retryCount = 0;
 
   constructor(withinMs: number, signal: AbortSignal) {
     this.#withinMs = withinMs;
@@ -176,7 +176,7 @@ class Attempts {
 
   succeeded(): void {
     this.#sinceMs = undefined;
-    this.#pauseMs = RETRY_MS_MIN;
+    this.#retryCount = 0;
   }
 
   /** Waits before the next attempt. Returns false if there should be none. */
@@ -184,9 +184,10 @@ class Attempts {
     const isAway = code === "unavailable" || code === "closed";
     if (!isAway || this.#signal.aborted) return false;
     this.#sinceMs ??= performance.now();
-    if (performance.now() - this.#sinceMs + this.#pauseMs > this.#withinMs) return false;
-    await pause(this.#pauseMs, this.#signal);
-    this.#pauseMs = Math.min(2 * this.#pauseMs, RETRY_MS_MAX);
+    const pauseMs = backOffMs(this.#retryCount, { minMs: RETRY_MS_MIN, maxMs: RETRY_MS_MAX });
+    if (performance.now() - this.#sinceMs + pauseMs > this.#withinMs) return false;
+    await pause(foregroundTimers, pauseMs, this.#signal);
+    this.#retryCount++;
     return !this.#signal.aborted;
   }
 }

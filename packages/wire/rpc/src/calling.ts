@@ -10,7 +10,6 @@ export {
   type StoreOfType,
 } from "./client/methods-of-store.ts";
 export { pastTimeMs, refuseStreamAt } from "./client/past-time.ts";
-export { pause } from "./client/pause.ts";
 export { hasPosition, positionOf, setPosition } from "./wire/position.ts";
 export { replyStream } from "./wire/reply-stream.ts";
 /** The text form of an id, which replies contain as bytes. */

@@ -7,6 +7,7 @@
  */
 import { compareBytes } from "@lattice/model";
 import { authpb } from "@lattice/etcd-proto";
+import { partitionPoint } from "@lattice/model/internal/partition-point";
 
 /**
  * The keys from `key` up to but excluding `rangeEnd`. An empty `rangeEnd` means only `key`; a single zero
@@ -91,14 +92,9 @@ class KeyIntervals {
 
   /** Returns the last interval that begins at or before `key`. */
   #lastFrom(key: Uint8Array): KeyInterval | undefined {
-    let low = 0;
-    let high = this.#intervals.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (compareBytes(this.#intervals[middle]!.begin, key) <= 0) low = middle + 1;
-      else high = middle;
-    }
-    return this.#intervals[low - 1];
+    const intervals = this.#intervals;
+    const count = partitionPoint(0, intervals.length, (at) => compareBytes(intervals[at]!.begin, key) <= 0);
+    return intervals[count - 1];
   }
 }
 

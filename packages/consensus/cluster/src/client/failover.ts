@@ -1,7 +1,7 @@
 /** Tries one member after another until one answers, unless a retry could apply a write twice. */
 import { EtcdError } from "@lattice/etcd-proto";
 import { LatticeError, withOutcome } from "@lattice/model";
-import { setTimeout as delay } from "node:timers/promises";
+import { backOffMs, foregroundTimers, pause } from "@lattice/model/internal/waiting";
 import { CallFailure, nobodyAnswers } from "./call-failure.ts";
 import type { Connection } from "./connection.ts";
 import type { Endpoints } from "./endpoints.ts";
@@ -59,7 +59,10 @@ export async function withFailover<T>(
         throw final(
           outOfTime(error.kind === "not-done" ? (refusal ?? error) : error, unreached, endpoints.count),
         );
-      if (pauseMs > 0) await pause(pauseMs, signal);
+      if (pauseMs > 0) {
+        await pause(foregroundTimers, pauseMs, signal);
+        signal?.throwIfAborted();
+      }
     }
   }
 }
@@ -76,15 +79,7 @@ function shareOf(leftMs: number): number {
 function pauseAfter(tries: number, endpointCount: number): number {
   if (tries % endpointCount !== 0) return 0;
   const rounds = tries / endpointCount;
-  return Math.min(ROUND_PAUSE_MS_MIN * 2 ** Math.min(rounds - 1, 10), ROUND_PAUSE_MS_MAX);
-}
-
-async function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
-  try {
-    await delay(ms, undefined, { signal });
-  } catch {
-    signal?.throwIfAborted();
-  }
+  return backOffMs(rounds - 1, { minMs: ROUND_PAUSE_MS_MIN, maxMs: ROUND_PAUSE_MS_MAX });
 }
 
 function outOfTime(failure: CallFailure, unreached: ReadonlySet<string>, endpointCount: number): Error {

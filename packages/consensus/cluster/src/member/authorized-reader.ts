@@ -1,6 +1,7 @@
 /** Reads keys on behalf of a user. Throws an `EtcdError` if the user lacks permission. */
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import type { StreamCall } from "@lattice/grpc-front";
+import { partitionPoint } from "@lattice/model/internal/partition-point";
 import type { LongRange, RangeResult, Steps } from "@lattice/mvcc";
 import type { AuthGate } from "../auth/auth-gate.ts";
 import {
@@ -93,14 +94,8 @@ export class AuthorizedReader implements KeyReader, LeaseReader {
 
 /** Returns the first of the sorted keys that is not less than `from`, if there is one. */
 function keysFrom(keys: readonly Uint8Array[], from: Uint8Array): readonly Uint8Array[] {
-  let low = 0;
-  let high = keys.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (Buffer.compare(keys[middle]!, from) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return keys.slice(low, low + 1);
+  const first = partitionPoint(0, keys.length, (at) => Buffer.compare(keys[at]!, from) < 0);
+  return keys.slice(first, first + 1);
 }
 
 function throwIf(refusal: EtcdError | undefined): void {

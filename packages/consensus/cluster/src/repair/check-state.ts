@@ -1,6 +1,7 @@
 /** Looks for damage that no read has met: compares the state with those of the other members, and verifies its file. */
 import { LatticeError } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
+import { backOffMs } from "@lattice/model/internal/waiting";
 import type { Comparison } from "@lattice/raft-node";
 import { STATE_CHECK_MS } from "../limits.ts";
 import { idText } from "../member/start/identity.ts";
@@ -34,7 +35,8 @@ export async function checkState(parts: MemberParts, checks: StateChecks = {}): 
 
 /** Retries with a growing delay until it succeeds. */
 async function compareAtStart(parts: MemberParts, tried: () => void): Promise<void> {
-  for (let ms = parts.electionTimeoutMs; ; ms = Math.min(2 * ms, STATE_CHECK_MS)) {
+  const delays = { minMs: parts.electionTimeoutMs, maxMs: STATE_CHECK_MS };
+  for (let retryCount = 0; ; retryCount++) {
     try {
       await parts.node.readBarrier();
       return await compare(parts);
@@ -43,7 +45,7 @@ async function compareAtStart(parts: MemberParts, tried: () => void): Promise<vo
     } finally {
       tried();
     }
-    await pauseWhileRunning(parts, ms);
+    await pauseWhileRunning(parts, backOffMs(retryCount, delays));
   }
 }
 

@@ -1,8 +1,8 @@
 /** Two histories are not damage: each may have writes that were acknowledged. Only the administrator can choose one. */
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
+import { pause } from "@lattice/model/internal/waiting";
 import type { MemberId } from "@lattice/raft";
-import { pause } from "@lattice/raft-node";
 import { RequestKind } from "../machine/request.ts";
 import type { MemberParts } from "../member/member-parts.ts";
 import { idText } from "../member/start/identity.ts";

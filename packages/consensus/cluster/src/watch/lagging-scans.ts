@@ -4,6 +4,7 @@
  * Three of them move in each turn. The last one is nearly current, so it does not wait for long scans. The first one
  * collects all others on its way, so the history is read about once. The oldest one moves too, so none starves.
  */
+import { partitionPoint } from "@lattice/model/internal/partition-point";
 import { isBefore, startOf } from "./key-event.ts";
 import type { WatchHistory } from "./key-history.ts";
 import { Scan } from "./scan.ts";
@@ -70,13 +71,6 @@ export class LaggingScans {
 
   /** Returns the index of the first scan that is not before the position. */
   #search({ position }: Pick<Scan, "position">): number {
-    let low = 0;
-    let high = this.#scans.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (isBefore(this.#scans[middle]!.position, position)) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(0, this.#scans.length, (at) => isBefore(this.#scans[at]!.position, position));
   }
 }

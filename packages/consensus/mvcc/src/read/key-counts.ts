@@ -159,6 +159,7 @@ export class KeyCounts {
 
   #indexOf(key: Uint8Array): number {
     const sections = this.#sections;
+    // This search runs for every key, and `partitionPoint` would make it slower.
     let low = 0;
     let high = sections.length - 1;
     while (low < high) {

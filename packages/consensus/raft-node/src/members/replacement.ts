@@ -11,6 +11,7 @@
  * Members that are not the leader refuse both with `not-leader`.
  */
 import { LatticeError } from "@lattice/model";
+import { pause } from "@lattice/model/internal/waiting";
 import {
   isMember,
   memberId,
@@ -129,7 +130,7 @@ export async function askToReplace(options: AskToReplaceOptions): Promise<void> 
         if (isFinal(last)) throw last;
       }
     }
-    await new Promise<void>((resolve) => clock.after(REPLACE_RETRY_MS, resolve));
+    await pause(clock, REPLACE_RETRY_MS);
   }
   throw last;
 }

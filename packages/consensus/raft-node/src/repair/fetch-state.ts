@@ -6,6 +6,7 @@
  * committed.
  */
 import { crc32, LatticeError } from "@lattice/model";
+import { pause } from "@lattice/model/internal/waiting";
 import {
   NOBODY,
   RaftLog,
@@ -17,7 +18,7 @@ import {
 import type { ClusterId, Introduction } from "@lattice/raft-net";
 import { decodeTimelineFile, encodeTimelines, type TimelineFile } from "../history/timeline-file.ts";
 import { FETCH_CALL_MS, REPLACE_RETRY_MS } from "../limits.ts";
-import { pause, type MonotonicClock } from "../time/monotonic-clock.ts";
+import { type MonotonicClock } from "../time/monotonic-clock.ts";
 import type { StateMachine } from "../state-machine.ts";
 import {
   NEXT_PIECES,

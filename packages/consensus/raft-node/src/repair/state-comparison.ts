@@ -11,6 +11,7 @@
  */
 import { createHash } from "node:crypto";
 import { equalBytes, LatticeError } from "@lattice/model";
+import { pause } from "@lattice/model/internal/waiting";
 import {
   EntryKind,
   logIndex,
@@ -29,7 +30,7 @@ import type { Driver } from "../driver.ts";
 import { failure, refused } from "../errors.ts";
 import type { Exclusive } from "../exclusive.ts";
 import { HASH_WAIT_MS, SILENT_TIMEOUTS_MAX } from "../limits.ts";
-import { pause, type MonotonicClock } from "../time/monotonic-clock.ts";
+import { type MonotonicClock } from "../time/monotonic-clock.ts";
 import type { StateMachine } from "../state-machine.ts";
 import { judgeHashes, type Comparison } from "./judge-hashes.ts";
 

@@ -1,12 +1,13 @@
 /** Gives this member's state to members that have lost theirs (`fetch-state.ts`). */
 import { crc32, LatticeError } from "@lattice/model";
+import { pause } from "@lattice/model/internal/waiting";
 import { isMember, type MemberId } from "@lattice/raft";
 import { idText, type PeerNetwork } from "@lattice/raft-net";
 import type { Driver } from "../driver.ts";
 import type { Exclusive } from "../exclusive.ts";
 import type { HistoryGuard } from "../history/history-guard.ts";
 import { FETCHED_BYTES, FETCH_CALL_MS } from "../limits.ts";
-import { pause, type MonotonicClock } from "../time/monotonic-clock.ts";
+import { type MonotonicClock } from "../time/monotonic-clock.ts";
 import type { StateMachine, StateView } from "../state-machine.ts";
 import {
   NEXT_PIECES,

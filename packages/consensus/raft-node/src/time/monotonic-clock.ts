@@ -21,8 +21,3 @@ export const systemMonotonicClock: MonotonicClock = {
     return () => clearTimeout(timer);
   },
 };
-
-/** Resolves after `ms` milliseconds of `clock`. */
-export function pause(clock: MonotonicClock, ms: number): Promise<void> {
-  return new Promise((resolve) => void clock.after(ms, resolve));
-}

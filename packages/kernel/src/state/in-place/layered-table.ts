@@ -4,6 +4,7 @@
  * It has no tombstones. Before a row of a part is deleted, that part is copied to the stored rows.
  */
 import { compareBytes, equalBytes } from "@lattice/model";
+import { partitionPoint } from "@lattice/model/internal/partition-point";
 import type { Range, Row, Table } from "@lattice/storage";
 import type { PartRows } from "./part-rows.ts";
 
@@ -66,10 +67,10 @@ export class LayeredTable implements Table {
 
   #find(key: Uint8Array): { part: PlacedPart; value: Uint8Array } | undefined {
     const parts = this.#layer.parts();
-    const part = parts[countWhile(parts.length, (at) => compareBytes(parts[at]!.last, key) < 0)];
+    const part = parts[partitionPoint(0, parts.length, (at) => compareBytes(parts[at]!.last, key) < 0)];
     if (part === undefined || compareBytes(part.first, key) > 0) return undefined;
     const rows = part.rows();
-    const found = countWhile(rows.count, (at) => compareBytes(rows.key(at), key) < 0);
+    const found = partitionPoint(0, rows.count, (at) => compareBytes(rows.key(at), key) < 0);
     return equalBytes(rows.key(found), key) ? { part, value: rows.value(found) } : undefined;
   }
 }
@@ -100,8 +101,8 @@ function rowsIn(parts: readonly PlacedPart[], { gt, gte, lt, lte, reverse }: Ran
     gt ? compareBytes(key, gt) <= 0 : gte !== undefined && compareBytes(key, gte) < 0;
   const isBeforeEnd = (key: Uint8Array): boolean =>
     lt ? compareBytes(key, lt) < 0 : lte === undefined || compareBytes(key, lte) <= 0;
-  let fromPart = countWhile(parts.length, (at) => isBeforeStart(parts[at]!.last));
-  let toPart = countWhile(parts.length, (at) => isBeforeEnd(parts[at]!.first));
+  let fromPart = partitionPoint(0, parts.length, (at) => isBeforeStart(parts[at]!.last));
+  let toPart = partitionPoint(0, parts.length, (at) => isBeforeEnd(parts[at]!.first));
   let rows: PartRows;
   let from = 0;
   let to = 0;
@@ -109,21 +110,10 @@ function rowsIn(parts: readonly PlacedPart[], { gt, gte, lt, lte, reverse }: Ran
     while (from >= to) {
       if (fromPart >= toPart) return undefined;
       rows = parts[reverse ? --toPart : fromPart++]!.rows();
-      from = countWhile(rows.count, (at) => isBeforeStart(rows.key(at)));
-      to = countWhile(rows.count, (at) => isBeforeEnd(rows.key(at)));
+      from = partitionPoint(0, rows.count, (at) => isBeforeStart(rows.key(at)));
+      to = partitionPoint(0, rows.count, (at) => isBeforeEnd(rows.key(at)));
     }
     const at = reverse ? --to : from++;
     return [rows.key(at), rows.value(at)];
   };
-}
-
-/** A binary search for the first place at which `holds` fails. */
-function countWhile(length: number, holds: (at: number) => boolean): number {
-  let low = 0;
-  for (let high = length; low < high;) {
-    const middle = (low + high) >> 1;
-    if (holds(middle)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

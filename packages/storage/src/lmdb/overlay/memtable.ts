@@ -174,6 +174,7 @@ export class Memtable {
 
   /** Counts the keys below `key` among the first `end` of the order. */
   #rank(key: Uint8Array, orEqual: boolean, end: number): number {
+    // This search runs for every key, and `partitionPoint` would make it slower.
     let low = 0;
     let high = end;
     while (low < high) {

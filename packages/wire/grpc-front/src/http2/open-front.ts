@@ -1,5 +1,6 @@
 /** The gRPC server on our own HTTP/2 implementation, the faster of the two. */
 import type { Socket } from "node:net";
+import { foregroundTimers, waitAtMost } from "@lattice/model/internal/waiting";
 import { Acceptor } from "../acceptor.ts";
 import { ByteBudget } from "../capacity/byte-budget.ts";
 import type { GrpcFront, GrpcFrontOptions, Method } from "../front.ts";
@@ -8,7 +9,6 @@ import { CLOSING } from "../grpc-call.ts";
 import { CLOSE_GRACE_MS_DEFAULT, CUT_MS, FRONT_BYTES_MAX, REQUEST_BYTES_MAX_DEFAULT } from "../limits.ts";
 import { Peer } from "../peer.ts";
 import { plainMethodOf } from "../plain/plain-method.ts";
-import { within } from "../within.ts";
 import { Flushes } from "./flushes.ts";
 import { FrameWriter } from "./frame-writer.ts";
 import { SWEEP_MS } from "./limits.ts";
@@ -65,9 +65,13 @@ class Front implements GrpcFront {
   async #close(graceMs: number): Promise<void> {
     const stopped = this.#acceptor.stop();
     for (const connection of this.#connections) connection.leave();
-    await within(graceMs, Promise.all([this.#whenAllGone(), this.#acceptor.http1?.leave()]));
+    await waitAtMost(
+      foregroundTimers,
+      graceMs,
+      Promise.all([this.#whenAllGone(), this.#acceptor.http1?.leave()]),
+    );
     for (const connection of this.#connections) connection.cut(CLOSING);
-    await within(CUT_MS, this.#whenAllGone());
+    await waitAtMost(foregroundTimers, CUT_MS, this.#whenAllGone());
     this.#acceptor.destroyAll();
     await stopped;
     clearInterval(this.#sweep);

@@ -9,6 +9,7 @@ import {
   type Settings,
 } from "node:http2";
 import type { Socket } from "node:net";
+import { foregroundTimers, waitAtMost } from "@lattice/model/internal/waiting";
 import { Acceptor } from "../acceptor.ts";
 import { ByteBudget } from "../capacity/byte-budget.ts";
 import type { Metadata } from "../call.ts";
@@ -29,7 +30,6 @@ import { LongAnswerSlots } from "../capacity/long-answer-slots.ts";
 import { Peer } from "../peer.ts";
 import { plainMethodOf } from "../plain/plain-method.ts";
 import { judgeHead, type RefusedHead, type RequestHead } from "../request-head.ts";
-import { within } from "../within.ts";
 import { NativeCall, trailersOf, type NativeCallHost } from "./native-call.ts";
 
 /** Rejects with `in-use` if the port is taken. */
@@ -102,9 +102,13 @@ class NativeFront implements GrpcFront {
     const stopped = this.#acceptor.stop();
     // Sends GOAWAY, and closes each session after its last stream.
     for (const { leave } of this.#sessions.values()) leave();
-    await within(graceMs, Promise.all([this.#whenAllGone(), this.#acceptor.http1?.leave()]));
+    await waitAtMost(
+      foregroundTimers,
+      graceMs,
+      Promise.all([this.#whenAllGone(), this.#acceptor.http1?.leave()]),
+    );
     for (const call of this.#calls) call.cut(CLOSING);
-    await within(CUT_MS, this.#whenAllGone());
+    await waitAtMost(foregroundTimers, CUT_MS, this.#whenAllGone());
     this.#acceptor.destroyAll();
     await stopped;
   }

@@ -1,7 +1,7 @@
 /** Serves plain requests over HTTP/2 as streaming calls without gRPC's framing, so that the same limits apply. */
+import { foregroundTimers, waitAtMost } from "@lattice/model/internal/waiting";
 import type { GrpcFrontOptions, Method } from "../front.ts";
 import type { GrpcCall } from "../grpc-call.ts";
-import { within } from "../within.ts";
 import type { HttpExchange } from "./exchange.ts";
 import { SKIP_BODY_MS } from "./limits.ts";
 
@@ -11,7 +11,7 @@ export function plainMethodOf({ http, tls }: GrpcFrontOptions): Method | undefin
   const serve = async (call: GrpcCall): Promise<void> => {
     await http(exchangeOf(call, tls !== undefined));
     // Ending the response first would reset the stream, and curl then discards the response.
-    if (!call.hasClientEnded) await within(SKIP_BODY_MS, call.skipRequests());
+    if (!call.hasClientEnded) await waitAtMost(foregroundTimers, SKIP_BODY_MS, call.skipRequests());
   };
   return { kind: "stream", handle: (call) => serve(call as GrpcCall) };
 }

@@ -2,6 +2,7 @@
  * Cancels work that may ignore its signal. The caller continues immediately, and any later result or error is
  * dropped.
  */
+import { raceSignal } from "@lattice/model/internal/waiting";
 import type { MethodInfo } from "@protobuf-ts/runtime-rpc";
 import { abortError, callError, unanswered } from "./call-error.ts";
 
@@ -12,18 +13,13 @@ export function untilAborted<T>(
   method?: MethodInfo,
 ): Promise<T> {
   if (signal.aborted) return Promise.reject(abortError(signal));
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(method ? unanswered(abortError(signal), method) : abortError(signal));
-    signal.addEventListener("abort", abort, { once: true });
-    const work = async (): Promise<void> => {
-      try {
-        resolve(await start());
-      } catch (error) {
-        reject(callError(error));
-      } finally {
-        signal.removeEventListener("abort", abort);
-      }
-    };
-    void work();
-  });
+  const run = async (): Promise<T> => {
+    try {
+      return await start();
+    } catch (error) {
+      throw callError(error);
+    }
+  };
+  const errorOf = (): Error => (method ? unanswered(abortError(signal), method) : abortError(signal));
+  return raceSignal(run(), { signal, errorOf });
 }

@@ -1,7 +1,8 @@
 /** Compacts the history on a schedule, while this member leads. */
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
-import { pause, type MonotonicClock } from "@lattice/raft-node";
+import { pause } from "@lattice/model/internal/waiting";
+import { type MonotonicClock } from "@lattice/raft-node";
 import { RequestKind } from "../../machine/request.ts";
 import type { ProposeOptions } from "../../services/member-port.ts";
 import { compactionSchedule, type AutoCompaction } from "./compaction-schedule.ts";

@@ -2,7 +2,8 @@
  * Removes compacted history from storage. The leader proposes this in portions, so that all members remove
  * the same history at the same log entry.
  */
-import { pause, type MonotonicClock } from "@lattice/raft-node";
+import { pause } from "@lattice/model/internal/waiting";
+import { type MonotonicClock } from "@lattice/raft-node";
 import type { EtcdMachine } from "../../machine/etcd-machine.ts";
 import { RequestKind } from "../../machine/request.ts";
 import { ignoreDamage } from "../../repair/damages.ts";

@@ -1,5 +1,6 @@
+import { pause } from "@lattice/model/internal/waiting";
 import type { Membership, MembershipChange } from "@lattice/raft";
-import { pause, reasonOf, type MonotonicClock, type RaftNode } from "@lattice/raft-node";
+import { reasonOf, type MonotonicClock, type RaftNode } from "@lattice/raft-node";
 import type { Outcome } from "../../machine/outcome.ts";
 import { etcdErrorOf } from "../node-errors.ts";
 

@@ -1,5 +1,6 @@
 import { LatticeError } from "@lattice/model";
-import { pause, type MonotonicClock } from "@lattice/raft-node";
+import { pause } from "@lattice/model/internal/waiting";
+import { type MonotonicClock } from "@lattice/raft-node";
 import type { StoreHost } from "../../store/store-host.ts";
 import type { Log } from "../options.ts";
 

@@ -1,5 +1,6 @@
+import { pause } from "@lattice/model/internal/waiting";
 import type { MemberId } from "@lattice/raft";
-import { pause, type MonotonicClock } from "@lattice/raft-node";
+import { type MonotonicClock } from "@lattice/raft-node";
 import type { EtcdMachine } from "../../machine/etcd-machine.ts";
 import { encodeMember } from "../../machine/member-rows.ts";
 import { RequestKind } from "../../machine/request.ts";

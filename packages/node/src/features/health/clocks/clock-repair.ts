@@ -8,6 +8,7 @@
  */
 import { hlcFromMs } from "@lattice/model";
 import { latestAccepted, type Redating, type Store, type Tail } from "@lattice/kernel";
+import { waitAtMost } from "@lattice/model/internal/waiting";
 import type { SyncSession } from "@lattice/sync";
 import type { Inventory } from "../../../stores/inventory.ts";
 import { CLOCK_ANSWER_MS, CLOCK_SET_MS } from "../../../limits.ts";
@@ -140,12 +141,8 @@ export class ClockRepair implements NodeFeature {
   /** Asks the members for the time after this clock was set. Does not wait for peers that are busy sending. */
   async #ask(root: Store): Promise<void> {
     const { check } = this.#clockOf(root);
-    let cancel = () => {};
-    const tooLate = new Promise<void>((resolve) => {
-      cancel = this.#options.clock.after(CLOCK_ANSWER_MS, resolve);
-    });
     const answers = Promise.allSettled(this.#liveSessions(root).map((session) => session.syncNow()));
-    await Promise.race([answers, tooLate]).finally(cancel);
+    await waitAtMost(this.#options.clock, CLOCK_ANSWER_MS, answers);
     if (check.isRight === undefined) check.noteUnanswered();
   }
 

@@ -18,7 +18,7 @@ import { syncWithPeer } from "../../../sessions/peer-sync.ts";
 import type { Archive, ArchiveRetention } from "./archive-retention.ts";
 import type { Disputes } from "./disputes.ts";
 import { snapshotsOf } from "./snapshot-extensions.ts";
-import { fetchPart, untilAborted } from "./switches.ts";
+import { fetchPart, answerInTime } from "./switches.ts";
 import type { SessionPorts } from "../../../sessions/session-ports.ts";
 
 interface ArchiveSourcesOptions extends SessionPorts {
@@ -55,7 +55,7 @@ export class ArchiveSources {
       // The peer gives out an erased archive only if it knows of the revocation.
       await syncWithPeer(root, peer, { clock, connector, signal: over });
       const session = await connector.attempt(store, peer, over);
-      const offer = session && (await untilAborted(snapshotsOf(session).offerOf(basis?.name ?? START), over));
+      const offer = session && (await answerInTime(snapshotsOf(session).offerOf(basis?.name ?? START), over));
       return offer ? [{ ...offer, session }] : [];
     };
     const peers = connector.sessions(root).map(({ peer }) => peer);

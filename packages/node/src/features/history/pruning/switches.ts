@@ -203,11 +203,12 @@ export function fetchPart(
   { clock, signal, archive }: { clock: Clock; signal: AbortSignal; archive?: Uint8Array },
 ): Promise<Uint8Array> {
   return withTimeout({ clock, timeoutMs: SYNC_WAIT_MS, signal }, (over) =>
-    untilAborted(snapshotsOf(session).fetch(index, archive), over),
+    answerInTime(snapshotsOf(session).fetch(index, archive), over),
   );
 }
 
-export function untilAborted<T>(answer: Promise<T>, over: AbortSignal): Promise<T> {
+/** Rejects with a timeout when `over` aborts before the peer has answered. */
+export function answerInTime<T>(answer: Promise<T>, over: AbortSignal): Promise<T> {
   const errorOf = (): Error => new LatticeError("timeout", "the peer did not send its snapshot in time");
   return raceSignal(answer, { signal: over, errorOf });
 }

@@ -1,5 +1,6 @@
 /** Turns sorted rows into the chunks of a run, in short turns and with one chunk in memory. */
 import { systemClock } from "@lattice/model";
+import { pause } from "@lattice/model/internal/waiting";
 import { MERGE_TURN_MS, type FileLimits } from "../../limits.ts";
 import type { ChunkContent, Extent, Segment } from "./chunk.ts";
 import { encodeFilter, hashKey } from "./key-filter.ts";
@@ -40,7 +41,7 @@ export async function encodeRun(
         chunk = new ChunkWriter(pageBytes);
       }
       if (++count % CLOCK_ENTRY_COUNT === 0 && performance.now() - turnMs > MERGE_TURN_MS) {
-        await new Promise<void>((resolve) => systemClock.after(0, resolve));
+        await pause(systemClock, 0);
         turnMs = performance.now();
       }
     }

@@ -45,6 +45,7 @@ export class Page {
 
   /** Returns the number of keys that are less than `key`. */
   search(key: string): number {
+    // This search runs for every key, and `partitionPoint` would make it slower.
     let low = 0;
     for (let high = this.count; low < high;) {
       const middle = (low + high) >>> 1;

@@ -1,4 +1,4 @@
-import type { Clock } from "./ports.ts";
+import type { Clock } from "../ports.ts";
 
 /** Runs `work` with a signal that aborts with `signal`, after the timeout, and when the work is done. */
 export async function withTimeout<T>(

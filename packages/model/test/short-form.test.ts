@@ -1,0 +1,13 @@
+import { expect, it } from "vitest";
+import { shortForm, shortHash } from "../src/text/short-form.ts";
+
+const BYTES = Uint8Array.from({ length: 32 }, (_, at) => 0xf0 + at);
+
+it("shortens an id to eight digits, from bytes and from hex", () => {
+  expect(shortForm(BYTES)).toBe("f0f1f2f3");
+  expect(shortForm("f0f1f2f3-f4f5-f6f7-f8f9-fafbfcfdfeff")).toBe("f0f1f2f3");
+});
+
+it("shortens the hash of a write to twelve digits", () => {
+  expect(shortHash(BYTES)).toBe("f0f1f2f3f4f5");
+});
