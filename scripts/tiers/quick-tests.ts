@@ -17,7 +17,7 @@ export const QUICK: readonly string[] = [
   ...testsIn(
     "packages/consensus/cluster/test/{auth,lease,lock-election,machine,services,sessions,store,wire}",
   ),
-  ...named("test/docs", "readme console-blocks documents example-modules installs/versions paths tutorial"),
+  ...named("test/docs", "readme console-blocks documents example-modules installs/versions map paths tutorial"),
   // The following packages have many tests that start processes or need Linux, so their quick ones are named.
   ...named("apps/cli/test", "keys method-roles one-shot search transcripts version-line window/erase"),
   ...named("apps/cli/test/terminal", "colours json print"),

@@ -6,7 +6,7 @@ import { PACKAGE_PARENTS } from "../../scripts/workspace.ts";
 
 const root = join(import.meta.dirname, "../..");
 const documents = globSync(
-  ["*.md", "docs/**/*.md", "{test/*,examples,vectors}/README.md", `${PACKAGE_PARENTS}/*/README.md`],
+  ["*.md", "docs/**/*.md", "{test/*,examples,packages,vectors}/README.md", `${PACKAGE_PARENTS}/*/README.md`],
   { cwd: root },
 );
 
