@@ -24,7 +24,7 @@ import { filesToWrite } from "./features/copies/files/files-feature.ts";
 import type { NodeEvents } from "./events.ts";
 import { entryWarnings } from "./features/health/diagnosis/warnings.ts";
 import { redialByLink } from "./features/membership/joining/redial-by-link.ts";
-import type { MadeInvite, NewInvite } from "./features/membership/joining/create-invite.ts";
+import type { MadeInvite, NewInvite } from "./features/membership/people/invite-types.ts";
 import { startJoin, type JoinChoices, type JoinStep } from "./features/membership/joining/joining.ts";
 import type { Lifecycle } from "./features/membership/lifecycle/lifecycle.ts";
 import type { Departures } from "./features/membership/members/departures.ts";
@@ -40,7 +40,7 @@ import { NameClashes } from "./stores/name-clashes.ts";
 import { KEEPER_WAIT_MS } from "./limits.ts";
 import type { NewStore } from "./stores/new-store.ts";
 import type { Upgrade, UpgradeLimit } from "./features/health/upgrade/upgrade.ts";
-import { NodeParts, type NodeOptions } from "./node-parts.ts";
+import { assembleNode, type NodeOptions, type NodeParts } from "./node-parts.ts";
 
 /** Use `NodeCore.start` to create one. A page loads this class at once, so code that it does not need belongs to `Node`. */
 export class NodeCore implements AsyncDisposable {
@@ -78,7 +78,7 @@ export class NodeCore implements AsyncDisposable {
     this.holdings = parts.holdings;
     this.custody = parts.custody;
     this.fetchModes = parts.fetchModes;
-    this.nameClashes = new NameClashes(parts);
+    this.nameClashes = new NameClashes({ catalog: parts.catalog, lifecycle: parts.lifecycle });
     this.people = parts.people;
     this.soleKeys = parts.soleKeys;
     this.departures = parts.departures;
@@ -92,7 +92,7 @@ export class NodeCore implements AsyncDisposable {
   }
 
   protected static async run<Made>(options: NodeOptions, make: (parts: NodeParts) => Made): Promise<Made> {
-    const parts = new NodeParts(options);
+    const parts = assembleNode(options);
     const node = make(parts);
     parts.features.add(...[options.lastFeature?.(parts) ?? []].flat());
     // A keeper has encrypted stores, but neither their keys nor an account.
@@ -104,7 +104,10 @@ export class NodeCore implements AsyncDisposable {
     return node;
   }
 
-  /** Returns this node's one instance of a service. The caller imports the class, so a page loads it only with that caller. */
+  /**
+   * Returns this node's one instance of a service. The caller imports the class, so a page loads it only with that caller. The node
+   * cannot know what such a class needs. So it offers all parts, and the type of the constructor's parameter names those that it uses.
+   */
   service<Service>(Service: new (parts: NodeParts) => Service): Service {
     if (!this.#services.has(Service)) this.#services.set(Service, new Service(this.#parts));
     return this.#services.get(Service) as Service;
@@ -312,7 +315,7 @@ export class NodeCore implements AsyncDisposable {
    * Can be repeated after an error.
    */
   join(tokenText: string, choices: JoinChoices = {}): AsyncIterable<JoinStep> {
-    return startJoin(tokenText, choices, this.#parts);
+    return startJoin(tokenText, choices, this.#parts.joinPorts);
   }
 
   /** Returns the store of an invite or a link if this node has it. Throws `invite-invalid` if the token is damaged. */
@@ -375,7 +378,8 @@ export class NodeCore implements AsyncDisposable {
 
   /** Returns the files of a store for an upload. Refuses at once if the write that follows it would be refused. */
   filesToWrite(store: Store): Promise<StoreFiles> {
-    return filesToWrite(store, this.#parts);
+    const { files, upgrades } = this.#parts;
+    return filesToWrite(store, { files, upgrades });
   }
 
   /**
@@ -432,7 +436,7 @@ export class NodeCore implements AsyncDisposable {
 
   /** The part of `warnings` that concerns one store, without its name. */
   warningsOf(entry: Entry): Reason[] {
-    return entryWarnings(entry, this.#parts);
+    return entryWarnings(entry, { features: this.#parts.features });
   }
 
   /** Why writes to a store do not reach others, or those of others do not show here; one line each. */

@@ -43,14 +43,54 @@ export class Node extends NodeCore {
   private constructor(parts: NodeParts) {
     super(parts);
     this.#parts = parts;
-    this.#server = new ReachServer(parts);
-    const all = { ...parts, restores: new Restores(parts) };
-    this.diagnosis = new Diagnosis(parts);
-    this.returns = parts.returns;
+    const { signer, clock, transport, features, inventory, catalog, clocks, repairs, stores } = parts;
+    const { adoption, membership, listings, connector, reach, clockWarnings, receipts, holdings } = parts;
+    const { files, rebuilds, returns, departures, pruning, peerStates } = parts;
+    const memberPorts = { clock, catalog, connector, membership, receipts };
+
+    this.#server = new ReachServer({ reach });
+    const restores = new Restores({ ...memberPorts, stores, returns, features });
+    this.diagnosis = new Diagnosis({
+      ...memberPorts,
+      transport,
+      reach,
+      departures,
+      clocks,
+      peerStates,
+      clockWarnings,
+      returns,
+    });
+    this.returns = returns;
     this.roles = this.service(RoleChanges);
-    this.exporter = new Exporter(all);
-    this.importer = new Importer(all);
-    parts.features.add(this.#server, all.restores, this.importer);
+    this.exporter = new Exporter({
+      catalog,
+      inventory,
+      holdings,
+      files,
+      signer,
+      clock,
+      reach,
+      repairs,
+      listings,
+      pruning,
+    });
+    this.importer = new Importer({
+      clock,
+      catalog,
+      pruning,
+      restores,
+      features,
+      repairs,
+      stores,
+      adoption,
+      membership,
+      rebuilds,
+      returns,
+      reach,
+      connector,
+      files,
+    });
+    features.add(this.#server, restores, this.importer);
   }
 
   static override start(options: NodeOptions): Promise<Node> {
@@ -89,18 +129,21 @@ export class Node extends NodeCore {
 
   /** Copies the present state of a store and of all stores below it into a new store. See `copyStore`. */
   copyStore(from: Store, request: CopyRequest): Promise<Copy> {
-    return copyStore(from, request, { ...this.#parts, nameClashes: this.nameClashes });
+    const { catalog, lifecycle, files, factory, repairs, features } = this.#parts;
+    const { nameClashes } = this;
+    return copyStore(from, request, { catalog, lifecycle, files, factory, nameClashes, repairs, features });
   }
 
   /** Compares a store with every member and exchanges what differs. If that brings a checkpoint, the given `Store` is closed afterwards. */
   async sync(given: Store, { signal }: { signal?: AbortSignal } = {}): Promise<PeerSync[]> {
-    this.#parts.connector.retryNow(given);
-    const peers = this.#parts.membership.peersOf(given);
-    const { store, synced } = await syncAcrossSwitches(given, peers, { ...this.#parts, signal });
+    const { clock, connector, membership, pruning, peerStates } = this.#parts;
+    connector.retryNow(given);
+    const peers = membership.peersOf(given);
+    const { store, synced } = await syncAcrossSwitches(given, peers, { clock, connector, pruning, signal });
     for (const { peer, kind } of synced)
       if (kind === "synced" && store.gate.find("returning"))
         await this.returns.fetchFrom(store, peer, signal);
-    return Promise.all(synced.map((each) => this.#parts.peerStates.report(store, each)));
+    return Promise.all(synced.map((each) => peerStates.report(store, each)));
   }
 
   /** Returns what an upgrade of the store would raise, and which members would have to update first. */
@@ -109,14 +152,14 @@ export class Node extends NodeCore {
   }
 
   async verify(store: Store, options: UpkeepOptions = {}): Promise<Verification & { peers: PeerVerdict[] }> {
-    const verification = await this.#parts.maintenance.run(
-      { ...options, kind: "verify", storeId: store.id },
-      (watched) => verifyStore(store, watched),
+    const { clock, connector, membership, maintenance } = this.#parts;
+    const verification = await maintenance.run({ ...options, kind: "verify", storeId: store.id }, (watched) =>
+      verifyStore(store, watched),
     );
-    const peers = this.#parts.membership.peersOf(store);
+    const peers = membership.peersOf(store);
     return {
       ...verification,
-      peers: await Promise.all(peers.map((peer) => compareWithPeer(store, peer, this.#parts))),
+      peers: await Promise.all(peers.map((peer) => compareWithPeer(store, peer, { clock, connector }))),
     };
   }
 
@@ -139,7 +182,8 @@ export class Node extends NodeCore {
 
   /** Problems that need attention, one line each. */
   warnings(): Reason[] {
-    return nodeWarnings({ ...this.#parts, nameClashes: this.nameClashes });
+    const { catalog, features, clockWarnings } = this.#parts;
+    return nodeWarnings({ catalog, features, clockWarnings, nameClashes: this.nameClashes });
   }
 
   /** The part of `warnings` that concerns no single store. */
@@ -156,6 +200,7 @@ export class Node extends NodeCore {
   }
 
   figures(): NodeFigures {
-    return nodeFigures(this.#parts);
+    const { catalog, membership, connector, totals, lastSeen, placeOf } = this.#parts;
+    return nodeFigures({ catalog, membership, connector, totals, lastSeen, placeOf });
   }
 }

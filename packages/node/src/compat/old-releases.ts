@@ -2,7 +2,12 @@
  * For releases 0.1 and 0.2, which cannot be recognized by the version in their hello. Release 0.1 sends neither a
  * version nor a level. Release 0.2 calls itself 0.1.0.
  */
-import type { Software } from "../stores/inventory.ts";
+
+/** What a member has said about its software in a hello. */
+interface Software {
+  readonly level: number;
+  readonly version?: string | undefined;
+}
 
 /** Such a member sends no receipts, knows neither files nor the frame `leave`, and cannot delete a store. */
 export function isRelease01(software: Pick<Software, "level"> | undefined): boolean {

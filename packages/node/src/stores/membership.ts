@@ -16,11 +16,11 @@ interface MembershipOptions {
   readonly clock: Clock;
   readonly catalog: StoreCatalog;
   readonly stores: Stores;
-  readonly encryption: { readonly keepers: KeeperSource };
+  readonly keepers: KeeperSource;
 }
 
 /** See `Keepers`. */
-interface KeeperSource {
+export interface KeeperSource {
   identitiesOf(store: Store): PubKey[];
   partingFrom(store: Store): PubKey[];
   listeningTo(store: Store): PubKey[];
@@ -35,7 +35,7 @@ export class Membership {
   readonly #stores: Stores;
 
   constructor(options: MembershipOptions) {
-    this.#keepers = options.encryption.keepers;
+    this.#keepers = options.keepers;
     this.#self = options.self;
     this.#clock = options.clock;
     this.#catalog = options.catalog;

@@ -1,8 +1,12 @@
 /** Says which stores share a name. Members name stores without asking each other, so no name is refused. */
 import { advice, formatStoreId, reason, type Reason, type StoreId } from "@lattice/model";
-import type { Lifecycle } from "../features/membership/lifecycle/lifecycle.ts";
 import { childrenOf, type ChildStore } from "./child-stores.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
+
+/** The part of `Lifecycle` that this class needs. The name of a destroyed store is free again. */
+interface Lifecycle {
+  isDestroyed(entry: Entry): boolean;
+}
 
 export class NameClashes {
   readonly #catalog: StoreCatalog;

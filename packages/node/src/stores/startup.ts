@@ -13,7 +13,6 @@
  */
 import { bytesKey, LatticeError, type Clock } from "@lattice/model";
 import { pause } from "@lattice/model/internal/waiting";
-import type { ClockRepair } from "../features/health/clocks/clock-repair.ts";
 import type { Inventory, StoreRow } from "./inventory.ts";
 import { START_DELAY_MS } from "../limits.ts";
 import type { StoreCatalog } from "./store-catalog.ts";
@@ -28,7 +27,8 @@ export interface StartupOptions {
   readonly catalog: StoreCatalog;
   readonly stores: Stores;
   readonly adoption: Adoption;
-  readonly clockRepair: ClockRepair;
+  /** Completes a redating of writes that a crash has interrupted. It must run before the stores are used. */
+  readonly clockRepair: { resume(): Promise<void> };
   readonly features: Features;
   readonly logged: Logged;
 }

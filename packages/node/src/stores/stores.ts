@@ -34,7 +34,7 @@ import type { NodeEventKind, NodeEvents } from "../events.ts";
 import { typeOfRow, type Inventory, type StoreRow } from "./inventory.ts";
 import type { Keeping } from "../keeping.ts";
 import { rememberNames } from "./remember-names.ts";
-import type { RootClocks } from "../features/health/clocks/root-clocks.ts";
+import type { RootClocks } from "./clocks/root-clocks.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
 import type { Logged } from "../error-log.ts";
 import type { Features } from "../feature.ts";

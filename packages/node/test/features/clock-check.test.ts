@@ -3,7 +3,7 @@ import { FakeClock } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { createRoot, share } from "../../../../test/harness/nodes/steps.ts";
-import { ClockCheck, clockText } from "../../src/features/health/clocks/clock-check.ts";
+import { ClockCheck, clockText } from "../../src/stores/clocks/clock-check.ts";
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;

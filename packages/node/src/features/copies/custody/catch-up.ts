@@ -3,13 +3,15 @@ import type { Store } from "@lattice/kernel";
 import { bytesKey, type PubKey } from "@lattice/model";
 import { syncWithPeer, type SyncOutcome } from "../../../sessions/peer-sync.ts";
 import type { Adoption } from "../../../stores/adoption.ts";
-import type { Pruning } from "../../history/pruning/pruning.ts";
 import { familyOf } from "./family.ts";
 import type { MemberPorts } from "../receipts/member-ports.ts";
 
 export interface CatchUpPorts extends MemberPorts {
   readonly adoption: Adoption;
-  readonly pruning: Pruning;
+  readonly pruning: {
+    /** Waits for a switch to a checkpoint that is due or under way. Resolves with the store as it is open then. */
+    settled(store: Store): Promise<Store>;
+  };
 }
 
 /** Resolves with the store as it is open afterwards, and with the result for each peer. */

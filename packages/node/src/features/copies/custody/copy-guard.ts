@@ -15,7 +15,6 @@ import { isRelease01 } from "../../../compat/old-releases.ts";
 import type { Inventory } from "../../../stores/inventory.ts";
 import { CONFIRM_MS, FILES_OFFER_MS } from "../../../limits.ts";
 import { confirms } from "../receipts/receipt-counts.ts";
-import type { Pruning } from "../../history/pruning/pruning.ts";
 import type { Repairs } from "../../../stores/repairs.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
 import { familyOf, type OpenPart } from "./family.ts";
@@ -25,7 +24,10 @@ import type { MemberPorts } from "../receipts/member-ports.ts";
 export interface CopyGuardOptions extends MemberPorts {
   readonly inventory: Inventory;
   readonly repairs: Repairs;
-  readonly pruning: Pruning;
+  readonly pruning: {
+    /** What the logs of the store and its root lack, so that they alone cannot restore it. */
+    gapOf(store: Store): "checkpoint" | "archived-writes" | undefined;
+  };
   readonly files?: Files | undefined;
 }
 

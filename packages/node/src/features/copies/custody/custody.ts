@@ -21,7 +21,6 @@ import {
   type PubKey,
 } from "@lattice/model";
 import type { Member } from "@lattice/systemstore";
-import type { Quotas } from "../../secrecy/keepers/quotas.ts";
 import { CONFIRM_MS } from "../../../limits.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
 import type { Holdings } from "../receipts/holdings.ts";
@@ -36,7 +35,11 @@ export interface CustodyOptions extends CatchUpPorts {
   readonly repairs: Repairs;
   readonly holdings: Holdings;
   readonly holderChanges: HolderChanges;
-  readonly encryption: { readonly keepers: { readonly quotas: Quotas } };
+  /** What keepers have said about their space. See `Quotas`. */
+  readonly quotas: {
+    isFull(stores: readonly Store[], keeper: PubKey): boolean;
+    outageOf(stores: readonly Store[], keeper: PubKey): string | undefined;
+  };
   readonly files?: Files | undefined;
 }
 
@@ -95,7 +98,7 @@ export class Custody {
   }
 
   async report(top: Store, { awayMs, pause }: ReportOptions = {}): Promise<CustodyReport> {
-    const { catalog, holdings, membership, encryption } = this.#options;
+    const { catalog, holdings, membership, quotas } = this.#options;
     const { open, closed, absent } = familyOf(catalog, top);
     const otherCount = membership.holdersOf(top).filter(({ key }) => !equalBytes(key, top.author)).length;
     const parts: PartReport[] = [];
@@ -108,8 +111,8 @@ export class Custody {
     const stores = [catalog.rootOf(top)?.store ?? top, ...open.map(({ store }) => store)];
     const standings = members.map((holder) => {
       const isKeeper = membership.isKeeper(top, holder.key);
-      const isFull = isKeeper && encryption.keepers.quotas.isFull(stores, holder.key);
-      const outage = isFull ? encryption.keepers.quotas.outageOf(stores, holder.key) : undefined;
+      const isFull = isKeeper && quotas.isFull(stores, holder.key);
+      const outage = isFull ? quotas.outageOf(stores, holder.key) : undefined;
       return { ...standingOf(holder, { parts, elsewhere, isKeeper, isFull }), ...(outage && { outage }) };
     });
     return {

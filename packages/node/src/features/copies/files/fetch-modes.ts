@@ -1,5 +1,5 @@
 /** When this node fetches the files of each store. A store follows its parent unless it has a mode of its own. */
-import type { FetchMode, Files } from "@lattice/files";
+import type { FetchMode } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
 import type { Transport } from "@lattice/net";
 import type { Membership } from "../../../stores/membership.ts";
@@ -9,7 +9,8 @@ import type { Stores } from "../../../stores/stores.ts";
 export interface FetchModesOptions {
   readonly catalog: StoreCatalog;
   readonly stores: Stores;
-  readonly files: Files | undefined;
+  /** Makes the files of a store follow its new mode. */
+  readonly wakeFiles: (store: Store) => void;
   readonly membership: Membership;
   readonly transport: Transport;
   readonly account: { readonly root: Store | undefined; teams(): Store[]; includes(root: Store): boolean };
@@ -33,19 +34,19 @@ export class FetchModes {
 
   /** To be called when the keepers of a root may have changed, or the teams that it lists as the account. */
   follow(root: Store): void {
-    const { account, catalog, files, membership, transport } = this.#options;
+    const { account, catalog, wakeFiles, membership, transport } = this.#options;
     if (root.parent !== undefined || !root.isOpen || transport.isPage === true) return;
     if (root === account.root) for (const team of account.teams()) this.follow(team);
     if (membership.keepersOf(root).length > 0 || !account.includes(root)) this.#unkept.delete(root);
     else if (!this.#unkept.has(root)) {
       this.#unkept.add(root);
-      for (const each of [root, ...catalog.below(root)]) files?.wake(each);
+      for (const each of [root, ...catalog.below(root)]) wakeFiles(each);
     }
   }
 
   /** Also sets it for all stores below, except with `keepsBelow` for those that have a mode of their own. */
   async set(store: Store, fetch: FetchMode, { keepsBelow = false } = {}): Promise<void> {
-    const { catalog, stores, files } = this.#options;
+    const { catalog, stores, wakeFiles } = this.#options;
     const below = catalog.below(store);
     const put = (each: Store, mode: FetchMode | undefined): Promise<void> | undefined => {
       const row = catalog.entryOf(each)?.row;
@@ -58,6 +59,6 @@ export class FetchModes {
         put(each, each === store ? fetch : undefined),
       ),
     );
-    for (const each of [store, ...below]) files?.wake(each);
+    for (const each of [store, ...below]) wakeFiles(each);
   }
 }

@@ -50,7 +50,7 @@ export function filesFeature({
 /** See `Node.filesToWrite`. */
 export async function filesToWrite(
   store: Store,
-  { files, upgrades }: FilesFeatureOptions,
+  { files, upgrades }: Pick<FilesFeatureOptions, "files" | "upgrades">,
 ): Promise<StoreFiles> {
   if (files === undefined)
     throw new LatticeError("unimplemented", "this node keeps no files: use another member");

@@ -12,7 +12,7 @@ import { waitAtMost } from "@lattice/model/internal/waiting";
 import type { SyncSession } from "@lattice/sync";
 import type { Inventory } from "../../../stores/inventory.ts";
 import { CLOCK_ANSWER_MS, CLOCK_SET_MS } from "../../../limits.ts";
-import type { RootClock, RootClocks } from "./root-clocks.ts";
+import type { RootClock, RootClocks } from "../../../stores/clocks/root-clocks.ts";
 import type { NodeFeature } from "../../../feature.ts";
 import type { SessionPorts } from "../../../sessions/session-ports.ts";
 

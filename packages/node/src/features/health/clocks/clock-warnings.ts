@@ -5,9 +5,9 @@ import type { NodeFeature } from "../../../feature.ts";
 import { WAIT_MS_MAX } from "../../../limits.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
-import { clockText, type ClockDifference } from "./clock-check.ts";
+import { clockText, type ClockDifference } from "../../../stores/clocks/clock-check.ts";
 import type { ClockRepair } from "./clock-repair.ts";
-import type { RootClocks } from "./root-clocks.ts";
+import type { RootClocks } from "../../../stores/clocks/root-clocks.ts";
 
 interface ClockWarningsOptions {
   readonly catalog: StoreCatalog;

@@ -1,9 +1,10 @@
 /** Explains how a member is connected, or why it is not. Pure. */
 import { OUTDATED, REMOVED } from "@lattice/sync";
-import { advice, counted, durationText, reason, type PubKey, type Reason } from "@lattice/model";
+import { advice, counted, durationText, reason, type PubKey } from "@lattice/model";
 import { type DialAttempt, type DialFailure, parseEndpoint, scopeOf } from "@lattice/net";
 import type { PeeringFailure, PeeringStatus } from "../../../sessions/peering.ts";
 import { ok, problem, warning, type WholeFinding } from "@lattice/model/internal/finding";
+import { RESTORED_KEEPER_ADVICE } from "../../history/recovery/restored-keeper-advice.ts";
 
 export interface ConnectionFacts extends Omit<PeeringStatus, "session"> {
   readonly name: string;
@@ -28,8 +29,6 @@ export interface ConnectionFacts extends Omit<PeeringStatus, "session"> {
 
 const CONNECT = reason`${advice("connect-to-address", "connect to")} an address from ${advice("show-its-node", "its status")}`;
 const ELSEWHERE = reason`forward its port and ${advice("connect", "connect to it")}, or add a member that both can reach`;
-/** A keeper that was restored from a backup lacks newer teams and members. This is for when renewals and appeals have failed. */
-export const RESTORED_KEEPER_ADVICE: Reason = reason`an admin can ${advice("add-keeper", "add it again")}; if the members refuse this node too, join again with a new invite`;
 
 export function routeText(facts: ConnectionFacts): string {
   const { isConnected, route, nextTryInMs, nameOf, neighbours, failure } = facts;

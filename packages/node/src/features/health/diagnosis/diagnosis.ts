@@ -7,7 +7,7 @@ import { DIAL_WAIT_MS, WHY_WAIT_MS } from "../../../limits.ts";
 import type { Departures } from "../../membership/members/departures.ts";
 import type { PeerStates } from "./peer-states.ts";
 import type { Reach } from "../../../reach/reach.ts";
-import type { RootClocks } from "../clocks/root-clocks.ts";
+import type { RootClocks } from "../../../stores/clocks/root-clocks.ts";
 import type { ClockWarnings } from "../clocks/clock-warnings.ts";
 import type { Returns } from "../../history/recovery/returns.ts";
 import { familyOf } from "../../copies/custody/family.ts";

@@ -15,7 +15,11 @@ import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { NameClashes } from "../../../stores/name-clashes.ts";
 import type { Features } from "../../../feature.ts";
 import type { Repairs } from "../../../stores/repairs.ts";
-import { checkWindow, type CreateStore, type StoreFactory } from "../../../stores/store-factory.ts";
+import {
+  checkWindow,
+  type CreateStore,
+  type StoreFactory,
+} from "../../membership/lifecycle/store-factory.ts";
 import { checkStoreName } from "../../../stores/store-name.ts";
 import type { FillTeam } from "../../secrecy/keepers/team-founder.ts";
 import { copyHistory, copyState, StateChanged, type Rewrite } from "./copy-content.ts";

@@ -3,13 +3,25 @@ import type { Store } from "@lattice/kernel";
 import { LatticeError } from "@lattice/model";
 import { NameClashes } from "../../../stores/name-clashes.ts";
 import type { Custody } from "../../copies/custody/custody.ts";
-import type { Account } from "../../membership/account/account.ts";
 import type { Encryption } from "../../secrecy/encryption/encryption.ts";
 import type { KeeperChoice } from "../../secrecy/keepers/ask-keeper.ts";
 import type { Copy, CopyPorts, CopyRequest } from "./copy-store.ts";
+import type { NewTeam } from "../../secrecy/keepers/team-founder.ts";
+import type { Entry } from "../../../stores/store-catalog.ts";
+
+interface AccountTeam extends Pick<NewTeam, "fill"> {
+  readonly name: string;
+  readonly type: string;
+  readonly keeper: KeeperChoice | undefined;
+  readonly phrase: string | undefined;
+}
 
 interface TeamCopierPorts extends Omit<CopyPorts, "nameClashes"> {
-  readonly account: Account;
+  readonly account: {
+    isRoot(store: Store): boolean;
+    /** Creates a team that the account of this node's person owns and lists. */
+    createTeam(team: AccountTeam): Promise<Entry>;
+  };
   readonly custody: Custody;
   readonly encryption: Encryption;
 }

@@ -6,7 +6,7 @@ import type { LastSeen } from "../../../sessions/last-seen.ts";
 import type { Adoption } from "../../../stores/adoption.ts";
 import type { Repairs } from "../../../stores/repairs.ts";
 import type { Startup } from "../../../stores/startup.ts";
-import type { StoreFactory } from "../../../stores/store-factory.ts";
+import type { StoreFactory } from "../lifecycle/store-factory.ts";
 import type { Custody } from "../../copies/custody/custody.ts";
 import type { CopyGuard } from "../../copies/custody/copy-guard.ts";
 import type { Admissions } from "../joining/admissions.ts";
@@ -16,6 +16,7 @@ import type { Lifecycle } from "../lifecycle/lifecycle.ts";
 import type { Departures } from "../members/departures.ts";
 import type { RoleChangesOptions } from "../members/role-changes.ts";
 import type { Inventory } from "../../../stores/inventory.ts";
+import type { Pruning } from "../../history/pruning/pruning.ts";
 
 /** The parts of a node that an account uses. */
 export type AccountPorts = JoinPorts &
@@ -34,6 +35,7 @@ export type AccountPorts = JoinPorts &
     readonly copyGuard: CopyGuard;
     readonly departures: Departures;
     readonly lifecycle: Lifecycle;
+    readonly pruning: Pruning;
     readonly lastSeen: LastSeen;
     readonly logged: Logged;
   };

@@ -30,7 +30,7 @@ import type { NodeFeature } from "../../../feature.ts";
 import { TEAM_WINDOW_MS } from "../../../limits.ts";
 import { checkStoreName, teamName } from "../../../stores/store-name.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
-import type { MadeInvite } from "../joining/create-invite.ts";
+import type { MadeInvite } from "../people/invite-types.ts";
 import { startJoin, type JoinChoices, type JoinStep } from "../joining/joining.ts";
 import { addressOf, type KeeperChoice } from "../../secrecy/keepers/ask-keeper.ts";
 import type { NewTeam } from "../../secrecy/keepers/team-founder.ts";

@@ -10,7 +10,7 @@ import type { Keeping } from "../../../keeping.ts";
 import { sourceOf } from "../../../reach/address-book.ts";
 import type { Reach } from "../../../reach/reach.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
-import type { RootClocks } from "../../health/clocks/root-clocks.ts";
+import type { RootClocks } from "../../../stores/clocks/root-clocks.ts";
 import { grantJoin } from "./grant-join.ts";
 import { InviteRateLimiter } from "./invite-rate-limiter.ts";
 import type { Returners } from "./returners.ts";

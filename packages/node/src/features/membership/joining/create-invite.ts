@@ -6,16 +6,8 @@
  * admins that are apart can still both accept one token; `secondUses` finds that afterwards. In a store with people, the secret is
  * the seed of a key instead (people.md §3).
  */
-import {
-  advice,
-  LatticeError,
-  reason,
-  type Clock,
-  type Hash,
-  type PubKey,
-  type Random,
-} from "@lattice/model";
-import { isForBrowsers, scopeOf, SCOPES, type Scope } from "@lattice/net";
+import { advice, LatticeError, reason, type Clock, type Random } from "@lattice/model";
+import { isForBrowsers, scopeOf, SCOPES } from "@lattice/net";
 import type { Store } from "@lattice/kernel";
 import { cipherOf, assertAdmin } from "@lattice/kernel/internal";
 import {
@@ -35,30 +27,7 @@ import {
 import { ownActor } from "../people/actor.ts";
 import { inviteStep } from "../people/key-invites.ts";
 import { oneOf } from "../people/role-words.ts";
-
-export interface NewInvite {
-  readonly role: Role;
-  /** 0 means the default of seven days. */
-  readonly expiresInMs: number;
-  /** The newcomer joins the inviter's own person. */
-  readonly isForDevice?: boolean;
-  /** How many people it admits. Default: one. */
-  readonly uses?: number | undefined;
-}
-
-export interface MadeInvite {
-  readonly token: string;
-  readonly secretHash: Hash;
-  readonly expiresMs: number;
-  /** The token has private addresses, but no public one. */
-  readonly isLocal: boolean;
-  /** The token has an address that a page can dial. */
-  readonly isForPages: boolean;
-  /** The widest scope of the addresses in the token. Undefined if it has none. */
-  readonly scope?: Scope | undefined;
-  /** The other members in the token, as far as they fit. Each admits the newcomer once it has the invite, or only relays. */
-  readonly helpers: readonly { peer: PubKey; addresses: readonly string[]; canAdmit: boolean }[];
-}
+import type { MadeInvite, NewInvite } from "../people/invite-types.ts";
 
 /** Writes an invite to a root store and returns its token. */
 export async function createInvite(

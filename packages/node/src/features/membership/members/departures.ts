@@ -36,9 +36,9 @@ import type { CopyGuard } from "../../copies/custody/copy-guard.ts";
 import { risksText, type Risk } from "../../copies/custody/risk.ts";
 import { isRelease01 } from "../../../compat/old-releases.ts";
 import type { Leaving } from "../../../stores/inventory.ts";
-import type { Lifecycle } from "../lifecycle/lifecycle.ts";
 import { LEAVE_WAIT_MS, LEFT_KEEP_MS, STAY_WARNING_MS } from "../../../limits.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
+import type { Entry } from "../../../stores/store-catalog.ts";
 import type { Stores } from "../../../stores/stores.ts";
 import { assertNotLastOwner, stayWarning } from "./last-owner.ts";
 import type { NodeFeature } from "../../../feature.ts";
@@ -50,7 +50,8 @@ export interface DeparturesOptions extends MemberPorts {
   readonly signer: Signer;
   readonly stores: Stores;
   readonly copyGuard: CopyGuard;
-  readonly lifecycle: Lifecycle;
+  /** Deletes this node's copy of a store that it has left. */
+  readonly lifecycle: { delete(entry: Entry, how: { force: boolean }): Promise<void> };
   readonly logged: Logged;
 }
 

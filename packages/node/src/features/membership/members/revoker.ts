@@ -5,6 +5,7 @@
  * count with the old role, in the root and in each child store.
  */
 import { assertEffect, assertOutranks, writeCut, type Store } from "@lattice/kernel";
+import type { Checkpoint } from "@lattice/kernel/internal/pruning";
 import { cutTipIds } from "@lattice/kernel/internal";
 import {
   advice,
@@ -32,7 +33,6 @@ import type { Reach } from "../../../reach/reach.ts";
 import type { Connector } from "../../../sessions/connector.ts";
 import type { Actor } from "../people/actor.ts";
 import { spareFounding } from "../people/spare-founding.ts";
-import type { Pruning } from "../../history/pruning/pruning.ts";
 import type { MemberReadiness, Upgrades } from "../../health/upgrade/upgrade.ts";
 import type { ChildCuts } from "./child-cuts.ts";
 import {
@@ -55,7 +55,11 @@ export interface RevokerOptions extends PreviewPorts {
   readonly reach: Reach;
   readonly upgrades: Upgrades;
   readonly childCuts: ChildCuts;
-  readonly pruning: Pruning;
+  /** See `Pruning`, whose checkpoints can make final what a revocation should cut. */
+  readonly pruning: {
+    checkpoint(store: Store, name: Uint8Array | undefined): Checkpoint | undefined;
+    undo(store: Store, signal?: AbortSignal): Promise<{ store: Store; isSound: boolean; lines: Reason[] }>;
+  };
   readonly account: { lostPhrases(root: Store): readonly PubKey[] };
 }
 

@@ -31,8 +31,7 @@ import type { Connector } from "../../../sessions/connector.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { Inventory } from "../../../stores/inventory.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
-import type { Admissions } from "../joining/admissions.ts";
-import type { MadeInvite } from "../joining/create-invite.ts";
+import type { MadeInvite, NewInvite } from "./invite-types.ts";
 import type { Upgrades } from "../../health/upgrade/upgrade.ts";
 import { ownActor } from "./actor.ts";
 import type { Newcomer } from "./enrolment.ts";
@@ -54,7 +53,7 @@ export interface PeopleOptions {
   readonly catalog: StoreCatalog;
   readonly connector: Connector;
   readonly membership: Membership;
-  readonly admissions: Admissions;
+  readonly admissions: { invite(root: Store, invite: NewInvite): Promise<MadeInvite> };
   readonly upgrades: Upgrades;
   readonly account: { readonly exists: boolean };
   /** See `NodeOptions`. */

@@ -29,7 +29,7 @@ import { syncWithPeer } from "../../../sessions/peer-sync.ts";
 import { teamName } from "../../../stores/store-name.ts";
 import { Rescue, type RescueOptions } from "../../copies/custody/rescue.ts";
 import { risksText, type Risk } from "../../copies/custody/risk.ts";
-import { RESTORED_KEEPER_ADVICE } from "../../health/diagnosis/connection-steps.ts";
+import { RESTORED_KEEPER_ADVICE } from "../../history/recovery/restored-keeper-advice.ts";
 import type { Upgrades } from "../../health/upgrade/upgrade.ts";
 import { askKeeper, findKeeper, parseKeeperChoice, type KeeperChoice } from "./ask-keeper.ts";
 import { KeeperList, keeperOp, type NamedKeeper } from "../../../stores/keeper-list.ts";

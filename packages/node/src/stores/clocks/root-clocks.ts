@@ -5,8 +5,8 @@
 import { bytesKey, HybridClock, type Clock } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { ClockCheck } from "./clock-check.ts";
-import type { StoreRow } from "../../../stores/inventory.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
+import type { StoreRow } from "../inventory.ts";
+import type { StoreCatalog } from "../store-catalog.ts";
 
 export interface RootClock {
   readonly hlc: HybridClock;

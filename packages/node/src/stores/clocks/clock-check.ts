@@ -5,7 +5,7 @@
  * wrong.
  */
 import { bytesKey, durationText, FUTURE_MS_MAX, steadyNow, type Clock, type PubKey } from "@lattice/model";
-import { CLOCK_FRESH_MS, CLOCK_WRONG_MS } from "../../../limits.ts";
+import { CLOCK_FRESH_MS, CLOCK_WRONG_MS } from "../../limits.ts";
 
 interface Sample {
   readonly peer: PubKey;

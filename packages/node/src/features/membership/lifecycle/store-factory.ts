@@ -1,5 +1,4 @@
 /** Creates new stores: root stores, and children of other stores. */
-import type { Encryption } from "../features/secrecy/encryption/encryption.ts";
 import { assertAdmin, cipherOf } from "@lattice/kernel/internal";
 import {
   decodeIntention,
@@ -20,21 +19,22 @@ import {
 } from "@lattice/model";
 import { createGenesis, type Store } from "@lattice/kernel";
 import { weaver } from "@lattice/proto";
+import type { StoreType } from "@lattice/store";
 import { describeVoid } from "@lattice/systemstore";
-import type { ClockRepair } from "../features/health/clocks/clock-repair.ts";
-import { foundWithPhrase, type Founding, type Newcomer } from "../features/membership/people/enrolment.ts";
-import type { Adoption } from "./adoption.ts";
-import { derivedGenesis } from "./derived-genesis.ts";
-import type { Drafts, MarkDraft } from "./drafts.ts";
-import type { Listings } from "./listings.ts";
-import type { NewStore } from "./new-store.ts";
-import type { NodeName } from "./node-name.ts";
-import type { RootClocks } from "../features/health/clocks/root-clocks.ts";
-import type { Entry, StoreCatalog } from "./store-catalog.ts";
-import { checkStoreName } from "./store-name.ts";
-import type { Stores } from "./stores.ts";
-import type { Upgrades } from "../features/health/upgrade/upgrade.ts";
-import type { ClockWarnings } from "../features/health/clocks/clock-warnings.ts";
+import type { ClockRepair } from "../../health/clocks/clock-repair.ts";
+import { foundWithPhrase, type Founding, type Newcomer } from "../people/enrolment.ts";
+import type { Adoption } from "../../../stores/adoption.ts";
+import { derivedGenesis } from "../../../stores/derived-genesis.ts";
+import type { Drafts, MarkDraft } from "../../../stores/drafts.ts";
+import type { Listings } from "../../../stores/listings.ts";
+import type { NewStore } from "../../../stores/new-store.ts";
+import type { NodeName } from "../../../stores/node-name.ts";
+import type { RootClocks } from "../../../stores/clocks/root-clocks.ts";
+import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
+import { checkStoreName } from "../../../stores/store-name.ts";
+import type { Stores } from "../../../stores/stores.ts";
+import type { Upgrades } from "../../health/upgrade/upgrade.ts";
+import type { ClockWarnings } from "../../health/clocks/clock-warnings.ts";
 
 export interface StoreFactoryOptions {
   readonly clock: Clock;
@@ -49,7 +49,12 @@ export interface StoreFactoryOptions {
   readonly upgrades: Upgrades;
   readonly name: NodeName;
   readonly people: { readonly newcomer: Newcomer; readonly firstLevel: number };
-  readonly encryption: Encryption;
+  /** See `Encryption`. */
+  readonly encryption: {
+    typeOf(plain: StoreType): StoreType;
+    disguise(parent: Store, name: string): string;
+    found(root: Store): Promise<void>;
+  };
   readonly account: { isRoot(store: Store): boolean };
   readonly clockRepair: ClockRepair;
   readonly clockWarnings: ClockWarnings;

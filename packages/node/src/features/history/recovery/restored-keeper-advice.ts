@@ -1,0 +1,4 @@
+import { advice, reason, type Reason } from "@lattice/model";
+
+/** A keeper that was restored from a backup lacks newer teams and members. This is for when renewals and appeals have failed. */
+export const RESTORED_KEEPER_ADVICE: Reason = reason`an admin can ${advice("add-keeper", "add it again")}; if the members refuse this node too, join again with a new invite`;
