@@ -1,6 +1,6 @@
 /**
  * The layers: which package may use which. `pnpm layers` compares them with package.json, tsconfig.json and
- * every import. It also runs structure/check-structure.ts.
+ * every import. It also runs structure/check-structure.ts, and structure/node-floors.ts for the folders inside `node`.
  *
  * Rules
  *  1. A package uses only the packages in its list, and only from lower layers. So there are no cycles.
@@ -19,6 +19,7 @@ import { toSlashes } from "./run.ts";
 import { checkStructure } from "./structure/check-structure.ts";
 import { findCommandNames } from "./structure/command-names.ts";
 import { findLogUses } from "./structure/log-uses.ts";
+import { checkNodeFloors } from "./structure/node-floors.ts";
 import { readSourceOnce } from "./structure/read-source.ts";
 import { PACKAGE_PARENTS, packageFolder } from "./workspace.ts";
 
@@ -438,7 +439,12 @@ function checkPackage(
 
 if (import.meta.main) {
   const root = join(import.meta.dirname, "..");
-  const errors = [...checkLayers(root), ...findUnusedPermissions(root), ...checkStructure(root)];
+  const errors = [
+    ...checkLayers(root),
+    ...findUnusedPermissions(root),
+    ...checkStructure(root),
+    ...checkNodeFloors(root),
+  ];
   for (const error of errors) console.error(error);
   if (errors.length > 0) process.exitCode = 1;
 }

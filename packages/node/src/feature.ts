@@ -1,9 +1,9 @@
 /**
  * How a feature attaches to a node.
  *
- * A node itself only opens stores and keeps sessions with their members. It knows nothing of receipts, leaving or
- * files. It tells a fixed list of features what happens, always in the order of that list, so that the simulator stays
- * deterministic. The list is in `NodeParts`.
+ * The base of a node only opens stores and keeps sessions with their members. It imports no feature, so it knows nothing of
+ * receipts, leaving or files. It reports what happens to `Features`, which calls a fixed list of features, always in the
+ * order of that list, so that the simulator stays deterministic. The list is in `assembly/list-features.ts`.
  */
 import type { Clock, PubKey, Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
