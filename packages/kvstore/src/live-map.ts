@@ -1,14 +1,24 @@
 /**
- * The texts under a prefix, kept current for a user interface, with own writes laid over them.
+ * The live value behind `KvMap.live`: the texts under one prefix, kept current for a user interface.
  *
- * An own write must stay on top until the stream has it, and a write may cause no event. So the stream resumes after each write:
- * its next KIND_READY covers that write.
+ * It has two layers. The *stored* texts come from the store's `watch` stream. The *own* edits are the writes made through the
+ * same `KvMap`. They lie on top, so that they show before the store has answered.
+ *
+ * An own edit must stay on top until the stored texts include it. The events do not say when that is, because a write may cause no
+ * event. So the map restarts the stream after each own write, from its last position. The first complete state of a stream
+ * includes all writes that were on disk when the stream began.
+ *
+ *     stopped ── first watcher ──► catching-up ── a complete state ──► following
+ *        ▲                              ▲                                  │
+ *        └── no watcher for LINGER_MS   └──── own write on disk, error ────┘
  */
 import { LatticeError } from "@lattice/model/errors";
+import { RetryingStream } from "@lattice/model/internal/retrying-stream";
+import { Watchers } from "@lattice/model/internal/watchers";
 import { Listeners, liveOf, type Snapshot } from "@lattice/store/live";
 import type { Methods } from "@lattice/store/methods";
 import type { KvStoreClient } from "./gen/lattice/kvstore/v1/kvstore.client.ts";
-import { WatchEvent_Kind as Kind } from "./gen/lattice/kvstore/v1/kvstore.ts";
+import { WatchEvent_Kind as Kind, type WatchEvent } from "./gen/lattice/kvstore/v1/kvstore.ts";
 import { decodeText, encodeText } from "./map-value.ts";
 import { changesIn } from "./watch/watch-changes.ts";
 
@@ -18,27 +28,35 @@ const LINGER_MS = 5_000;
 const RETRY_MS = 1_000;
 
 type Texts = ReadonlyMap<string, string>;
-/** Undefined removes the key. */
-type Edit = readonly [key: string, text: string | undefined];
+
+interface Edit {
+  readonly key: string;
+  /** Undefined removes the key from the map: it was deleted, or its value is not a text. */
+  readonly text: string | undefined;
+}
 
 export class LiveMap {
   readonly prefix: string;
   readonly live = liveOf({ read: () => this.#snapshot, watch: (onChange) => this.#watch(onChange) });
   readonly #methods: Methods<KvStoreClient>;
   readonly #prefixBytes: Uint8Array;
-  /** Has this map while it is in use. */
+  /** The maps that the `KvMap` shares among callers, and tells of its writes. A map leaves the set when it is released. */
   readonly #inUse: Set<LiveMap>;
   readonly #listeners = new Listeners();
-  /** The own writes in order, and whether each is on disk. */
-  readonly #own = new Map<Edit, boolean>();
-  #snapshot: Snapshot<Texts> = { value: new Map(), isReady: false, error: undefined };
+  readonly #watchers = new Watchers({ lingerMs: LINGER_MS, release: () => this.#release() });
+  readonly #stream = new RetryingStream({
+    read: (signal) => this.#read(signal),
+    onError: (error) => this.#noteError(error),
+    retryMs: RETRY_MS,
+  });
+  #state: "stopped" | "catching-up" | "following" = "stopped";
+  /** The own edits, in the order of their writes. */
+  readonly #isOnDiskByEdit = new Map<Edit, boolean>();
+  /** Undefined until the stream has sent a complete state. */
   #stored: Map<string, string> | undefined;
+  /** The position of `#stored` in the store. With an empty one, the stream sends all keys. */
   #resume: Uint8Array = new Uint8Array();
-  #stream: AbortController | undefined;
-  /** A stream is not interrupted before KIND_READY, or frequent writes could keep it from ever getting there. */
-  #isFollowing = false;
-  #watcherCount = 0;
-  #cancelRelease: (() => void) | undefined;
+  #snapshot: Snapshot<Texts> = { value: new Map(), isReady: false, error: undefined };
 
   constructor(methods: Methods<KvStoreClient>, prefix: string, inUse: Set<LiveMap>) {
     this.#methods = methods;
@@ -46,104 +64,102 @@ export class LiveMap {
     this.#inUse = inUse;
     this.#prefixBytes = encodeText("prefix", prefix);
     inUse.add(this);
-    this.#releaseLater();
+    this.#watchers.linger();
   }
 
-  /** Shows a write until the store has it, or has refused it. */
+  /** Shows an own write until the stored texts include it, or `written` rejects. A deletion has no `value`. */
   show(key: string, value: Uint8Array | undefined, written: Promise<unknown>): void {
     if (!key.startsWith(this.prefix)) return;
-    const edit: Edit = [key, value && decodeText(value)];
-    this.#own.set(edit, false);
+    const edit: Edit = { key, text: value && decodeText(value) };
+    this.#isOnDiskByEdit.set(edit, false);
     this.#publish(this.#snapshot.error);
     written.then(
-      () => {
-        if (this.#own.has(edit)) this.#own.set(edit, true);
-        if (this.#isFollowing) void this.#follow();
-      },
+      () => this.#noteOnDisk(edit),
       // The caller of the write gets the error.
-      () => this.#own.delete(edit) && this.#publish(this.#snapshot.error),
+      () => this.#rollBack(edit),
     );
   }
 
+  #noteOnDisk(edit: Edit): void {
+    // A release may have dropped the edit meanwhile.
+    if (this.#isOnDiskByEdit.has(edit)) this.#isOnDiskByEdit.set(edit, true);
+    // A stream that is catching up is not interrupted, or frequent writes could keep it from ever completing a state.
+    if (this.#state === "following") this.#stream.restart();
+  }
+
+  #rollBack(edit: Edit): void {
+    const wasShown = this.#isOnDiskByEdit.delete(edit);
+    if (wasShown) this.#publish(this.#snapshot.error);
+  }
+
   #watch(onChange: () => void): () => void {
-    const remove = this.#listeners.add(onChange);
-    let isWatching = true;
-    this.#watcherCount += 1;
+    const removeListener = this.#listeners.add(onChange);
+    const stop = this.#watchers.add(removeListener);
+    // A caller may have kept `live` beyond a release.
     this.#inUse.add(this);
-    this.#cancelRelease?.();
-    if (this.#stream === undefined) void this.#follow();
-    return () => {
-      remove();
-      if (isWatching && --this.#watcherCount === 0) this.#releaseLater();
-      isWatching = false;
-    };
+    if (this.#state === "stopped") this.#stream.restart();
+    return stop;
   }
 
-  #releaseLater(): void {
-    this.#cancelRelease = later(LINGER_MS, () => {
-      this.#inUse.delete(this);
-      this.#stream?.abort();
-      this.#own.clear();
-      this.#stream = undefined;
-      this.#stored = undefined;
-      this.#resume = new Uint8Array();
-      this.#isFollowing = false;
-      this.#publish(undefined);
-    });
-  }
-
-  async #follow(): Promise<void> {
-    this.#stream?.abort();
-    const { signal } = (this.#stream = new AbortController());
-    this.#isFollowing = false;
-    try {
-      await this.#read(signal);
-      throw new LatticeError("closed", "the store is closed: open it again");
-    } catch (caught) {
-      if (signal.aborted) return;
-      const error = LatticeError.from(caught);
-      this.#isFollowing = false;
-      if (error.code !== "closed") later(RETRY_MS, () => void (signal.aborted || this.#follow()));
-      if (!error.retry && error.message !== this.#snapshot.error?.message) this.#publish(error);
-    }
+  #release(): void {
+    this.#inUse.delete(this);
+    this.#stream.stop();
+    this.#state = "stopped";
+    this.#isOnDiskByEdit.clear();
+    this.#stored = undefined;
+    this.#resume = new Uint8Array();
+    this.#publish(undefined);
   }
 
   async #read(signal: AbortSignal): Promise<void> {
-    const covered = this.#written();
+    this.#state = "catching-up";
+    let includedEdits = this.#editsOnDisk();
     const request = { prefix: this.#prefixBytes, resume: this.#resume, batched: true };
-    let edits: Edit[] = [];
-    let isWhole: boolean = this.#stored === undefined;
+    // Events are collected until they complete a state, so that watchers see all of a write or nothing.
+    let collected: Edit[] = [];
+    let replacesStored: boolean = this.#stored === undefined;
+
     for await (const event of this.#methods.watch(request, { signal })) {
       if (signal.aborted) return;
+      // After a gap, the store sends all keys again.
       if (event.kind === Kind.GAP) {
-        edits = [];
-        isWhole = true;
+        collected = [];
+        replacesStored = true;
       }
-      for (const { key, value, file } of changesIn(event)) {
-        const name = decodeText(key);
-        if (name !== undefined) edits.push([name, value && !file ? decodeText(value) : undefined]);
-      }
-      if (event.resume.length === 0 || event.batch?.hasMore === true) continue;
-      this.#stored = withEdits(isWhole ? new Map() : this.#stored!, edits);
-      edits = [];
-      isWhole = false;
+      collectEdits(event, collected);
+      if (!completesState(event)) continue;
+
+      this.#stored = applyEdits(replacesStored ? new Map() : this.#stored!, collected);
       this.#resume = event.resume;
-      this.#isFollowing = true;
-      for (const edit of covered.splice(0)) this.#own.delete(edit);
-      // Own writes that are on disk but still on top would hide parts of later writes.
-      if (this.#written().length > 0) void this.#follow();
+      this.#state = "following";
+      for (const edit of includedEdits) this.#isOnDiskByEdit.delete(edit);
+      includedEdits = [];
+      collected = [];
+      replacesStored = false;
+
+      // Edits that reached the disk after this stream began are still on top, where they could hide parts of later writes.
+      if (this.#editsOnDisk().length > 0) this.#stream.restart();
       else this.#publish(undefined);
     }
+    throw new LatticeError("closed", "the store is closed: open it again");
   }
 
-  #written(): Edit[] {
-    return [...this.#own.keys()].filter((edit) => this.#own.get(edit));
+  #noteError(error: LatticeError): void {
+    this.#state = "catching-up";
+    // Watchers see neither a temporary error, nor the same error again after each retry.
+    if (!error.retry && error.message !== this.#snapshot.error?.message) this.#publish(error);
   }
 
+  #editsOnDisk(): Edit[] {
+    return [...this.#isOnDiskByEdit.keys()].filter((edit) => this.#isOnDiskByEdit.get(edit));
+  }
+
+  /** Merges the two layers. The snapshot and its value stay the same objects unless they differ. */
   #publish(error: LatticeError | undefined): void {
     const last = this.#snapshot;
     const isReady = this.#stored !== undefined;
-    const texts = withEdits(new Map(this.#stored), isReady ? this.#own.keys() : []);
+    const texts = new Map(this.#stored);
+    if (isReady) applyEdits(texts, this.#isOnDiskByEdit.keys());
     const value = areEqual(texts, last.value) ? last.value : texts;
     if (value === last.value && isReady === last.isReady && error === last.error) return;
     this.#snapshot = { value, isReady, error };
@@ -151,8 +167,23 @@ export class LiveMap {
   }
 }
 
-function withEdits(texts: Map<string, string>, edits: Iterable<Edit>): Map<string, string> {
-  for (const [key, text] of edits) {
+/** Skips keys that are not text. A file, or a value that is not text, counts as a deletion. */
+function collectEdits(event: WatchEvent, edits: Edit[]): void {
+  for (const change of changesIn(event)) {
+    const key = decodeText(change.key);
+    if (key === undefined) continue;
+    edits.push({ key, text: change.value && !change.file ? decodeText(change.value) : undefined });
+  }
+}
+
+/** Events in the middle of the initial state have no position, and a large write continues in the next event. */
+function completesState({ resume, batch }: WatchEvent): boolean {
+  return resume.length > 0 && batch?.hasMore !== true;
+}
+
+/** Changes `texts` in place, and returns it. */
+function applyEdits(texts: Map<string, string>, edits: Iterable<Edit>): Map<string, string> {
+  for (const { key, text } of edits) {
     if (text === undefined) texts.delete(key);
     else texts.set(key, text);
   }
@@ -163,12 +194,4 @@ function areEqual(a: Texts, b: Texts): boolean {
   if (a.size !== b.size) return false;
   for (const [key, text] of a) if (b.get(key) !== text) return false;
   return true;
-}
-
-/** Does not keep a program in Node alive. Returns a function that cancels the call. */
-function later(delayMs: number, callback: () => void): () => void {
-  // oxlint-disable-next-line no-restricted-globals -- A map is a client of the store, and has no Clock port.
-  const timer = setTimeout(callback, delayMs);
-  (timer as Partial<typeof timer>).unref?.();
-  return () => clearTimeout(timer);
 }
