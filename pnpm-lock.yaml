@@ -1622,6 +1622,9 @@ importers:
       '@lattice/app':
         specifier: workspace:*
         version: link:../app
+      '@lattice/model':
+        specifier: workspace:*
+        version: link:../../model
     devDependencies:
       '@lattice/handle':
         specifier: workspace:*

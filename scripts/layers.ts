@@ -39,7 +39,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
     bench: ["*"],
   },
   {
-    react: ["app"],
+    react: ["model", "app"],
     sim: [
       "model",
       "proto",

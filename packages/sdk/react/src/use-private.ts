@@ -1,4 +1,11 @@
-/** Opens the private tables of an account once for all components, and again after a sign-in or a move. */
+/**
+ * The hook for a person's private tables, which all devices of their account share.
+ *
+ * Each call of `account.open()` returns tables that the caller must close. So all components share one live value for each
+ * account, which opens the tables for the first component and closes them a moment after the last. It also follows the account:
+ * the tables open when the device gets an account, close when it loses it, and open again if they fail, as after a move to
+ * another account.
+ */
 import {
   LatticeError,
   type Account,
@@ -7,64 +14,94 @@ import {
   type PrivateTables,
   type Snapshot,
 } from "@lattice/app";
+import { Watchers } from "@lattice/model/internal/watchers";
 import { PRIVATE_LINGER_MS } from "./limits.ts";
 import { useLive } from "./use-live.ts";
 
-const shared = new WeakMap<object, unknown>();
-const OPENING = { value: undefined, isReady: false, error: undefined };
+/** Undefined while the device has no account. */
+type MaybeTables<Schema extends AppSchema> = PrivateTables<Schema> | undefined;
+
+const liveByAccount = new WeakMap<object, unknown>();
 
 /** Returns the person's private tables. Suspends until they are open. Undefined while the device has no account. */
 export function usePrivate<Schema extends AppSchema>(
   account: Account<Schema>,
 ): PrivateTables<Schema> | undefined {
-  if (!shared.has(account)) shared.set(account, livePrivate(account));
-  return useLive(shared.get(account) as Live<PrivateTables<Schema> | undefined>);
+  if (!liveByAccount.has(account)) liveByAccount.set(account, new LivePrivateTables(account));
+  return useLive(liveByAccount.get(account) as Live<MaybeTables<Schema>>);
 }
 
-function livePrivate<Schema extends AppSchema>(
-  account: Account<Schema>,
-): Live<PrivateTables<Schema> | undefined> {
-  type Shot = Snapshot<PrivateTables<Schema> | undefined>;
-  const listeners = new Set<(snapshot: Shot) => void>();
-  let snapshot: Shot = OPENING;
-  let stopWatching: (() => void) | undefined;
-  let linger: ReturnType<typeof setTimeout> | undefined;
-  let last = Promise.resolve();
+/** The members of `Live` are arrow functions, because React calls them without `this`. */
+class LivePrivateTables<Schema extends AppSchema> implements Live<MaybeTables<Schema>> {
+  readonly #account: Account<Schema>;
+  readonly #listeners = new Set<(snapshot: Snapshot<MaybeTables<Schema>>) => void>();
+  readonly #watchers = new Watchers({
+    lingerMs: PRIVATE_LINGER_MS,
+    release: () => this.#release(),
+    startTimer: startReferencedTimer,
+  });
+  #snapshot: Snapshot<MaybeTables<Schema>> = { value: undefined, isReady: false, error: undefined };
+  /** Set while the value is in use: from the first subscriber until the release. */
+  #stopFollowingAccount: (() => void) | undefined;
+  /** The end of the queue of updates. They run one at a time, so that two of them never both open the tables. */
+  #lastUpdate = Promise.resolve();
 
-  const set = (next: Shot): void => {
-    snapshot = next;
-    for (const listener of Array.from(listeners)) listener(next);
+  constructor(account: Account<Schema>) {
+    this.#account = account;
+  }
+
+  readonly getSnapshot = (): Snapshot<MaybeTables<Schema>> => this.#snapshot;
+
+  /** Resolves after the queued updates, also if they fail. `useLive` then renders again, and finds the error in the snapshot. */
+  readonly ready = (): Promise<MaybeTables<Schema>> => this.#lastUpdate.then(() => this.#snapshot.value);
+
+  readonly subscribe = (listener: (snapshot: Snapshot<MaybeTables<Schema>>) => void): (() => void) => {
+    this.#listeners.add(listener);
+    const stop = this.#watchers.add(() => this.#listeners.delete(listener));
+    if (this.#stopFollowingAccount === undefined) {
+      this.#queueUpdate();
+      this.#stopFollowingAccount = this.#account.status.subscribe(() => this.#queueUpdate());
+    }
+    return stop;
   };
-  const adjust = async (): Promise<void> => {
-    const before = snapshot.value;
-    const isUsed = stopWatching !== undefined;
-    const isWanted = isUsed && (await account.status.ready()).state === "active";
-    if (isWanted && before !== undefined && before.history.getSnapshot().error === undefined) return;
-    const value = isWanted ? await account.open() : undefined;
-    value?.history.subscribe(({ error }) => error && queue());
-    set({ value, isReady: isUsed, error: undefined });
+
+  #release(): void {
+    this.#stopFollowingAccount?.();
+    this.#stopFollowingAccount = undefined;
+    this.#queueUpdate();
+  }
+
+  #queueUpdate(): void {
+    this.#lastUpdate = this.#lastUpdate
+      .then(() => this.#update())
+      .catch((error: unknown) => this.#publish({ ...this.#snapshot, error: LatticeError.from(error) }));
+  }
+
+  /** Opens or closes the tables, by what is needed now. The reason for which the update was queued may have passed. */
+  async #update(): Promise<void> {
+    const before = this.#snapshot.value;
+    const isUsed = this.#stopFollowingAccount !== undefined;
+    const shouldBeOpen = isUsed && (await this.#account.status.ready()).state === "active";
+    // Tables have no event for their end. But their live values, such as `history`, then get an error.
+    if (shouldBeOpen && before !== undefined && before.history.getSnapshot().error === undefined) return;
+
+    const tables = shouldBeOpen ? await this.#account.open() : undefined;
+    tables?.history.subscribe(({ error }) => {
+      if (error !== undefined) this.#queueUpdate();
+    });
+    this.#publish({ value: tables, isReady: isUsed, error: undefined });
     await before?.close();
-  };
-  const queue = (): void => {
-    last = last.then(adjust).catch((error: unknown) => set({ ...snapshot, error: LatticeError.from(error) }));
-  };
-  const release = (): void => {
-    stopWatching?.();
-    stopWatching = undefined;
-    queue();
-  };
-  return {
-    getSnapshot: () => snapshot,
-    ready: () => last.then(() => snapshot.value),
-    subscribe(listener) {
-      listeners.add(listener);
-      clearTimeout(linger);
-      if (stopWatching === undefined) queue();
-      stopWatching ??= account.status.subscribe(queue);
-      return () => {
-        if (listeners.delete(listener) && listeners.size === 0)
-          linger = setTimeout(release, PRIVATE_LINGER_MS);
-      };
-    },
-  };
+  }
+
+  #publish(snapshot: Snapshot<MaybeTables<Schema>>): void {
+    this.#snapshot = snapshot;
+    // The set is copied, because a listener may subscribe or unsubscribe.
+    for (const listener of Array.from(this.#listeners)) listener(snapshot);
+  }
+}
+
+/** Unlike the default timer of `Watchers`, this one keeps a program in Node alive until the release has run. */
+function startReferencedTimer(delayMs: number, callback: () => void): () => void {
+  const timer = setTimeout(callback, delayMs);
+  return () => clearTimeout(timer);
 }
