@@ -53,7 +53,7 @@ export type {
 } from "./schema/row-types.ts";
 export { between, order, type OrderField } from "./schema/order.ts";
 export { storedAs } from "./schema/stored-as.ts";
-export type { LiveRows, RowsSnapshot } from "./tables/live-queries.ts";
+export type { LiveRows, RowsSnapshot } from "./tables/live-rows.ts";
 export type { RowOf, Table } from "./tables/table.ts";
 export type { AppSchema, Team, TeamStatus } from "./team.ts";
 export type { JsonStore } from "./types/json-store.ts";

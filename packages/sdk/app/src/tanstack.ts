@@ -3,7 +3,7 @@ import type { CollectionConfig, PendingMutation } from "@tanstack/db";
 import type { Fields, RichTextField } from "./schema/fields.ts";
 import type { Query, Row } from "./schema/row-types.ts";
 import { invalid } from "./schema/table-schema.ts";
-import type { LiveRows } from "./tables/live-queries.ts";
+import type { LiveRows } from "./tables/live-rows.ts";
 import type { Table } from "./tables/table.ts";
 import { CollectionFeed, type Sync } from "./tanstack/collection-feed.ts";
 import { subsetConditions } from "./tanstack/subset-conditions.ts";

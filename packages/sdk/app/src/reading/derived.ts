@@ -1,9 +1,12 @@
+/**
+ * Computes a live value from other live values, such as `team.me` from the members and the status.
+ *
+ * Nothing is computed at a change: each `read` computes the value again. Frameworks compare snapshots by identity, so `read`
+ * returns the last snapshot for as long as the JSON is equal. Use it only for small values that JSON describes completely.
+ */
 import type { LiveSource, Snapshot } from "@lattice/store/live";
 
-/**
- * Returns a source whose value is worked out from others. It is ready and fails with the first of them. Values count as unchanged
- * if their JSON is equal.
- */
+/** The result is ready when the first source is, and has its error. The other sources only report changes. */
 export function derived<Value>(
   [first, ...others]: readonly [LiveSource<Snapshot<unknown>>, ...Pick<LiveSource<unknown>, "watch">[]],
   compute: () => Value,

@@ -1,62 +1,81 @@
 /**
- * Keeps the slices of all queries of a team at one position of the store, through a single stream.
+ * Keeps the rows of all live queries of a team at one position of the store, through a single `follow` stream from the node.
  *
- * With a stream for each query, two lists could show different halves of a transaction. So the stream is started again
- * whenever a slice needs rows: it loads those, and continues from the last position for all others. Saved rows
- * continue from their position in the same way, and count as loaded once the node has said what has changed since.
+ * Each query has a *slice*: its first rows. With a stream for each slice, two lists could show different halves of a transaction.
+ * So the one stream is restarted whenever a slice needs rows. The new stream loads those, and continues from the last position for
+ * all other slices. Rows that a page has saved as a preview continue from their position in the same way. The stream answers in
+ * *steps*, each of which has whole writes and ends with a position.
  *
- * If the node runs in a tab of an older release, only the slices that need a newer one fail, until a newer tab leads.
+ *     idle ── refresh ──► starting ── a microtask ──► loading ── the first step ──► following
+ *                            ▲                                                         │
+ *                            └──────────────────────── refresh ────────────────────────┘
+ *
+ * An error, or a start without slices, leads to `idle`. `close` leads to `closed`, which is final.
+ *
+ * In a browser, the node may run in a tab of release 0.4, which lacks `followRelated`. Then only the slices that need that method
+ * fail, until a newer tab takes over.
  */
 import { fromHex, LatticeError, toHex } from "@lattice/model";
 import { later } from "@lattice/model/internal/later";
-import { QUERY_COUNT_MAX, rowsV1, type RowsClient } from "@lattice/rows/client";
+import { QUERY_COUNT_MAX, type RowsClient, type rowsV1 } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
 import { RETRY_MS } from "../limits.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
+import { addToStep, emptyStep, type Step, type StreamContext } from "./follow-step.ts";
 import type { RowSlice } from "./row-slice.ts";
 import { storeClosed } from "./store-closed.ts";
-import { StoredRow } from "./stored-row.ts";
+import type { StoredRow } from "./stored-row.ts";
 
 export interface FollowerOptions {
   readonly client: Pick<Methods<RowsClient>, "follow" | "followRelated">;
+  /** The refs that cascade. With them, the node reports the rows that a deleted parent hides as deleted. */
   readonly relations: rowsV1.Relation[];
   /** The position of the saved rows, in hex. */
   readonly position: string | undefined;
-  /** Gets each row that was loaded or has changed, also if no slice has it. */
+  /** Gets each row that was loaded or has changed, also if no slice has it. `row` is undefined if it was deleted. */
   readonly onRow: (table: string, id: string, row: StoredRow | undefined) => void;
+  /** Runs after the slices have taken a step, and after an error that queries show. */
   readonly onStep: () => void;
 }
 
-interface Step {
-  readonly results: Map<RowSlice, { rows: StoredRow[]; hasMore: boolean }>;
-  readonly changes: [table: string, id: string, row: StoredRow | undefined][];
-}
+/**
+ * `related` calls `followRelated`, and the others call `follow`. `plain` is for when no slice needs more. `fallback` is for when the
+ * node has refused `followRelated`, and leaves out the relations and the slices that need them.
+ */
+type StreamKind = "plain" | "related" | "fallback";
 
-const NOWHERE = "";
+/** In hex, the empty position. It tells the node that the app has no rows to continue from. */
+const NO_POSITION = "";
 
 export class Follower {
   readonly #options: FollowerOptions;
-  readonly #slices = new Map<TableSchema, Set<RowSlice>>();
+  /** Has only the tables with at least one slice. */
+  readonly #slicesBySchema = new Map<TableSchema, Set<RowSlice>>();
+  #state: "idle" | "starting" | "loading" | "following" | "closed" = "idle";
   #position: string;
   #stream: AbortController | undefined;
-  /** A stream is not interrupted before its first step, or frequent writes could keep a long query from ever loading. */
-  #state: "idle" | "starting" | "loading" | "following" | "closed" = "idle";
-  #waiters: (() => void)[] = [];
+  /** The callbacks of `whenCurrent`, oldest first. */
+  readonly #waiters: (() => void)[] = [];
   #cancelRetry: (() => void) | undefined;
   #error: LatticeError | undefined;
-  /** Set while the node lacks `followRelated`. */
+  /** The error with which the node has refused `followRelated`. It is set until a stream other than a `fallback` takes a step. */
   #refusal: LatticeError | undefined;
 
   constructor(options: FollowerOptions) {
     this.#options = options;
-    this.#position = options.position ?? NOWHERE;
+    this.#position = options.position ?? NO_POSITION;
   }
 
-  /** In hex. All slices that need no load are at this position. */
+  /** In hex, or empty if there is none. All slices that need no load are at this position. */
   get position(): string {
     return this.#position;
   }
 
+  get slices(): RowSlice[] {
+    return [...this.#slicesBySchema.values()].flatMap((slices) => [...slices]);
+  }
+
+  /** Set while no slice can be kept current. */
   get error(): LatticeError | undefined {
     return this.#error;
   }
@@ -66,39 +85,53 @@ export class Follower {
   }
 
   add(slice: RowSlice): void {
-    const { id } = slice.selection.where;
-    const isById = typeof id === "string" && Object.keys(slice.selection.where).length === 1;
-    const others = isById ? [...(this.#slices.get(slice.schema) ?? [])] : [];
-    const known = others.find((other) => !other.needsLoad && other.get(id as string))?.get(id as string);
-    if (known !== undefined) slice.load([known], false);
-    this.#slices.set(slice.schema, (this.#slices.get(slice.schema) ?? new Set<RowSlice>()).add(slice));
+    this.#loadFromOtherSlices(slice);
+    const slices = this.#slicesBySchema.get(slice.schema) ?? new Set<RowSlice>();
+    slices.add(slice);
+    this.#slicesBySchema.set(slice.schema, slices);
     if (slice.needsLoad) this.refresh();
   }
 
+  /** A query for one id needs no request if a current slice has that row, as when an app opens an item of a list. */
+  #loadFromOtherSlices(slice: RowSlice): void {
+    const { where } = slice.selection;
+    const { id } = where;
+    if (typeof id !== "string" || Object.keys(where).length !== 1) return;
+    const others = [...(this.#slicesBySchema.get(slice.schema) ?? [])];
+    const known = others.find((other) => !other.needsLoad && other.get(id))?.get(id);
+    if (known !== undefined) slice.load([known], false);
+  }
+
   remove(slice: RowSlice): void {
-    const slices = this.#slices.get(slice.schema);
-    if (slices?.delete(slice) !== true || slices.size > 0) return;
-    this.#slices.delete(slice.schema);
+    const slices = this.#slicesBySchema.get(slice.schema);
+    if (slices === undefined || !slices.has(slice)) return;
+    slices.delete(slice);
+    if (slices.size > 0) return;
+    // The next stream no longer asks for the changes of this table.
+    this.#slicesBySchema.delete(slice.schema);
     this.refresh();
   }
 
   /** Returns a row that some slice has. */
   find(schema: TableSchema, id: string): StoredRow | undefined {
-    for (const slice of this.#slices.get(schema) ?? []) {
+    for (const slice of this.#slicesBySchema.get(schema) ?? []) {
       const row = slice.get(id);
       if (row !== undefined) return row;
     }
     return undefined;
   }
 
-  /** Calls back when the slices have all writes that the node has now, before `onStep`. Also calls back after an error. */
+  /** Calls back when the slices have all writes that the node has now, before `onStep`. Also calls back after a lasting error. */
   whenCurrent(callback: () => void): void {
     if (this.#state === "closed") return callback();
     this.#waiters.push(callback);
     this.refresh();
   }
 
-  /** Starts the stream again soon. */
+  /**
+   * Restarts the stream in a microtask, so that all queries of one render share a request. A stream that is `loading` is not
+   * interrupted, or frequent writes could keep a long query from ever loading. Its first step refreshes if there is still a need.
+   */
   refresh(): void {
     if (this.#state !== "idle" && this.#state !== "following") return;
     this.#state = "starting";
@@ -115,166 +148,187 @@ export class Follower {
     this.#state = "closed";
     this.#stream?.abort();
     this.#cancelRetry?.();
-    this.#tell(error, this.#waiters.splice(0));
+    this.#notify(error, this.#waiters.splice(0));
   }
 
   async #run(): Promise<void> {
     if (this.#state === "closed") return;
     this.#cancelRetry?.();
     this.#stream?.abort();
-    if (this.#slices.size === 0) {
+    if (this.#slicesBySchema.size === 0) {
       this.#state = "idle";
-      this.#position = NOWHERE;
-      return this.#tell(undefined, this.#waiters.splice(0));
+      this.#position = NO_POSITION;
+      return this.#notify(undefined, this.#waiters.splice(0));
     }
-    const { signal } = (this.#stream = new AbortController());
+
+    this.#stream = new AbortController();
+    const { signal } = this.#stream;
     this.#state = "loading";
     try {
-      if (this.#options.relations.length > 0 || this.slices.some(({ needsNewNode }) => needsNewNode))
-        await this.#followRelated(signal);
-      else await this.#follow("follow", signal);
+      const needsRelated =
+        this.#options.relations.length > 0 || this.slices.some(({ needsNewNode }) => needsNewNode);
+      if (needsRelated) await this.#followRelatedOrFallBack(signal);
+      else await this.#follow("plain", signal);
     } catch (error) {
-      if (!signal.aborted) this.#noteBreak(LatticeError.from(error));
+      if (!signal.aborted) this.#noteError(LatticeError.from(error));
     }
   }
 
-  async #followRelated(signal: AbortSignal): Promise<void> {
+  async #followRelatedOrFallBack(signal: AbortSignal): Promise<void> {
     try {
-      await this.#follow("followRelated", signal);
+      await this.#follow("related", signal);
     } catch (caught) {
       const error = LatticeError.from(caught);
       if (error.code !== "unimplemented" || signal.aborted) throw error;
+      // An older tab has taken over a stream that was past its first step. A new run meets the refusal while it is `loading`.
       if (this.#state !== "loading") return this.refresh();
+
       this.#refusal ??= error;
+      // The fallback will not keep these slices current, so they must drop their rows.
       for (const slice of this.slices)
         if (slice.needsNewNode && (slice.isLoaded || slice.saved)) slice.reset();
-      await this.#follow("follow", signal, { isRefused: true });
+      await this.#follow("fallback", signal);
     }
   }
 
-  async #follow(
-    method: keyof FollowerOptions["client"],
-    signal: AbortSignal,
-    { isRefused = false } = {},
-  ): Promise<void> {
-    const schemas = new Map([...this.#slices.keys()].map((schema) => [schema.storedName, schema]));
-    const deferred = this.#deferred();
-    const loading = this.#served(isRefused)
-      .filter(
-        (slice) => slice.needsLoad && slice.saved?.position !== this.#position && !deferred.includes(slice),
-      )
-      .slice(0, QUERY_COUNT_MAX);
+  /** Reads one stream. It returns only if it is aborted, or has asked for the next stream. */
+  async #follow(kind: StreamKind, signal: AbortSignal): Promise<void> {
+    const isFallback = kind === "fallback";
+    let postponed = this.#slicesToPostpone();
+    const context = this.#contextOf(this.#servableSlices(isFallback), postponed);
     const request = {
-      tables: [...schemas.keys()],
-      queries: loading.map(({ query }) => query),
+      tables: [...context.schemas.keys()],
+      queries: context.loading.map(({ query }) => query),
       since: fromHex(this.#position) ?? new Uint8Array(0),
-      relations: isRefused ? [] : this.#options.relations,
+      relations: isFallback ? [] : this.#options.relations,
     };
-    let waiterCount = this.#waiters.length;
-    let step: Step = { results: new Map(), changes: [] };
+    const method = kind === "related" ? "followRelated" : "follow";
+    // The first step is only known to have the writes from before the request, so later waiters need another stream.
+    let coveredWaiterCount = this.#waiters.length;
+    let step = emptyStep();
+
     for await (const event of this.#options.client[method](request, { signal })) {
       if (signal.aborted) return;
+      // Too much has changed to report, or the node does not know the position.
       if (event.isGap) return this.#startOver();
-      // The client has repeated the request, whose position and queries are outdated by now.
-      if (event.isFirst && this.#state !== "loading") return this.refresh();
-      if (event.isFirst)
-        step = {
-          results: new Map(loading.map((slice) => [slice, { rows: [], hasMore: false }])),
-          changes: [],
-        };
-      for (const { query, rows, hasMore } of event.results) {
-        const result = step.results.get(loading[query]!)!;
-        for (const row of rows) result.rows.push(this.#rowOf(loading[query]!.schema, row));
-        result.hasMore = hasMore;
+      if (event.isFirst) {
+        // The client repeats a broken request by itself. After the first step, its position and queries are outdated.
+        if (this.#state !== "loading") return this.refresh();
+        step = emptyStep(context.loading);
       }
-      for (const { table, rows, deleted } of event.changes) {
-        for (const row of rows) step.changes.push([table, row.id, this.#rowOf(schemas.get(table)!, row)]);
-        for (const id of deleted) step.changes.push([table, id, undefined]);
-      }
-      if (event.position.length === 0) continue;
-      // Old rows must not show beside new ones.
-      if (deferred.some(isWatched)) return this.#startOver();
-      for (const slice of deferred.splice(0)) slice.reset();
-      if (!isRefused) this.#refusal = undefined;
-      this.#apply(step, schemas);
+      addToStep(step, event, context);
+      const endsStep = event.position.length > 0;
+      if (!endsStep) continue;
+
+      // The old rows of a postponed slice must not show beside new ones. It drops them, unless it has got a watcher meanwhile.
+      if (postponed.some(isWatched)) return this.#startOver();
+      for (const slice of postponed) slice.reset();
+      postponed = [];
+
+      if (!isFallback) this.#refusal = undefined;
+      this.#applyStep(step, context.schemas);
       this.#position = toHex(event.position);
-      this.#endStep(waiterCount);
-      step = { results: new Map(), changes: [] };
-      waiterCount = 0;
+      this.#endStep(coveredWaiterCount);
+      step = emptyStep();
+      coveredWaiterCount = 0;
     }
     throw storeClosed();
   }
 
-  #served(isRefused: boolean = this.#refusal !== undefined): RowSlice[] {
-    return this.slices.filter((slice) => !(isRefused && slice.needsNewNode));
-  }
-
-  /** After a gap, the slices that nobody watches load after the others. */
-  #deferred(): RowSlice[] {
-    const slices = this.#position === NOWHERE ? this.slices : [];
+  /** When all slices must load again, as after a gap, those that nobody watches wait for a later stream. */
+  #slicesToPostpone(): RowSlice[] {
+    if (this.#position !== NO_POSITION) return [];
+    const { slices } = this;
     return slices.some(isWatched) ? slices.filter((slice) => slice.isLoaded && !isWatched(slice)) : [];
   }
 
-  /** An unchanged row stays the same object. */
-  #rowOf(schema: TableSchema, message: rowsV1.Row): StoredRow {
-    const known = this.find(schema, message.id);
-    return known !== undefined && rowsV1.Row.equals(known.message, message)
-      ? known
-      : new StoredRow(schema, message);
+  /** Leaves out the slices that an old node cannot serve. */
+  #servableSlices(isNodeOld: boolean = this.#refusal !== undefined): RowSlice[] {
+    return this.slices.filter((slice) => !(isNodeOld && slice.needsNewNode));
   }
 
-  #apply({ results, changes }: Step, schemas: ReadonlyMap<string, TableSchema>): void {
-    for (const slice of this.#served())
-      if (slice.saved?.position === this.#position && schemas.has(slice.schema.storedName))
-        results.set(slice, slice.saved);
-    for (const [slice, { rows, hasMore }] of results) {
+  #contextOf(slices: readonly RowSlice[], postponed: readonly RowSlice[]): StreamContext {
+    const needsQuery = (slice: RowSlice): boolean =>
+      slice.needsLoad && !this.#continuesFromSaved(slice) && !postponed.includes(slice);
+    return {
+      schemas: new Map([...this.#slicesBySchema.keys()].map((schema) => [schema.storedName, schema])),
+      // The slices beyond the limit of a request load with the next stream.
+      loading: slices.filter(needsQuery).slice(0, QUERY_COUNT_MAX),
+      find: (schema, id) => this.find(schema, id),
+    };
+  }
+
+  /** Rows that were saved at the current position need no query: the changes of the next step make them current. */
+  #continuesFromSaved(slice: RowSlice): boolean {
+    return slice.saved?.position === this.#position;
+  }
+
+  /** `schemas` has the tables whose changes are in the step. Slices of further tables may have been added since the request. */
+  #applyStep({ resultBySlice, changes }: Step, schemas: StreamContext["schemas"]): void {
+    for (const slice of this.#servableSlices())
+      if (this.#continuesFromSaved(slice) && schemas.has(slice.schema.storedName))
+        resultBySlice.set(slice, slice.saved!);
+
+    for (const [slice, { rows, hasMore }] of resultBySlice) {
       slice.load(rows, hasMore);
       for (const row of rows) this.#options.onRow(slice.schema.storedName, row.id, row);
     }
-    for (const [table, id, row] of changes) {
-      for (const slice of this.#slices.get(schemas.get(table)!) ?? []) slice.change(id, row);
+
+    for (const { table, id, row } of changes) {
+      for (const slice of this.#slicesBySchema.get(schemas.get(table)!) ?? []) slice.change(id, row);
       this.#options.onRow(table, id, row);
     }
   }
 
-  #endStep(waiterCount: number): void {
-    // The stream does not show whether a newer tab has taken over between the refusal and the first step.
-    if (this.#state === "loading" && this.#refusal) this.#cancelRetry = later(RETRY_MS, () => this.refresh());
-    if (this.#state === "loading") this.#state = "following";
-    const slices = this.#served();
-    // A slice without its first rows may be showing an own write, which must stay until that slice has it too.
-    const done = slices.every(({ isLoaded }) => isLoaded) ? this.#waiters.splice(0, waiterCount) : [];
-    if (this.#slices.size === 0 || this.#waiters.length > 0 || slices.some(({ needsLoad }) => needsLoad))
-      this.refresh();
-    this.#tell(undefined, done);
+  #endStep(coveredWaiterCount: number): void {
+    if (this.#state === "loading") {
+      // A fallback does not show whether a newer tab has taken over between the refusal and its first step, so ask again.
+      if (this.#refusal) this.#refreshLater();
+      this.#state = "following";
+    }
+
+    const slices = this.#servableSlices();
+    // Waiters take own writes off the rows. A slice without its first rows may be showing such a write, and would lose it.
+    const areAllLoaded = slices.every(({ isLoaded }) => isLoaded);
+    const doneWaiters = areAllLoaded ? this.#waiters.splice(0, coveredWaiterCount) : [];
+
+    // These are the reasons for the calls of `refresh` that did nothing while the stream was `loading`.
+    const isUnused = this.#slicesBySchema.size === 0;
+    if (isUnused || this.#waiters.length > 0 || slices.some(({ needsLoad }) => needsLoad)) this.refresh();
+    this.#notify(undefined, doneWaiters);
   }
 
+  /** Forgets the position, and loads all slices again. They show their old rows meanwhile. */
   #startOver(): void {
-    this.#position = NOWHERE;
+    this.#position = NO_POSITION;
     for (const slice of this.slices) slice.outdate();
+    // The stream has ended, and `refresh` would do nothing in the state `loading`.
     if (this.#state === "loading") this.#state = "following";
     this.refresh();
   }
 
-  /** A store can come back from most errors, such as being rebuilt or archived. */
-  #noteBreak(error: LatticeError): void {
+  /** A store recovers from most errors, such as being rebuilt or archived. So each error except `closed` leads to a retry. */
+  #noteError(error: LatticeError): void {
+    // The next stream is about to begin anyway.
     if (this.#state === "starting") return;
     this.#state = "idle";
-    if (error.code !== "closed") this.#cancelRetry = later(RETRY_MS, () => this.refresh());
-    if (!error.retry) this.#tell(error, this.#waiters.splice(0));
+    if (error.code !== "closed") this.#refreshLater();
+    // Queries do not show a temporary error, and waiters keep waiting.
+    if (!error.retry) this.#notify(error, this.#waiters.splice(0));
   }
 
-  #tell(error: LatticeError | undefined, waiters: readonly (() => void)[]): void {
+  #refreshLater(): void {
+    this.#cancelRetry = later(RETRY_MS, () => this.refresh());
+  }
+
+  #notify(error: LatticeError | undefined, waiters: readonly (() => void)[]): void {
+    // A repeated error stays the same object, so that the snapshots of queries do not change with each retry.
     if (error?.message !== this.#error?.message) this.#error = error;
     for (const waiter of waiters) waiter();
     this.#options.onStep();
   }
-
-  get slices(): RowSlice[] {
-    return [...this.#slices.values()].flatMap((slices) => [...slices]);
-  }
 }
 
-function isWatched({ watcherCount }: RowSlice): boolean {
-  return watcherCount > 0;
+function isWatched(slice: RowSlice): boolean {
+  return slice.isWatched();
 }

@@ -1,158 +1,115 @@
-/** Live values that the node works out, such as totals. Equal calls share one, while it is in use and a little longer. */
-import { LatticeError } from "@lattice/model";
-import { later } from "@lattice/model/internal/later";
+/**
+ * The live values of a team that its node computes: totals, the trash, orphans and activity. Live queries are not among them,
+ * because the app keeps their rows current by itself.
+ *
+ * A component asks for such a value in each render. So equal calls get the same object and share one stream, while the value is in
+ * use and a little longer. A value is *streamed* if the node has a stream for it. It is *refreshed* if the node has only a call,
+ * which is then repeated after each change of the value's tables.
+ */
 import type { RowsClient } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
-import { Listeners, liveOf, type Live, type Snapshot } from "@lattice/store/live";
-import { LINGER_MS, RETRY_MS } from "../limits.ts";
+import { liveOf, type Live } from "@lattice/store/live";
+import { SharedRead, type StreamedRead } from "./shared-read.ts";
 import { storeClosed } from "./store-closed.ts";
 
-interface Read<Value> {
-  /** The same for calls that can share a value. */
-  readonly key: string;
-  readonly empty: Value;
-}
-
-export interface Streamed<Value> extends Read<Value> {
-  /** Shows values until `signal` aborts. It is called again if it returns, and after a pause if it throws. */
-  readonly run: (show: (value: Value) => void, signal: AbortSignal) => Promise<void>;
-}
-
-export interface Refreshed<Value> extends Read<Value> {
+export interface RefreshedRead<Value> extends Omit<StreamedRead<Value>, "run"> {
   /** The stored names of all tables that the value depends on. */
   readonly tables: readonly string[];
-  /** May return `last` if nothing has changed. */
+  /** Fetches the value. It may return `last` if nothing has changed, and watchers are then not notified. */
   readonly load: (options: { readonly signal: AbortSignal; readonly last: Value }) => Promise<Value>;
 }
 
-interface Shared {
-  readonly read: Streamed<unknown>;
+interface Entry {
+  readonly shared: SharedRead<unknown>;
   readonly live: Live<unknown>;
-  readonly listeners: Listeners;
-  snapshot: Snapshot<unknown>;
-  watcherCount: number;
-  /** They wait for the next answer. */
-  readonly waiters: (() => void)[];
-  running?: AbortController;
-  cancelRelease?: () => void;
 }
 
 export class LiveReads {
   readonly #client: Pick<Methods<RowsClient>, "follow">;
   readonly #closed: AbortSignal;
-  readonly #shared = new Map<string, Shared>();
+  readonly #entryByKey = new Map<string, Entry>();
 
   constructor(client: Pick<Methods<RowsClient>, "follow">, closed: AbortSignal) {
     this.#client = client;
     this.#closed = closed;
+    // After the team has closed, a restart ends each stream and gives its value the reason as an error.
     closed.addEventListener("abort", () => this.restart());
   }
 
-  streamed<Value>(read: Streamed<Value>): Live<Value> {
-    return this.#share(read).live as Live<Value>;
+  streamed<Value>(read: StreamedRead<Value>): Live<Value> {
+    return this.#entryOf(read).live as Live<Value>;
   }
 
-  /** Loads the value again after its tables have changed, with one call at a time. */
-  refreshed<Value>({ key, empty, tables, load }: Refreshed<Value>): Live<Value> {
+  refreshed<Value>({ key, empty, tables, load }: RefreshedRead<Value>): Live<Value> {
     let last = empty;
-    const run: Streamed<Value>["run"] = (show, signal) =>
-      new Promise((resolve, reject) => {
-        let loading = Promise.resolve();
-        let isQueued = false;
-        const refresh = async (): Promise<void> => {
-          isQueued = false;
-          if (!signal.aborted) show((last = await load({ signal, last })));
-        };
-        const follow = async (): Promise<void> => {
-          for await (const event of this.#client.follow({ tables: [...tables] }, { signal })) {
-            if (event.isGap) return await loading;
-            if (event.position.length === 0 || isQueued) continue;
-            loading = loading.then(refresh).catch(reject);
-            isQueued = true;
-          }
-          throw storeClosed();
-        };
-        follow().then(resolve, reject);
-      });
-    return this.streamed({ key, empty, run });
-  }
-
-  /** Works all values out again. Each shows its last state meanwhile. */
-  restart(): void {
-    for (const shared of this.#shared.values()) void this.#run(shared);
-  }
-
-  /** Resolves when all values have the writes that the node has now, or an error. It works each out again. */
-  async settled(): Promise<void> {
-    const waits = Array.from(this.#shared.values(), (shared) =>
-      new Promise<void>((resolve) => shared.waiters.push(resolve)).then(this.#watch(shared, () => undefined)),
-    );
-    this.restart();
-    await Promise.all(waits);
-  }
-
-  /** Loading begins here, so a component need not mount first. */
-  #share(read: Streamed<unknown>): Shared {
-    const known = this.#shared.get(read.key);
-    if (known !== undefined) return known;
-    const shared: Shared = {
-      read,
-      live: liveOf({
-        read: () => this.#share(read).snapshot,
-        watch: (onChange) => this.#watch(this.#share(read), onChange),
-      }),
-      listeners: new Listeners(),
-      snapshot: { value: read.empty, isReady: false, error: undefined },
-      watcherCount: 0,
-      waiters: [],
-    };
-    this.#shared.set(read.key, shared);
-    this.#releaseLater(shared);
-    void this.#run(shared);
-    return shared;
-  }
-
-  #watch(shared: Shared, onChange: () => void): () => void {
-    const remove = shared.listeners.add(onChange);
-    let isWatching = true;
-    shared.watcherCount += 1;
-    shared.cancelRelease?.();
-    return () => {
-      remove();
-      if (isWatching && --shared.watcherCount === 0) this.#releaseLater(shared);
-      isWatching = false;
-    };
-  }
-
-  #releaseLater(shared: Shared): void {
-    shared.cancelRelease = later(LINGER_MS, () => {
-      this.#shared.delete(shared.read.key);
-      shared.running?.abort();
+    return this.streamed({
+      key,
+      empty,
+      run: (show, signal) =>
+        this.#reloadAfterChanges(tables, signal, async () => {
+          if (signal.aborted) return;
+          last = await load({ signal, last });
+          show(last);
+        }),
     });
   }
 
-  async #run(shared: Shared): Promise<void> {
-    shared.running?.abort();
-    const { signal } = (shared.running = new AbortController());
-    const again = (): void => void (signal.aborted || this.#run(shared));
-    const tell = (next: Snapshot<unknown>): void => {
-      if (signal.aborted) return;
-      for (const waiter of shared.waiters.splice(0)) waiter();
-      const { value, isReady, error } = shared.snapshot;
-      const isSame =
-        next.value === value && next.isReady === isReady && next.error?.message === error?.message;
-      if (isSame) return;
-      shared.snapshot = next;
-      shared.listeners.notify();
-    };
-    try {
-      this.#closed.throwIfAborted();
-      await shared.read.run((value) => tell({ value, isReady: true, error: undefined }), signal);
-      again();
-    } catch (thrown) {
-      const error = LatticeError.from(thrown);
-      if (!error.retry) tell({ ...shared.snapshot, error });
-      if (error.code !== "closed" && !signal.aborted) later(RETRY_MS, again);
-    }
+  /** Has the node compute all values again. Each shows its last state meanwhile. */
+  restart(): void {
+    for (const { shared } of this.#entryByKey.values()) shared.restart();
+  }
+
+  /** Resolves when each value includes the writes that the node has now, or has an error. It restarts all values. */
+  async settled(): Promise<void> {
+    const answers = Array.from(this.#entryByKey.values(), ({ shared }) => shared.nextAnswer());
+    this.restart();
+    await Promise.all(answers);
+  }
+
+  /** Returns the entry for the key of `read`, and starts a new one if there is none. */
+  #entryOf(read: StreamedRead<unknown>): Entry {
+    const known = this.#entryByKey.get(read.key);
+    if (known !== undefined) return known;
+
+    const shared = new SharedRead(read, this.#closed, () => this.#entryByKey.delete(read.key));
+    // An app may keep `live` beyond the release of `shared`. So each use looks the entry up again, which may start a new one.
+    const live = liveOf({
+      read: () => this.#entryOf(read).shared.snapshot,
+      watch: (onChange) => this.#entryOf(read).shared.watch(onChange),
+    });
+    const entry = { shared, live };
+    this.#entryByKey.set(read.key, entry);
+    shared.start();
+    return entry;
+  }
+
+  /**
+   * Calls `reload` at the start, and after each change of the tables. At most one call runs and one waits, which then covers all
+   * changes until it begins. Resolves if the node ends the stream with a gap, and rejects if the stream or a call fails.
+   */
+  #reloadAfterChanges(
+    tables: readonly string[],
+    signal: AbortSignal,
+    reload: () => Promise<void>,
+  ): Promise<void> {
+    return new Promise((resolve, reject) => {
+      let lastReload = Promise.resolve();
+      let isReloadWaiting = false;
+      const beginReload = (): Promise<void> => {
+        isReloadWaiting = false;
+        return reload();
+      };
+      const follow = async (): Promise<void> => {
+        for await (const event of this.#client.follow({ tables: [...tables] }, { signal })) {
+          if (event.isGap) return await lastReload;
+          // Only the last event of a step has a position. The first step comes even if nothing has changed.
+          if (event.position.length === 0 || isReloadWaiting) continue;
+          lastReload = lastReload.then(beginReload).catch(reject);
+          isReloadWaiting = true;
+        }
+        throw storeClosed();
+      };
+      follow().then(resolve, reject);
+    });
   }
 }

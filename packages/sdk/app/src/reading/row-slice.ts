@@ -1,8 +1,13 @@
 /**
- * The first rows of a query, kept current from the changes of their table.
+ * The first rows of one query, in the app's memory. The team's `Follower` loads them, and passes on each change of their table.
  *
- * A slice has exactly the matching rows up to its *edge*, the last row that the node sent. So it can place any changed row
- * without asking the node. Only when too few rows are left does it need to be loaded again.
+ * A slice has exactly the matching rows up to its *edge*, which is the last row that the node sent. So it can place any changed row
+ * without asking the node. It loads some rows beyond the query's limit, and must load again only when too few are left.
+ *
+ *     empty ── load ──► current ── outdate, grow ──► outdated ── load ──► current
+ *
+ * `reset` leads back to `empty`. An `empty` slice may have saved rows as a preview, but ignores changes. An `outdated` slice still
+ * has its rows and takes changes, while it waits for a load.
  */
 import { compareRows, matches, type rowsV1 } from "@lattice/rows/client";
 import { SPARE_ROW_COUNT } from "../limits.ts";
@@ -12,33 +17,41 @@ import { filterOf, needsNewNode, withDevices, type Selection } from "./selection
 import type { StoredRow } from "./stored-row.ts";
 
 /** The largest limit that a request can carry. */
-const COUNT_MAX = 2 ** 32 - 1;
+const REQUEST_LIMIT_MAX = 2 ** 32 - 1;
+/** How a request asks for all rows. */
+const NO_LIMIT = 0;
 
 /** The rows that a slice had when a page was last open. */
 export interface SavedSlice {
   readonly rows: StoredRow[];
   readonly hasMore: boolean;
-  /** Where the store had exactly these rows, in hex. Undefined if they may only be shown. */
+  /** The position at which the store had exactly these rows, in hex. If it is undefined, they can be shown but not continued. */
   readonly position: string | undefined;
 }
 
 export class RowSlice {
   readonly schema: TableSchema;
+  /** Whether anybody waits for the rows or shows them. After a gap in the stream, such slices load first. */
+  readonly isWatched: () => boolean;
+  /** The selection as the app gave it, with people as authors. */
   readonly #asked: Selection;
+  /** The selection for the node, with the devices of those people. */
   #selection: Selection;
   #rows: StoredRow[] = [];
   #byId = new Map<string, StoredRow>();
   /** Undefined if the slice has all matching rows. */
   #edge: StoredRow | undefined;
+  /** How many rows the next load asks for. */
   #wantedCount: number;
   #state: "empty" | "outdated" | "current" = "empty";
   #saved: SavedSlice | undefined;
   #version = 0;
-  watcherCount = 0;
 
-  constructor(schema: TableSchema, selection: Selection) {
+  constructor(schema: TableSchema, selection: Selection, isWatched = (): boolean => false) {
     this.schema = schema;
-    this.#asked = this.#selection = selection;
+    this.isWatched = isWatched;
+    this.#asked = selection;
+    this.#selection = selection;
     this.#wantedCount = (selection.limit ?? Infinity) + SPARE_ROW_COUNT;
   }
 
@@ -46,14 +59,14 @@ export class RowSlice {
     return this.#selection;
   }
 
-  /** Looks up the devices of the authors that it names. Returns whether it now selects other rows. */
+  /** Looks up the devices of the people in `$author` conditions. Returns whether the selection has changed, so that a load is due. */
   resolve(people: People): boolean {
     const before = JSON.stringify(this.#selection);
     this.#selection = withDevices(this.#asked, people);
     return JSON.stringify(this.#selection) !== before;
   }
 
-  /** In the order of the query. */
+  /** The rows in the order of the query. */
   get rows(): readonly StoredRow[] {
     return this.#rows;
   }
@@ -76,12 +89,14 @@ export class RowSlice {
     return needsNewNode(this.schema, this.#asked);
   }
 
+  /** Whether the node may have matching rows beyond the edge. */
   get hasMore(): boolean {
     return this.#edge !== undefined;
   }
 
+  /** The query for the next load. */
   get query(): rowsV1.Query {
-    const limit = this.#wantedCount > COUNT_MAX ? 0 : this.#wantedCount;
+    const limit = this.#wantedCount > REQUEST_LIMIT_MAX ? NO_LIMIT : this.#wantedCount;
     return { ...filterOf(this.schema, this.selection), orderBy: [...this.selection.orderBy], limit };
   }
 
@@ -94,13 +109,14 @@ export class RowSlice {
     return this.#saved;
   }
 
-  /** Has only the saved rows, or none, until the next load. */
+  /** Drops the rows. Until the next load, the slice has only the `saved` ones, if any. */
   reset(saved?: SavedSlice): void {
     this.load(saved?.rows ?? [], false);
     this.#saved = saved;
     this.#state = "empty";
   }
 
+  /** Takes over the array, which must be sorted. `hasMore` says whether the limit has left rows out. */
   load(rows: StoredRow[], hasMore: boolean): void {
     this.#saved = undefined;
     this.#version += 1;
@@ -110,30 +126,39 @@ export class RowSlice {
     this.#state = "current";
   }
 
+  /** Asks for a load, and keeps the rows until then. */
   outdate(): void {
     if (this.isLoaded) this.#state = "outdated";
   }
 
-  /** Asks for more rows at the next load. */
+  /** Asks for a load with at least twice as many rows as the slice has. */
   grow(): void {
     this.#wantedCount = Math.max(this.#wantedCount, 2 * this.#rows.length);
     this.outdate();
   }
 
-  /** `row` is undefined if it was deleted. */
+  /** Applies the new state of any row of the table. `row` is undefined if it was deleted. */
   change(id: string, row: StoredRow | undefined): void {
     const old = this.#byId.get(id);
     if (old === row || !this.isLoaded) return;
     if (old !== undefined) this.#rows.splice(this.#rows.indexOf(old), 1);
-    if (row !== undefined && this.place(row, this.#rows)) this.#byId.set(id, row);
-    else if (!this.#byId.delete(id)) return;
+    const isPlaced = row !== undefined && this.place(row, this.#rows);
+    if (!isPlaced && old === undefined) return;
+
+    if (isPlaced) this.#byId.set(id, row);
+    else this.#byId.delete(id);
     this.#version += 1;
+    this.#trim();
+  }
+
+  /** Rows that arrive before the edge would let a slice grow without bound. So at twice the wanted size, the edge moves up. */
+  #trim(): void {
     if (this.#rows.length <= 2 * this.#wantedCount) return;
     for (const dropped of this.#rows.splice(this.#wantedCount)) this.#byId.delete(dropped.id);
     this.#edge = this.#rows.at(-1);
   }
 
-  /** Inserts a row into a sorted list if it belongs in this slice. Returns whether it does. */
+  /** Inserts a row into a sorted list, such as a copy with own writes, if it belongs in this slice. Returns whether it does. */
   place(row: StoredRow, rows: StoredRow[]): boolean {
     if (!this.covers(row)) return false;
     let low = 0;
@@ -147,6 +172,7 @@ export class RowSlice {
     return true;
   }
 
+  /** Whether a row meets the conditions, and does not sort after the edge. */
   covers(row: StoredRow): boolean {
     return matches(this.selection.where, row.read) && !(this.#edge && this.#isAfter(row, this.#edge));
   }

@@ -1,36 +1,52 @@
-/** Turns a stream of whole values into a live value. */
+/**
+ * Turns a stream of whole values into a live value, for the members and the status of a team, an account, presence and JSON stores.
+ *
+ * The stream runs while anybody watches, and for `LINGER_MS` longer. It reports a change a little late. So after an own write, the
+ * owner calls `refresh`, which restarts the stream: the first value of a new stream includes all that has happened before it began.
+ *
+ *     stopped ── watch ──► current ── refresh ──► refreshing ── refresh ──► outdated
+ *                             ▲                     │    ▲                     │
+ *                             └────── a value ──────┘    └─ a value: restart ──┘
+ *
+ * An `outdated` stream is restarted only after its first value, or frequent writes could keep it from ever sending one. Each state
+ * goes back to `stopped` when the value is released.
+ */
 import { LatticeError } from "@lattice/model";
-import { later } from "@lattice/model/internal/later";
+import { RetryingStream } from "@lattice/model/internal/retrying-stream";
+import { Watchers } from "@lattice/model/internal/watchers";
 import { Listeners, type LiveSource, type Snapshot } from "@lattice/store/live";
 import { LINGER_MS, RETRY_MS } from "../limits.ts";
 import { storeClosed } from "./store-closed.ts";
 
 export interface WatchedOptions<Value> {
+  /** The value until the stream has sent one. */
   readonly empty: Value;
+  /** Yields the current value first, and then each new one. */
   readonly stream: (signal: AbortSignal) => AsyncIterable<Value>;
-  /** Its reason becomes the error. */
+  /** Ends the value for good. The reason of the abort becomes the error of the snapshot. */
   readonly closed: AbortSignal;
 }
 
-/** The stream runs while anybody watches, and a little longer. */
 export class Watched<Value> implements LiveSource<Snapshot<Value>> {
   readonly #options: WatchedOptions<Value>;
   readonly #listeners = new Listeners();
+  readonly #watchers = new Watchers({ lingerMs: LINGER_MS, release: () => this.#release() });
+  readonly #stream = new RetryingStream({
+    read: (signal) => this.#read(signal),
+    onError: (error) => this.#noteError(error),
+    retryMs: RETRY_MS,
+  });
+  #state: "stopped" | "current" | "refreshing" | "outdated" = "stopped";
+  /** Whether the snapshot has a value that was passed to `refresh`. The value of an outdated stream must not replace that. */
+  #showsPrediction = false;
   #snapshot: Snapshot<Value>;
-  #watcherCount = 0;
-  #running: AbortController | undefined;
-  #cancelStop: (() => void) | undefined;
-  /** `refreshing`: the stream was started again after `refresh`. `outdated`: there was another `refresh` since. */
-  #age: "current" | "refreshing" | "outdated" = "current";
-  /** The snapshot came from `refresh`, so an outdated value must not replace it. */
-  #isAhead = false;
 
   constructor(options: WatchedOptions<Value>) {
     this.#options = options;
     this.#snapshot = { value: options.empty, isReady: false, error: undefined };
     options.closed.addEventListener("abort", () => {
-      this.#running?.abort();
-      this.#set({ ...this.#snapshot, error: LatticeError.from(options.closed.reason) });
+      this.#stream.stop();
+      this.#publish({ ...this.#snapshot, error: LatticeError.from(options.closed.reason) });
     });
   }
 
@@ -38,73 +54,69 @@ export class Watched<Value> implements LiveSource<Snapshot<Value>> {
     return this.#snapshot;
   }
 
-  /** Whether the value was worked out after the last `refresh`. */
+  /** Whether the value includes all that happened before the last `refresh`. */
   get isCurrent(): boolean {
-    return this.#snapshot.isReady && this.#age === "current";
-  }
-
-  /** A stream reports changes a little late. This gets a value that is known to include all that has happened so far. */
-  refresh(meanwhile?: Value): void {
-    if (this.#running === undefined) return;
-    this.#isAhead ||= meanwhile !== undefined;
-    if (meanwhile !== undefined) this.#set({ ...this.#snapshot, value: meanwhile });
-    if (this.#age === "current") this.#restart();
-    else this.#age = "outdated";
+    return this.#snapshot.isReady && this.#state !== "refreshing" && this.#state !== "outdated";
   }
 
   watch(onChange: () => void): () => void {
-    const remove = this.#listeners.add(onChange);
-    let isWatching = true;
-    this.#watcherCount += 1;
-    this.#cancelStop?.();
-    if (this.#running === undefined) void this.#run((this.#running = new AbortController()).signal);
-    return () => {
-      remove();
-      if (isWatching && --this.#watcherCount === 0) this.#cancelStop = later(LINGER_MS, () => this.#stop());
-      isWatching = false;
-    };
+    const removeListener = this.#listeners.add(onChange);
+    const stop = this.#watchers.add(removeListener);
+    if (this.#state === "stopped") this.#restartAs("current");
+    return stop;
   }
 
-  #restart(): void {
-    this.#age = "refreshing";
-    this.#running?.abort();
-    void this.#run((this.#running = new AbortController()).signal);
-  }
-
-  #stop(): void {
-    this.#age = "current";
-    this.#running?.abort();
-    this.#running = undefined;
-    // The next reader must not take the last value for the current one.
-    if (!this.#options.closed.aborted)
-      this.#set({ value: this.#options.empty, isReady: false, error: undefined });
-  }
-
-  async #run(signal: AbortSignal): Promise<void> {
-    const isOver = (): boolean => signal.aborted || this.#options.closed.aborted;
-    if (isOver()) return;
-    try {
-      for await (const value of this.#options.stream(signal)) {
-        if (isOver()) return;
-        if (this.#age === "outdated") this.#restart();
-        else {
-          this.#age = "current";
-          this.#isAhead = false;
-        }
-        if (!this.#isAhead) this.#set({ value, isReady: true, error: undefined });
-      }
-      throw storeClosed();
-    } catch (caught) {
-      if (isOver()) return;
-      const error = LatticeError.from(caught);
-      if (error.code !== "closed") later(RETRY_MS, () => void this.#run(signal));
-      // The owner of a folder may keep it for good.
-      const isShown = !error.retry || (error.code === "in-use" && !this.#snapshot.isReady);
-      if (isShown && error.message !== this.#snapshot.error?.message) this.#set({ ...this.#snapshot, error });
+  /** Fetches a value that includes all that has happened so far. A `prediction` of that value is shown until it arrives. */
+  refresh(prediction?: Value): void {
+    if (this.#state === "stopped") return;
+    if (prediction !== undefined) {
+      this.#showsPrediction = true;
+      this.#publish({ ...this.#snapshot, value: prediction });
     }
+    if (this.#state === "current") this.#restartAs("refreshing");
+    else this.#state = "outdated";
   }
 
-  #set(snapshot: Snapshot<Value>): void {
+  #restartAs(state: "current" | "refreshing"): void {
+    this.#state = state;
+    if (!this.#options.closed.aborted) this.#stream.restart();
+  }
+
+  #release(): void {
+    this.#state = "stopped";
+    this.#stream.stop();
+    // The next reader must not take the last value for the current one. A closed value keeps its error instead.
+    if (!this.#options.closed.aborted)
+      this.#publish({ value: this.#options.empty, isReady: false, error: undefined });
+  }
+
+  async #read(signal: AbortSignal): Promise<void> {
+    for await (const value of this.#options.stream(signal)) {
+      if (signal.aborted) return;
+      this.#noteValue(value);
+    }
+    throw storeClosed();
+  }
+
+  #noteValue(value: Value): void {
+    if (this.#state === "outdated") {
+      this.#restartAs("refreshing");
+    } else {
+      this.#state = "current";
+      this.#showsPrediction = false;
+    }
+    if (!this.#showsPrediction) this.#publish({ value, isReady: true, error: undefined });
+  }
+
+  /** Watchers see neither a temporary error, nor the same error again after each retry. */
+  #noteError(error: LatticeError): void {
+    // `in-use` counts as temporary. But the program that has the data folder may never give it up, and `ready()` would then hang.
+    const blocksFirstValue = error.code === "in-use" && !this.#snapshot.isReady;
+    if (error.retry && !blocksFirstValue) return;
+    if (error.message !== this.#snapshot.error?.message) this.#publish({ ...this.#snapshot, error });
+  }
+
+  #publish(snapshot: Snapshot<Value>): void {
     this.#snapshot = snapshot;
     this.#listeners.notify();
   }

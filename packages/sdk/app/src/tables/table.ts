@@ -21,7 +21,8 @@ import { invalid, type FieldSchema, type TableSchema } from "../schema/table-sch
 import { isPlainObject } from "../schema/validate.ts";
 import { bareChange, withFields } from "../writing/changes.ts";
 import type { Writer } from "../writing/writer.ts";
-import type { LiveQueries, LiveRows } from "./live-queries.ts";
+import type { LiveQueries } from "./live-queries.ts";
+import type { LiveRows } from "./live-rows.ts";
 import { totalsOf, type TotalsParts } from "./totals.ts";
 
 const { Change_Kind: Kind } = rowsV1;

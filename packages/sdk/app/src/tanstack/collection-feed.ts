@@ -1,7 +1,7 @@
 /** Keeps the rows of some live queries in a collection of TanStack DB. A row stays while any of them has it. */
 import type { SyncConfig } from "@tanstack/db";
 import type { Row } from "../schema/row-types.ts";
-import type { LiveRows } from "../tables/live-queries.ts";
+import type { LiveRows } from "../tables/live-rows.ts";
 
 export type Sync = SyncConfig<{ id: string }, string>;
 type Target = Parameters<Sync["sync"]>[0];
