@@ -15,7 +15,7 @@ import { expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { createRoot, share } from "../../../../test/harness/nodes/steps.ts";
 import { keyOf, SystemScript } from "../../../../test/harness/system-script.ts";
-import { ofInvite } from "../../src/features/membership/joining/credentials.ts";
+import { inviteCredentials } from "../../src/features/membership/joining/credentials.ts";
 import { admissionCuts } from "../../src/features/membership/members/revocations.ts";
 import { ownActor } from "../../src/features/membership/people/actor.ts";
 import { recoveryKeysOf } from "../../src/features/membership/people/boxes.ts";
@@ -217,7 +217,7 @@ it("a newcomer consents only to the person and the role of its invite", async ()
   await using mesh = new Mesh();
   const { ann, root, mal, endOf } = await team(mesh);
   const token = decodeInviteToken((await ann.invite(root, { role: Role.WRITER, expiresInMs: 0 })).token);
-  const { enrol } = ofInvite(token, (await mesh.node("cara")).people.newcomer)({ isAdmin: false });
+  const { enrol } = inviteCredentials(token, (await mesh.node("cara")).people.newcomer)({ isAdmin: false });
   const invite = inviteSigner(token.secret);
   const { signature: consent } = signConsent(invite, root.genesisHash, {
     person: invite.publicKey,

@@ -1,4 +1,12 @@
-/** A link is a ticket to the account with a head of its own, so that nobody takes it for an invite (accounts.md). */
+/**
+ * Converts between the link that adds a device to an account and the invite in it (accounts.md).
+ *
+ * An account is a root store with one person, so a new device joins it with an ordinary invite for a device, a *ticket*. The holder of that
+ * ticket gets into all teams of the account. So its text has a head of its own, and nobody takes it for the invite to one team:
+ *
+ *   ticket  lattice2…
+ *   link    latticeaccount2…
+ */
 import { advice, coded, LatticeError, reason } from "@lattice/model";
 import { tokenBody } from "@lattice/systemstore";
 
@@ -20,6 +28,7 @@ export function ticketOfLink(link: string): string {
   throw new LatticeError("invalid-argument", coded("link-not-for-account", {}, said));
 }
 
+/** For calls that expect the invite or the link of a team. Throws `invalid-argument`. */
 export function assertNoAccountLink(text: string): void {
   if (!isAccountLink(text)) return;
   const said = reason`this link adds a device to somebody's account: if that is yours, ${advice("join-account", "join the account")}`;

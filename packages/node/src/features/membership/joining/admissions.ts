@@ -1,4 +1,9 @@
-/** The members' side of joining: makes invites and links, and answers newcomers (weaver.md §7). Service. */
+/**
+ * The members' side of joining (weaver.md §7). Service.
+ *
+ * It makes the two kinds of tokens: an *invite* admits a newcomer, and a *link* only leads a member, or the holder of a recovery phrase,
+ * back to a store. It also registers the handler that answers requests to join, and reports those joins that somebody should look at.
+ */
 import {
   bytesKey,
   coded,
@@ -11,23 +16,18 @@ import {
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { changesMembers } from "@lattice/kernel/internal";
-import { isForBrowsers, parseBrowserEndpoint, scopeOf, SCOPES, type Transport } from "@lattice/net";
+import type { Transport } from "@lattice/net";
 import { JOIN_PROTOCOL } from "@lattice/sync";
-import { encodeStoreLink } from "@lattice/systemstore";
+import { encodeStoreLink, Role } from "@lattice/systemstore";
 import { bindRetiredPhrases } from "../people/bind-phrases.ts";
 import { answerJoins, type AnswerPorts } from "./answer-joins.ts";
 import { createInvite } from "./create-invite.ts";
 import type { MadeInvite, NewInvite } from "../people/invite-types.ts";
-import { secondUses } from "./invites.ts";
-import { Returners } from "./returners.ts";
+import { secondUses, type SecondUse } from "./invite-uses.ts";
+import { ReadmissionRequests } from "./readmission-requests.ts";
+import { contactsOf, helpersOfInvite } from "./token-contacts.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { Startup } from "../../../stores/startup.ts";
-import type { Named } from "../../../reach/dialler.ts";
-import {
-  INVITE_ADDRESSES_MAX,
-  INVITE_BROWSER_ADDRESSES_MAX,
-  INVITE_RELAYS_MAX,
-} from "../../../reach/limits.ts";
 import type { LastSeen } from "../../../sessions/last-seen.ts";
 import type { NodeFeature } from "../../../feature.ts";
 
@@ -41,52 +41,40 @@ export interface AdmissionsOptions extends AnswerPorts {
 
 export class Admissions implements NodeFeature {
   readonly #options: AdmissionsOptions;
-  readonly #returners: Returners;
+  readonly #readmissionRequests: ReadmissionRequests;
 
   constructor(options: AdmissionsOptions) {
     this.#options = options;
-    this.#returners = new Returners(options.clock);
-    const answer = answerJoins(options, this.#returners);
-    options.transport.handle(
-      JOIN_PROTOCOL,
-      (channel) => void (options.startup.whenRootsOpen()?.then(() => answer(channel)) ?? answer(channel)),
-    );
+    this.#readmissionRequests = new ReadmissionRequests(options.clock);
+
+    const answer = answerJoins(options, this.#readmissionRequests);
+    options.transport.handle(JOIN_PROTOCOL, (channel) => {
+      // A starting node may have left some roots for later. The invite to one of those would be refused as unknown.
+      const opening = options.startup.whenRootsOpen();
+      if (opening === undefined) void answer(channel);
+      else void opening.then(() => answer(channel));
+    });
   }
 
   findings(store: Store): Reason[] {
-    const doubts = secondUses(store).map(({ member, invite }) => {
-      const names = [invite.usedBy as PubKey, member].map((key) =>
-        this.#options.membership.labelOf(store, key),
-      );
-      const text =
-        (invite.uses ?? 1) > 1
-          ? `${names[1]!} has joined with an invite that was used up; check that it belongs here`
-          : `${names.join(" and ")} have joined with the same invite; check that both belong here`;
-      return coded("member-doubtful", { member: names[1]! }, text);
-    });
-    return [...doubts, ...this.#returners.findings(store)];
+    const warnings = secondUses(store).map((use) => this.#warnOfSecondUse(store, use));
+    return [...warnings, ...this.#readmissionRequests.findings(store)];
   }
 
+  /** Writes an invite, and returns its token. */
   async invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
     const { transport, reach, features, random } = this.#options;
-    // A binding is a removal, so a later one would end an invite for a group.
-    if ((invite.uses ?? 1) > 1 && store.parent === undefined && !store.gate.check("automatic-write"))
+    // Any later removal ends an invite for a group. Nodes revoke replaced phrases by themselves, so that is done first.
+    const isForGroup = (invite.uses ?? 1) > 1;
+    if (isForGroup && store.parent === undefined && !store.gate.check("automatic-write"))
       await bindRetiredPhrases(store, random);
+
     return await createInvite(store, invite, {
       ...this.#options,
       contacts: async ({ membersAdmit }) => {
         await features.emit("onInvited", store);
-        const helpers = this.#contacts(store)
-          // Nobody can dial a page, and it would take the place of a node.
-          .filter(({ peer }) => !reach.book.isPage(peer))
-          .map((contact) => ({
-            ...contact,
-            admits: contact.isKeeper === true || store.roster.canGrant(contact.peer, invite.role),
-          }))
-          .filter(
-            ({ admits, peer }, at) =>
-              admits || at < INVITE_RELAYS_MAX || (membersAdmit && store.roster.can(peer, "write")),
-          );
+        const helpers = helpersOfInvite(store, { role: invite.role, membersAdmit }, this.#options);
+        // A port that the router maps gives this node a public address for the token.
         await transport.traversal?.mapPort();
         return { addresses: reach.own.list(), helpers };
       },
@@ -100,71 +88,51 @@ export class Admissions implements NodeFeature {
     const { intention, signature } = root.history.genesis;
     return encodeStoreLink({
       genesis: { body: intention.body, signature },
-      members: [{ peer: root.author, addresses: reach.own.list() }, ...this.#contacts(root)],
+      members: [{ peer: root.author, addresses: reach.own.list() }, ...contactsOf(root, this.#options)],
       heads: headsOf(root),
     });
   }
 
-  /** The keepers, the members that are easiest to reach, then those that were seen last. */
-  #contacts(store: Store): Named[] {
-    const {
-      membership,
-      reach: { book },
-      lastSeen,
-    } = this.#options;
-    const nearness = (address: string): number => SCOPES.indexOf(scopeOf(address));
-    return membership
-      .peersOf(store)
-      .map((peer) => ({
-        peer,
-        isKeeper: membership.isKeeper(store, peer),
-        isPublic: book.contact(peer).proven.some((address) => scopeOf(address) === "public"),
-        seenMs: lastSeen.heardMs(peer),
-      }))
-      .sort(
-        (a, b) =>
-          Number(b.isKeeper) - Number(a.isKeeper) ||
-          Number(b.isPublic) - Number(a.isPublic) ||
-          b.seenMs - a.seenMs,
-      )
-      .map(({ peer, isKeeper }) => {
-        const all = [...book.candidates(peer), ...book.addresses(peer)].sort(
-          (a, b) => nearness(a) - nearness(b),
-        );
-        const best = [...new Set([...book.contact(peer).proven.slice(0, 1), ...all])];
-        const forNodes = best.filter((address) => !isForBrowsers(address)).slice(0, INVITE_ADDRESSES_MAX);
-        return {
-          peer,
-          ...(isKeeper && { isKeeper }),
-          addresses: [...forNodes, ...best.filter(isLasting).slice(0, INVITE_BROWSER_ADDRESSES_MAX)],
-        };
-      });
+  /** The `member` has joined with an invite that had admitted as many as it should. */
+  #warnOfSecondUse(store: Store, { member, invite }: SecondUse): Reason {
+    const { membership } = this.#options;
+    const first = membership.labelOf(store, invite.usedBy as PubKey);
+    const second = membership.labelOf(store, member);
+    const isForGroup = (invite.uses ?? 1) > 1;
+    const text = isForGroup
+      ? `${second} has joined with an invite that was used up; check that it belongs here`
+      : `${first} and ${second} have joined with the same invite; check that both belong here`;
+    return coded("member-doubtful", { member: second }, text);
   }
 }
 
-/** The latest change of the members by each author: first by those with the highest role that have removed somebody, then the newest. */
+interface Head {
+  readonly id: Uint8Array;
+  /** The highest role that its author has had, if the author has ever revoked somebody. */
+  readonly removerRole: Role;
+}
+
+/**
+ * The *heads* of a link: the latest change of the members by each author. A recovery builds on them, so that no member can hide a
+ * removal from it. A link has room for only a few. So authors that have revoked somebody come first, by their role, then the newest.
+ */
 function headsOf({ system, history, author: self }: Store): Uint8Array[] {
-  const latest = new Map<string, { id: Uint8Array; weight: number }>();
-  for (const { id, author, op, void: reason } of system.ops()) {
-    // A write from a clock that is ahead may still get another id.
-    if (
-      !changesMembers(op) ||
-      reason !== "" ||
-      (equalBytes(author, self) && history.unsent.waitMs(idTimestamp(id)) > 0)
-    )
-      continue;
-    const removes =
-      op.op.oneofKind === "revoke" && system.inviteTermOf(op.op.revoke.member as PubKey) === undefined;
-    const weight = removes ? system.highestRole(author) : (latest.get(bytesKey(author))?.weight ?? 0);
-    latest.set(bytesKey(author), { id: id.slice(), weight });
-  }
-  return [...latest.values()]
-    .sort((a, b) => b.weight - a.weight || compareBytes(b.id, a.id))
-    .map(({ id }) => id);
-}
+  const headByAuthor = new Map<string, Head>();
+  for (const { id, author, op, void: voidReason } of system.ops()) {
+    const hasEffect = voidReason === "";
+    if (!changesMembers(op) || !hasEffect) continue;
+    // A write that is dated too far ahead may still be redated, and so get another id.
+    if (equalBytes(author, self) && history.unsent.waitMs(idTimestamp(id)) > 0) continue;
 
-/** An address for pages that does not expire, and is short. */
-function isLasting(address: string): boolean {
-  const carrier = parseBrowserEndpoint(address)?.carrier;
-  return carrier === "webrtc" || carrier === "websocket";
+    // The revocation of an invite only closes it.
+    const isRemoval =
+      op.op.oneofKind === "revoke" && system.inviteTermOf(op.op.revoke.member as PubKey) === undefined;
+    const earlierRole = headByAuthor.get(bytesKey(author))?.removerRole ?? Role.UNSPECIFIED;
+    const removerRole = isRemoval ? system.highestRole(author) : earlierRole;
+    headByAuthor.set(bytesKey(author), { id: id.slice(), removerRole });
+  }
+
+  return [...headByAuthor.values()]
+    .sort((a, b) => b.removerRole - a.removerRole || compareBytes(b.id, a.id))
+    .map(({ id }) => id);
 }

@@ -1,4 +1,9 @@
-/** Serves the channels of newcomers, and tells the node of those that it has admitted. */
+/**
+ * Serves the channels on which newcomers ask to join a store. `grantJoin` decides each request. This file finds the store for it, and
+ * tells the rest of the node when a newcomer is in.
+ *
+ * A keeper runs this too. Only there is `keeping` set, whose hooks limit and pace joins, and add the keeper's own faults to an answer.
+ */
 import { equalBytes, type Clock } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import type { Channel } from "@lattice/net";
@@ -13,7 +18,7 @@ import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { RootClocks } from "../../../stores/clocks/root-clocks.ts";
 import { grantJoin } from "./grant-join.ts";
 import { InviteRateLimiter } from "./invite-rate-limiter.ts";
-import type { Returners } from "./returners.ts";
+import type { ReadmissionRequests } from "./readmission-requests.ts";
 
 export interface AnswerPorts {
   readonly clock: Clock;
@@ -25,7 +30,11 @@ export interface AnswerPorts {
   readonly keeping?: Keeping | undefined;
 }
 
-export function answerJoins(ports: AnswerPorts, returners: Returners): (channel: Channel) => Promise<void> {
+/** Returns the handler for the protocol of joins. It never rejects: the newcomer is told of an error. */
+export function answerJoins(
+  ports: AnswerPorts,
+  readmissionRequests: ReadmissionRequests,
+): (channel: Channel) => Promise<void> {
   const { catalog, clock, clocks, reach, events, features, keeping } = ports;
   const limiter = new InviteRateLimiter(clock);
 
@@ -39,17 +48,22 @@ export function answerJoins(ports: AnswerPorts, returners: Returners): (channel:
         clock,
         limiter,
         peers: () => reach.addressList(store!),
-        onAsksBack: (root, key) => returners.note(root, key),
+        onAsksBack: (root, key) => readmissionRequests.note(root, key),
         assertMayEnrol: (root, key) => keeping?.assertMayEnrol(root, key),
       });
-    const granting = (store && keeping?.paceJoin?.(store, decide)) ?? decide();
-    const grant = await (keeping?.explainJoin?.(request, granting) ?? granting);
-    if ((grant.enrol ?? grant.passkeyBox) !== undefined) return grant;
-    await features.emit("onAdmitted", store!, { peer, level: request.level });
+    const deciding = store && keeping?.paceJoin ? keeping.paceJoin(store, decide) : decide();
+    const grant = await (keeping?.explainJoin?.(request, deciding) ?? deciding);
+
+    // The newcomer is not in yet if it must still sign its enrolment, or if it has only asked for the box of a passkey.
+    if (grant.enrol !== undefined || grant.passkeyBox !== undefined) return grant;
+
+    // `grantJoin` refuses every request for a store that this node lacks.
+    const root = store!;
+    await features.emit("onAdmitted", root, { peer, level: request.level });
     reach.book.learn(peer, addresses, sourceOf(channel));
-    if (timeMs !== undefined) clocks.checkOf(store!)?.note(peer, timeMs - clock.now());
+    if (timeMs !== undefined) clocks.checkOf(root)?.note(peer, timeMs - clock.now());
     const text = `${nodeName || shortForm(peer)} has joined`;
-    events.publish({ kind: "member-joined", text, storeId: store!.id, peer });
+    events.publish({ kind: "member-joined", text, storeId: root.id, peer });
     return grant;
   }
 

@@ -1,6 +1,11 @@
-/** What a node does for its person at the end of a join (people.md §4). */
+/**
+ * The last step of a join, when this node has the store: brings the node and its person in that store into line (people.md §4).
+ *
+ * The node takes the person's name, and the phrase of a recovery, unless it has its own. After an invite, it adds its own recovery phrase
+ * to a person that has none. A phrase *covers* a store if it can bring the person back there.
+ */
 import type { Store } from "@lattice/kernel";
-import { reason, type Clock, type Reason } from "@lattice/model";
+import { reason, type Clock, type PubKey, type Reason } from "@lattice/model";
 import { NODE_NAME_CHARS_MAX } from "../../../limits.ts";
 import { actorOf } from "../people/actor.ts";
 import { admission } from "../people/enrolment.ts";
@@ -11,42 +16,48 @@ import { isKnownPhrase, UPGRADE } from "../people/phrases.ts";
 interface Arrival {
   readonly people: People;
   readonly clock: Clock;
+  /** Set if the join was a recovery. */
   readonly phrase: string | undefined;
   readonly isInvited: boolean;
 }
 
-/**
- * Takes the person's name and the phrase of a recovery, unless this node has its own. An invite for a device brings no phrase, because
- * its maker could then take over every store that this node creates. Returns warnings.
- */
+/** Returns warnings. */
 export async function arriveAsPerson(
   root: Store,
   { people, clock, phrase, isInvited }: Arrival,
 ): Promise<Reason[]> {
   const { system, author } = root;
+  // An invite for a device brings no phrase, because its maker could then take over every store that this node creates.
   if (phrase !== undefined && !people.hasPhrase) await people.usePhrase(keysOfPhrase(phrase).publicKey);
-  if (people.name === "" && system.isPersonNamed(author))
+  const hasName = people.name !== "";
+  if (!hasName && system.isPersonNamed(author))
     await people.useName(system.personName(author).slice(0, NODE_NAME_CHARS_MAX));
   if (phrase !== undefined) await takeRoleOfPhrase(root, { people, clock, phrase });
+
   const { phraseKey } = people.newcomer;
   if (!isInvited || phraseKey === undefined || system.recoveryKeyOf(author) !== undefined) return [];
+  // A phrase that the store has had before may have been removed because it has leaked, so it is not added again.
   if (isKnownPhrase(root, phraseKey))
     return ["the recovery phrase no longer covers this node in this store: make a new one"];
-  return (await people.cover(root))
-    ? []
-    : [reason`the recovery phrase does not cover this store: ${UPGRADE}`];
+  const isCovered = await people.cover(root);
+  return isCovered ? [] : [reason`the recovery phrase does not cover this store: ${UPGRADE}`];
 }
 
-/** The member that has let this node in has chosen its role, and may have lied. */
+/**
+ * The member that has answered a recovery has chosen this node's role, and may have named too low a one. If the recovery key has a
+ * higher role, it admits this node again with that.
+ */
 async function takeRoleOfPhrase(
   root: Store,
   { people, clock, phrase }: Omit<Arrival, "isInvited">,
 ): Promise<void> {
   const { system, roster, author, genesisHash } = root;
-  if (!system.recoveryKeysOf(author).some((key) => roster.changeTo(author, roster.roleOf(key)) === "raise"))
-    return;
+  const hasHigherRole = (key: PubKey): boolean => roster.changeTo(author, roster.roleOf(key)) === "raise";
+  if (!system.recoveryKeysOf(author).some(hasHigherRole)) return;
+
+  // The person may have several recovery keys, and the phrase opens only its own.
   const actor = actorOf(root, phrase, clock);
+  if (!hasHigherRole(actor.key)) return;
   const seat = { genesisHash, person: system.personOf(author), role: roster.roleOf(actor.key) };
-  if (roster.changeTo(author, seat.role) === "raise")
-    await actor.write([admission(people.newcomer.signer, seat, {})]);
+  await actor.write([admission(people.newcomer.signer, seat, {})]);
 }

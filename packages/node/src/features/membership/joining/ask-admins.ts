@@ -1,4 +1,12 @@
-/** Finds a member that admits this node, admins first. Dials all that an invite names, but asks one at a time, so that only one admits. */
+/**
+ * Sends a newcomer's request to join to the members that its token names, until one admits it.
+ *
+ * It dials the inviter first, the other admins and keepers a little later, and last the other members, if the invite lets them
+ * admit. The dials overlap, but only one member is asked at a time, so that only one admits. A recovery and a passkey use this
+ * without an invite: the first member in their link then takes the place of the inviter.
+ *
+ * All keys here come from the same `Contacts` object, so they are compared by identity.
+ */
 import {
   advice,
   coded,
@@ -26,11 +34,12 @@ export interface AskOptions {
   readonly dialler: Dialler;
   readonly clock: Clock;
   readonly nodeName: string;
+  /** If this node is a member already, the invite stays unused. */
   readonly sparesInvite?: boolean | undefined;
+  /** The addresses of this node. */
   readonly addresses: readonly string[];
   readonly signal: AbortSignal | undefined;
-  /** Returns what to show to a member. */
-  readonly credentials: (member: { isAdmin: boolean }) => Credentials;
+  readonly credentials: CredentialsFor;
 }
 
 export type Credentials = Pick<
@@ -38,47 +47,60 @@ export type Credentials = Pick<
   "secret" | "proof" | "recoveryTag" | "phraseTag" | "passkeyClaim" | "heads" | "enrol"
 >;
 
-/** The members to ask. A relay lets a stranger through if it knows the invite. */
+/** Returns what to show to the member that is asked. */
+export type CredentialsFor = (member: { isAdmin: boolean }) => Credentials;
+
+/** The members to ask: the inviter at its `addresses`, and the `helpers`. Each helper can also relay a connection to another. */
 export type Contacts = Pick<
   InviteToken,
   "genesisHash" | "inviter" | "addresses" | "helpers" | "membersAdmit" | "isEncrypted"
 > & {
+  /** Undefined if the contacts come from a link. A relay lets a stranger through only if it knows this invite. */
   readonly inviteId?: Hash;
 };
 
-/** Resolves with the closed channel to the admin, and its answer. */
+type Dials = Map<PubKey, Promise<Channel>>;
+type Failures = ReadonlyMap<PubKey, LatticeError>;
+
+/**
+ * If nobody admits this node and one member has named one of these problems, only that is reported; the first counts most. A member
+ * that knows of a readmission says more than one that does not. So does a keeper that names its own fault.
+ */
+const DECISIVE_PROBLEMS = [
+  "phrase-needed",
+  "awaiting-admin",
+  "keeper-damaged",
+  "keeper-out-of-service",
+  "keeper-restored",
+];
+
+/** Resolves with the answer of the member that has agreed, and with the channel to it, which is closed by then. */
 export async function askAdmins(
-  token: Contacts,
+  contacts: Contacts,
   options: AskOptions,
 ): Promise<{ channel: Channel; grant: JoinGrant }> {
   const over = new AbortController();
   const signal = options.signal === undefined ? over.signal : AbortSignal.any([over.signal, options.signal]);
-  const dials = dialAdmins(token, { ...options, signal });
+  const dials = dialContacts(contacts, { ...options, signal });
   const failures = new Map<PubKey, LatticeError>();
   try {
     while (dials.size > 0) {
-      const [admin, dial] = await Promise.race(
-        [...dials].map((entry) =>
-          entry[1].then(
-            () => entry,
-            () => entry,
-          ),
-        ),
-      );
-      dials.delete(admin);
+      const peer = await firstToSettle(dials);
+      const dial = dials.get(peer)!;
+      dials.delete(peer);
       try {
         const channel = await dial;
-        const credentials = options.credentials({ isAdmin: isAdmin(token, admin) });
-        const request = { ...token, ...options, ...credentials, signal };
-        return { channel, grant: await requestJoin(channel, request) };
+        const credentials = options.credentials({ isAdmin: isAdmin(contacts, peer) });
+        const grant = await requestJoin(channel, { ...contacts, ...options, ...credentials, signal });
+        return { channel, grant };
       } catch (thrown) {
-        const error = explainRefusal(thrown, token.inviteId === undefined ? "phrase" : "invite");
+        const error = explainRefusal(thrown, hasInvite(contacts) ? "invite" : "phrase");
         const failure = LatticeError.from(error);
-        if (signal.aborted || isFinal(failure, { isInviter: admin === token.inviter })) throw error;
-        failures.set(admin, failure);
+        if (signal.aborted || isFinal(failure, { isInviter: peer === contacts.inviter })) throw error;
+        failures.set(peer, failure);
       }
     }
-    throw new LatticeError("unavailable", whyNobodyAdmits(token, failures));
+    throw new LatticeError("unavailable", whyNobodyAdmits(contacts, failures));
   } finally {
     over.abort();
     for (const dial of dials.values())
@@ -90,88 +112,123 @@ export async function askAdmins(
   }
 }
 
+/** Dials the inviter at once, and the others in two later rounds. */
+function dialContacts(
+  contacts: Contacts,
+  { self, dialler, clock, signal }: AskOptions & { signal: AbortSignal },
+): Dials {
+  const helpers = contacts.helpers?.filter(({ peer }) => !equalBytes(peer, self)) ?? [];
+  const admins = helpers.filter(({ admits }) => admits);
+  const others = helpers.filter(({ admits }) => !admits);
+  const relays = [...others, ...admins];
+  const dial = async (member: Named): Promise<Channel> =>
+    await dialler.openInvited(member, JOIN_PROTOCOL, {
+      relays: relays.filter((relay) => relay !== member),
+      ...(contacts.inviteId && { secretHash: contacts.inviteId }),
+      signal,
+    });
+
+  const dials: Dials = new Map();
+  /** Dials these members after the delay, or as soon as all earlier dials have failed. */
+  const dialLater = (members: readonly Named[], delayMs: number): void => {
+    const earlier = [...dials.values()];
+    const headStart = new Promise<void>((resolve) => {
+      const cancel = clock.after(delayMs, resolve);
+      // Each dial keeps its own error. Here it only matters that all have failed.
+      Promise.any(earlier).catch(() => resolve(cancel()));
+      signal.addEventListener("abort", () => resolve(cancel()));
+    });
+    for (const member of members) {
+      const dialling = headStart.then(() => dial(member));
+      dials.set(member.peer, dialling);
+    }
+  };
+
+  // The inviter has given its own addresses, so their host names may lead anywhere, even to this machine.
+  const { inviter, addresses } = contacts;
+  dials.set(inviter, dial({ peer: inviter, addresses, nameScope: "machine" }));
+  // An inviter without an address is most likely a page, which only its keeper can stand in for. It gets no head start.
+  const headStartMs = addresses.length > 0 ? INVITER_HEAD_START_MS : 0;
+  dialLater(admins, headStartMs);
+  dialLater(contacts.membersAdmit === true ? others : [], headStartMs + INVITER_HEAD_START_MS);
+  return dials;
+}
+
+/** Resolves with the peer whose dial succeeds or fails first. */
+function firstToSettle(dials: Dials): Promise<PubKey> {
+  const settled = [...dials].map(([peer, dial]) =>
+    dial.then(
+      () => peer,
+      () => peer,
+    ),
+  );
+  return Promise.race(settled);
+}
+
+function hasInvite({ inviteId }: Contacts): boolean {
+  return inviteId !== undefined;
+}
+
 function isAdmin({ inviter, helpers = [] }: Contacts, peer: PubKey): boolean {
   return peer === inviter || helpers.some((helper) => helper.peer === peer && helper.admits);
 }
 
-/** Another admin may not have received the invite yet, may run release 0.1, or may have a wrong clock. */
+/**
+ * Whether it is useless to ask others after this failure. Any refusal by the inviter is final. Another member may not have received
+ * the invite yet, may run release 0.1, or may have a wrong clock. So it is believed only if it says that the invite is used or withdrawn.
+ */
 function isFinal({ code, details }: LatticeError, { isInviter }: { isInviter: boolean }): boolean {
   return isInviter
     ? code !== "unavailable" && code !== "closed"
     : code === "invite-used" || details["invite"] === "withdrawn";
 }
 
-function dialAdmins(
-  token: Contacts,
-  { self, dialler, clock, signal }: AskOptions & { signal: AbortSignal },
-): Map<PubKey, Promise<Channel>> {
-  const inviter = { peer: token.inviter, addresses: token.addresses, nameScope: "machine" } as const;
-  const helpers = token.helpers?.filter(({ peer }) => !equalBytes(peer, self)) ?? [];
-  const admins = helpers.filter(({ admits }) => admits);
-  const relays = [...helpers.filter(({ admits }) => !admits), ...admins];
-  const dial = async (admin: Named): Promise<Channel> =>
-    await dialler.openInvited(admin, JOIN_PROTOCOL, {
-      relays: relays.filter((relay) => relay !== admin),
-      ...(token.inviteId && { secretHash: token.inviteId }),
-      signal,
-    });
-  const first = dial(inviter);
-  const dials = new Map([[inviter.peer, first]]);
-  const members = token.membersAdmit === true ? helpers.filter(({ admits }) => !admits) : [];
-  // An inviter without an address is most likely a page, which only its keeper can stand in for.
-  const waitCount = Math.sign(token.addresses.length);
-  for (const [round, named] of [admins, members].entries()) {
-    const earlier = [...dials.values()];
-    const headStart = new Promise<void>((resolve) => {
-      const cancel = clock.after((round + waitCount) * INVITER_HEAD_START_MS, resolve);
-      // Each dial keeps its own error. Here it only matters that all have failed.
-      Promise.any(earlier).catch(() => resolve(cancel()));
-      signal.addEventListener("abort", () => resolve(cancel()));
-    });
-    for (const each of named)
-      dials.set(
-        each.peer,
-        headStart.then(() => dial(each)),
-      );
-  }
-  return dials;
-}
-
-function whyNobodyAdmits(token: Contacts, failures: ReadonlyMap<PubKey, LatticeError>): Reason {
-  // A member that knows of a readmission says more than one that does not. So does a keeper that names its own fault.
-  for (const code of [
-    "phrase-needed",
-    "awaiting-admin",
-    "keeper-damaged",
-    "keeper-out-of-service",
-    "keeper-restored",
-  ]) {
-    const said = [...failures.values()].map(reasonOf).find((each) => codeIn(each)?.code === code);
+/** Chooses the most helpful reason among the failures of all contacts. */
+function whyNobodyAdmits(contacts: Contacts, failures: Failures): Reason {
+  const errors = [...failures.values()];
+  for (const code of DECISIVE_PROBLEMS) {
+    const said = errors.map(reasonOf).find((each) => codeIn(each)?.code === code);
     if (said !== undefined) return said;
   }
-  // An invite does not say which of those who admit are keepers. Only an encrypted store can have one.
-  const admitter = token.isEncrypted === true ? "keeper or admin" : "admin";
-  const reasons = [...failures].map(([admin, failure]) => {
+
+  // A browser may forbid every dial, as when a page lacks the permission for the local network.
+  const attempts = errors.flatMap((error) => (error instanceof UnreachableError ? error.attempts : []));
+  const [first] = attempts;
+  if (first !== undefined && attempts.every(({ failure }) => failure === "no-permission"))
+    return coded("cannot-sync", {}, reason`cannot join: ${first.text}. Tried ${first.way as string}`);
+
+  const unknownPhrase = errors.find(({ code }) => code === "invite-invalid");
+  if (unknownPhrase !== undefined && !hasInvite(contacts))
+    return reason`${reasonOf(unknownPhrase)}; if the phrase is new, ${advice("retry", "try again")} when more members are online`;
+
+  return nobodyAvailable(contacts, failures);
+}
+
+/** Lists what each contact has answered, or why it was unreachable. */
+function nobodyAvailable(contacts: Contacts, failures: Failures): Reason {
+  const tried = [...failures].map(([peer, failure]) => {
     const why = failure instanceof UnreachableError ? attemptsText(failure.attempts) : reasonOf(failure);
-    const role = admin === token.inviter ? "inviter " : isAdmin(token, admin) ? `${admitter} ` : "member ";
-    return reason`${token.inviteId === undefined ? "" : role}${shortForm(admin)}: ${why}`;
+    const title = hasInvite(contacts) ? `${titleOf(contacts, peer)} ` : "";
+    return reason`${title}${shortForm(peer)}: ${why}`;
   });
-  const attempts = [...failures.values()].flatMap((each) =>
-    each instanceof UnreachableError ? each.attempts : [],
-  );
-  const [forbidden] = attempts;
-  if (forbidden !== undefined && attempts.every(({ failure }) => failure === "no-permission"))
-    return coded("cannot-sync", {}, reason`cannot join: ${forbidden.text}. Tried ${forbidden.way as string}`);
-  const refusal = [...failures.values()].find(({ code }) => code === "invite-invalid");
-  if (refusal !== undefined && token.inviteId === undefined)
-    return reason`${reasonOf(refusal)}; if the phrase is new, ${advice("retry", "try again")} when more members are online`;
+  const needed = hasInvite(contacts) ? titleOfAdmins(contacts) : "member or keeper in the link";
   const remedy = reason`${advice("retry", "try again")} when one is online; if it is behind a router, forward its port, or ${advice("connect-back", "let it connect to")} the address of this node`;
-  const ifGone =
-    token.inviteId === undefined
-      ? ""
-      : reason`; if it is gone for good, ${advice("ask-invite", "ask for a new invite", "for a new invite")}`;
-  const text = reason`cannot join, because no ${token.inviteId === undefined ? "member or keeper in the link" : admitter} is available: ${remedy}${ifGone}. Tried ${joinReasons(reasons, "; ")}`;
+  const ifGone = hasInvite(contacts)
+    ? reason`; if it is gone for good, ${advice("ask-invite", "ask for a new invite", "for a new invite")}`
+    : "";
+  const text = reason`cannot join, because no ${needed} is available: ${remedy}${ifGone}. Tried ${joinReasons(tried, "; ")}`;
+
   // A refusal says more than silence, except from a member that may not have received the invite yet.
-  const answer = reasons.map(codeIn).find((each) => each && each.data["cause"] !== "unknown-invite");
+  const answer = tried.map(codeIn).find((each) => each && each.data["cause"] !== "unknown-invite");
   return coded(answer?.code ?? "nobody-reachable", answer?.data ?? {}, text);
+}
+
+function titleOf(contacts: Contacts, peer: PubKey): string {
+  if (peer === contacts.inviter) return "inviter";
+  return isAdmin(contacts, peer) ? titleOfAdmins(contacts) : "member";
+}
+
+/** An invite does not say which of those who admit are keepers. Only an encrypted store can have one. */
+function titleOfAdmins({ isEncrypted }: Contacts): string {
+  return isEncrypted === true ? "keeper or admin" : "admin";
 }

@@ -1,12 +1,13 @@
 /**
- * Creates invites (weaver.md §7).
+ * Writes an invite to a root store, and makes the token that its user gives to a newcomer (weaver.md §7, people.md §3).
  *
- * An invite is a random secret. The token carries the secret, and the log only its hash, so every admin can check a token
- * although none can make it again from the log. The admission of the newcomer names the hash and uses the invite up. Two
- * admins that are apart can still both accept one token; `secondUses` finds that afterwards. In a store with people, the secret is
- * the seed of a key instead (people.md §3).
+ * An invite is a random secret, which only the token carries. What the log gets depends on the level of the store:
+ *
+ * - Below level 3, it gets the hash of the secret. Every admin can then check a token, although none can make it again from the log.
+ * - From level 3 on, the secret is the seed of a key, which the inviter admits. The newcomer signs its own admission with that key.
+ * - From level 4 on, that key is a *ticket*, which only admits others, and can do so for a group.
  */
-import { advice, LatticeError, reason, type Clock, type Random } from "@lattice/model";
+import { advice, LatticeError, reason, type Clock, type Hash, type Random } from "@lattice/model";
 import { isForBrowsers, scopeOf, SCOPES } from "@lattice/net";
 import type { Store } from "@lattice/kernel";
 import { cipherOf, assertAdmin } from "@lattice/kernel/internal";
@@ -29,67 +30,108 @@ import { inviteStep } from "../people/key-invites.ts";
 import { oneOf } from "../people/role-words.ts";
 import type { MadeInvite, NewInvite } from "../people/invite-types.ts";
 
-/** Writes an invite to a root store and returns its token. */
-export async function createInvite(
-  store: Store,
-  invite: NewInvite,
-  ports: {
-    clock: Clock;
-    random: Random;
-    contacts: (invite: { membersAdmit: boolean }) => Promise<Pick<InviteToken, "addresses" | "helpers">>;
-  },
-): Promise<MadeInvite> {
+interface InvitePorts {
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Returns this node's addresses, and the other members for the token. It is called when the invite is in the log. */
+  readonly contacts: (invite: {
+    membersAdmit: boolean;
+  }) => Promise<Pick<InviteToken, "addresses" | "helpers">>;
+}
+
+/** An invite that is checked, and has its secret. */
+interface Draft extends NewInvite {
+  readonly secret: Uint8Array;
+  /** The id of the invite in the log. */
+  readonly secretHash: Hash;
+  readonly expiresMs: number;
+  /** Whether the secret is the seed of a key. */
+  readonly isKey: boolean;
+  /** Set only for a ticket. */
+  readonly uses: number | undefined;
+  /** Whether members that are not admins can let the newcomer in. */
+  readonly membersAdmit: boolean;
+}
+
+export async function createInvite(store: Store, invite: NewInvite, ports: InvitePorts): Promise<MadeInvite> {
+  // Any member may add a device to its own person.
   if (invite.isForDevice !== true) assertMayInvite(store, invite.role);
   assertUses(store, invite);
-  const uses = store.system.hasTickets() && { uses: invite.uses ?? 1 };
-  const expiresMs = ports.clock.now() + (invite.expiresInMs || INVITE_DEFAULT_MS);
-  if (!Number.isSafeInteger(invite.expiresInMs) || invite.expiresInMs < 0 || expiresMs > EXPIRES_MS_MAX) {
-    throw new LatticeError(
-      "invalid-argument",
-      "the lifetime of an invite must be a whole number of milliseconds",
-    );
-  }
-  const secret = ports.random.bytes(SECRET_BYTES);
-  const isKey = store.system.hasPeople();
-  const secretHash = inviteId({ secret, isKey });
-  // Release 0.1 would not know the members that writers admit.
-  const membersAdmit = isKey || (store.system.levelNow() > 0 && !store.roster.gives(invite.role, "admin"));
-  const row = {
-    secretHash,
-    role: invite.role,
-    expiresMs: BigInt(expiresMs),
-    ...(membersAdmit && { key: inviteKey(secret) }),
-  };
-  if (isKey)
-    await ownActor(store).write([
-      inviteStep(store, { ...invite, uses: undefined, ...uses, secret, expiresMs }),
-    ]);
-  else await store.submitSystem({ oneofKind: "invite", invite: row });
-  const contacts = await ports.contacts({ membersAdmit });
-  const token = encodeInviteToken({
-    genesisHash: store.genesisHash,
-    inviter: store.author,
-    ...contacts,
-    membersAdmit,
-    isKey,
-    ...uses,
-    ...(isKey && {
-      person: invite.isForDevice === true ? store.system.personOf(store.author) : new Uint8Array(0),
-    }),
-    isEncrypted: cipherOf(store) !== undefined,
-    secret,
-    role: invite.role,
-    expiresMs,
-  });
+  const draft = draftInvite(store, invite, ports);
+  await writeInvite(store, draft);
+
+  const contacts = await ports.contacts({ membersAdmit: draft.membersAdmit });
+  const token = encodeToken(store, draft, contacts);
+
+  // The token is decoded again, because it may have room for only some of the helpers.
+  const { isKey, membersAdmit, secretHash, expiresMs } = draft;
   const helpers = (decodeInviteToken(token).helpers ?? []).map(({ peer, addresses, admits }) => ({
     peer,
     addresses,
     canAdmit: admits || isKey || (membersAdmit && store.roster.can(peer, "write")),
   }));
-  const scopes = [contacts, ...helpers].flatMap(({ addresses }) => addresses.map(scopeOf));
+  const allAddresses = [contacts, ...helpers].flatMap(({ addresses }) => addresses);
+  const scopes = allAddresses.map(scopeOf);
+  // `SCOPES` begins with the widest.
   const scope = SCOPES.find((each) => scopes.includes(each));
-  const isForPages = [contacts, ...helpers].some(({ addresses }) => addresses.some(isForBrowsers));
+  const isForPages = allAddresses.some(isForBrowsers);
   return { token, secretHash, expiresMs, isLocal: scope === "private", isForPages, scope, helpers };
+}
+
+function draftInvite({ system, roster }: Store, invite: NewInvite, { clock, random }: InvitePorts): Draft {
+  const { expiresInMs, role } = invite;
+  // A lifetime of 0 asks for the default.
+  const expiresMs = clock.now() + (expiresInMs || INVITE_DEFAULT_MS);
+  if (!Number.isSafeInteger(expiresInMs) || expiresInMs < 0 || expiresMs > EXPIRES_MS_MAX) {
+    throw new LatticeError(
+      "invalid-argument",
+      "the lifetime of an invite must be a whole number of milliseconds",
+    );
+  }
+
+  const secret = random.bytes(SECRET_BYTES);
+  const isKey = system.hasPeople();
+  const uses = system.hasTickets() ? (invite.uses ?? 1) : undefined;
+  // A store of level 0 may have nodes of release 0.1, which would not know the members that writers admit.
+  const membersAdmit = isKey || (system.levelNow() > 0 && !roster.gives(role, "admin"));
+  return { ...invite, secret, secretHash: inviteId({ secret, isKey }), expiresMs, isKey, uses, membersAdmit };
+}
+
+function writeInvite(store: Store, draft: Draft): Promise<unknown> {
+  if (draft.isKey) return ownActor(store).write([inviteStep(store, draft)]);
+
+  const { secret, secretHash, role, expiresMs, membersAdmit } = draft;
+  // With the public `key`, a writer can check that a newcomer has the secret, without being shown it.
+  const invite = {
+    secretHash,
+    role,
+    expiresMs: BigInt(expiresMs),
+    ...(membersAdmit && { key: inviteKey(secret) }),
+  };
+  return store.submitSystem({ oneofKind: "invite", invite });
+}
+
+function encodeToken(
+  store: Store,
+  { secret, role, expiresMs, isKey, uses, membersAdmit, isForDevice }: Draft,
+  contacts: Pick<InviteToken, "addresses" | "helpers">,
+): string {
+  const { genesisHash, author, system } = store;
+  // An empty person says that the newcomer founds one.
+  const person = isForDevice === true ? system.personOf(author) : new Uint8Array(0);
+  return encodeInviteToken({
+    genesisHash,
+    inviter: author,
+    ...contacts,
+    membersAdmit,
+    isKey,
+    ...(uses !== undefined && { uses }),
+    ...(isKey && { person }),
+    isEncrypted: cipherOf(store) !== undefined,
+    secret,
+    role,
+    expiresMs,
+  });
 }
 
 function assertUses({ system, roster }: Store, { uses = 1, role }: NewInvite): void {
@@ -114,10 +156,14 @@ function assertMayInvite(store: Store, role: Role): void {
   }
   const { gate, roster, author } = store;
   gate.assert("use");
-  const own = roster.roleOf(author);
   assertAdmin(store, "invite");
-  if (roleName(role) === "")
+
+  const isKnownRole = roleName(role) !== "";
+  if (!isKnownRole)
     throw new LatticeError("invalid-argument", "the role must be reader, writer, admin or owner");
   if (!roster.canGrant(author, role))
-    throw new LatticeError("permission-denied", `${oneOf(own)} cannot invite ${oneOf(role)}`);
+    throw new LatticeError(
+      "permission-denied",
+      `${oneOf(roster.roleOf(author))} cannot invite ${oneOf(role)}`,
+    );
 }

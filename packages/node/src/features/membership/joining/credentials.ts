@@ -1,6 +1,12 @@
-/** What a newcomer shows to a member: an invite, or that it has a recovery phrase. */
+/**
+ * What a newcomer shows to a member when it asks to join: that it has an invite, or a recovery phrase (people.md §3, §4).
+ *
+ * In a store with people, the newcomer *enrols*: it signs its own admission, with the key of its invite or with the recovery key
+ * that its phrase opens. The member first sends an *offer*, which names the person, the role and the place in the log. The member
+ * may lie, so each `enrol` here checks the offer. It returns undefined for a forged one.
+ */
+import type { Offered } from "@lattice/kernel";
 import { advice, coded, equalBytes, LatticeError, reason, type Hash, type PubKey } from "@lattice/model";
-import type { sync } from "@lattice/proto";
 import {
   inviteId,
   inviteSigner,
@@ -8,15 +14,17 @@ import {
   proveInvite,
   verifyConsent,
   type InviteToken,
-  type StoreLink,
 } from "@lattice/systemstore";
 import { boxTag } from "../people/boxes.ts";
 import type { Newcomer } from "../people/enrolment.ts";
 import { keysOfPhrase, openBox } from "../people/phrase/phrase.ts";
-import type { AskOptions, Credentials } from "./ask-admins.ts";
-import { enrolByInvite, enrolByRecoveryKey, enrolByTicket } from "./sign-enrolment.ts";
+import type { CredentialsFor } from "./ask-admins.ts";
+import type { Recovering } from "./join-method.ts";
+import { enrolByInvite, enrolByRecoveryKey, enrolByTicket, type Offer } from "./sign-enrolment.ts";
 
 const NOTHING = new Uint8Array(0);
+
+/** Why a recovery refuses a member or a copy that lacks one of the `heads` of its link. */
 export const LACKS_HEADS = coded(
   "member-behind",
   {},
@@ -24,38 +32,53 @@ export const LACKS_HEADS = coded(
 );
 const OUTDATED = "it runs an older Lattice, and must be updated before it can let you in";
 
-/** With the secret, a member could admit anybody. So only admins see it, and only if it is not the seed of a key. */
-export function ofInvite(token: InviteToken, newcomer: Newcomer): AskOptions["credentials"] {
+export function inviteCredentials(token: InviteToken, newcomer: Newcomer): CredentialsFor {
   const { secret, genesisHash } = token;
   const member = newcomer.signer.publicKey;
   return ({ isAdmin }) => {
+    // With the secret, a member could admit anybody. So only admins see it, and only if it is not the seed of a key.
     if (isAdmin && token.isKey !== true) return { secret };
-    const proof = { secretHash: inviteId(token), proof: proveInvite(secret, { genesisHash, member }) };
-    const enrol: Credentials["enrol"] = async (offer) => {
-      const invite = inviteSigner(secret);
-      if (token.uses !== undefined && offer.isTicket !== true)
-        throw new LatticeError("unavailable", coded("member-outdated", {}, OUTDATED));
-      // Every holder of the invite can sign its consent to another person.
-      const { person = offer.person } = token;
-      if (!equalBytes(offer.person, person.length > 0 ? person : invite.publicKey)) return undefined;
-      if (
-        offer.role !== token.role ||
-        !hasConsented(invite.publicKey, { ...offer, genesisHash, kind: KeyKind.INVITE })
-      )
-        return undefined;
-      return (token.uses === undefined ? enrolByInvite : enrolByTicket)(invite, offer, newcomer);
-    };
+
     const { phraseKey } = newcomer;
-    return { secret, proof, enrol, phraseTag: phraseKey && boxTag(phraseKey, genesisHash) };
+    return {
+      secret,
+      // The request carries this proof in place of the secret.
+      proof: { secretHash: inviteId(token), proof: proveInvite(secret, { genesisHash, member }) },
+      enrol: async (offer) => enrolWithInvite(token, offer, newcomer),
+      // By this tag, the member recognizes a former member on a new device.
+      phraseTag: phraseKey && boxTag(phraseKey, genesisHash),
+    };
   };
 }
 
-/** Throws `invalid-argument` if the phrase is mistyped. */
-export function ofPhrase(
-  phrase: string,
-  { genesisHash, heads = [] }: Pick<StoreLink, "heads"> & { readonly genesisHash: Hash },
+function enrolWithInvite(token: InviteToken, offer: Offer, newcomer: Newcomer): Offered[] | undefined {
+  const invite = inviteSigner(token.secret);
+  // A ticket is the kind of invite that stores have from level 4 on.
+  const isTicket = token.uses !== undefined;
+  if (isTicket && offer.isTicket !== true)
+    throw new LatticeError("unavailable", coded("member-outdated", {}, OUTDATED));
+
+  // Every holder of the invite can sign its consent to another person, so the token decides, if it has this field. The field is
+  // empty if the newcomer founds a person, for which the invite's own key then stands.
+  const { person = offer.person, genesisHash, role } = token;
+  const isGenuine =
+    equalBytes(offer.person, person.length > 0 ? person : invite.publicKey) &&
+    offer.role === role &&
+    hasConsented(invite.publicKey, { ...offer, genesisHash, kind: KeyKind.INVITE });
+  if (!isGenuine) return undefined;
+
+  return isTicket ? enrolByTicket(invite, offer, newcomer) : enrolByInvite(invite, offer, newcomer);
+}
+
+/**
+ * The member finds the recovery key by the tag of the phrase, and offers its sealed seed. It never sees the phrase.
+ * Throws `invalid-argument` if the phrase is mistyped.
+ */
+export function phraseCredentials(
+  { phrase, heads }: Recovering,
+  genesisHash: Hash,
   newcomer: Newcomer,
-): AskOptions["credentials"] {
+): CredentialsFor {
   const keys = keysOfPhrase(phrase);
   return () => ({
     secret: NOTHING,
@@ -64,17 +87,20 @@ export function ofPhrase(
     enrol: async (offer) => {
       if (offer.lacksHeads === true) throw new LatticeError("unavailable", LACKS_HEADS);
       const recovery = openBox(keys, offer.sealed, genesisHash);
-      const isTrue =
+      const isGenuine =
         recovery && hasConsented(recovery.publicKey, { ...offer, genesisHash, kind: KeyKind.RECOVERY });
-      return isTrue ? enrolByRecoveryKey(recovery, { ...offer, heads }, newcomer) : undefined;
+      return isGenuine ? enrolByRecoveryKey(recovery, { ...offer, heads }, newcomer) : undefined;
     },
   });
 }
 
-/** The newcomer is about to consent to the person of the offer, so the key that admits it must have done so too. */
+/**
+ * Whether the key that will admit the newcomer has agreed to belong to the person of the offer. The newcomer is about to agree
+ * to that too. Without this check, the member could claim the newcomer as a device of its own.
+ */
 function hasConsented(
   key: PubKey,
-  { genesisHash, person, kind, consent = NOTHING }: sync.Enrol & { genesisHash: Hash; kind: KeyKind },
+  { genesisHash, person, kind, consent = NOTHING }: Offer & { genesisHash: Hash; kind: KeyKind },
 ): boolean {
   return verifyConsent(key, genesisHash, { person, kind, signature: consent });
 }

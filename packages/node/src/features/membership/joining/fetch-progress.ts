@@ -1,10 +1,17 @@
-/** Estimates how far this node has come with fetching stores. The totals are claims of peers, so they are only for display. */
+/**
+ * Estimates how far this node has come with fetching stores, so that an app can show progress during a join or a recovery.
+ *
+ * A pruned store arrives in two steps: the parts of its snapshot, then the writes that follow it. Other stores have only the second step.
+ * The totals are claims of peers, so they are only for display.
+ */
 import type { SessionPorts } from "../../../sessions/session-ports.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
 import type { Pruning } from "../../history/pruning/pruning.ts";
 
 export interface Fetched {
+  /** The writes that this node has so far. */
   readonly writeCount: number;
+  /** Undefined if nothing is known to be missing. `fraction` is the part of that step that is done. */
   readonly step?: { readonly kind: "snapshot" | "writes"; readonly fraction: number };
 }
 
@@ -23,18 +30,23 @@ export class FetchProgress {
     const snapshot = { done: 0, total: 0 };
     const writes = { done: 0, total: 0 };
     let writeCount = 0;
-    for (const { row, store } of top ? catalog.subtree(top) : catalog.entries()) {
+    const entries = top ? catalog.subtree(top) : catalog.entries();
+    for (const { row, store } of entries) {
       const parts = pruning.progress(row.id);
       snapshot.done += parts?.done ?? 0;
       snapshot.total += parts?.total ?? 0;
       if (store?.isOpen !== true) continue;
+
       const { count } = store.history.local.summary();
+      // The writes that a snapshot covers are never fetched, so they are not part of the second step.
       const coveredCount = store.history.snapshot?.coverage.count ?? 0;
       const announced = connector.sessions(store).map(({ announcedCount }) => announcedCount);
       writeCount += count;
+      // While the state is computed from the log, a write is done only when it is applied.
       writes.done += store.gate.find("rebuilding")?.projectedCount ?? count - coveredCount;
       writes.total += Math.max(count, ...announced) - coveredCount;
     }
+
     if (snapshot.total > 0)
       return { writeCount, step: { kind: "snapshot", fraction: snapshot.done / snapshot.total } };
     if (writes.done >= writes.total) return { writeCount };

@@ -1,4 +1,10 @@
-/** Finds a member that knows this node, among those that a link names. It leaves no store behind if there is none. */
+/**
+ * Finds a member that knows this node, among those that a link names. A *link* has the genesis of a store and the addresses of some
+ * members, and grants nothing. A node follows one after it has lost its disk, or after another device of its person has admitted it.
+ *
+ * All members are asked at once. The question is the first frame of a sync session, which a member accepts only from another member.
+ * So the node needs no copy of the store yet, and leaves none behind if nobody knows it.
+ */
 import {
   advice,
   coded,
@@ -30,37 +36,43 @@ export interface FollowOptions {
   readonly isNew?: boolean | undefined;
 }
 
-/** Throws `permission-denied` or `unavailable`. */
+/** Resolves with the first member that accepts this node. If none does, throws `permission-denied` after a refusal, or else `unavailable`. */
 export async function followLink(
   link: StoreLink & { genesisHash: Hash },
   { self, dialler, clock, signal, isNew }: FollowOptions,
 ): Promise<Named> {
   const members = otherMembers(link, self);
-  const awaited = new Set(members);
+  const stillAsked = new Set(members);
   const refusing = new Set<Named>();
+  // A new device keeps asking a member that has refused it, for as long as another one has not answered. A dial to a dead member
+  // takes long, and the admission may arrive meanwhile.
+  const isRefusalFinal = (): boolean => isNew !== true || [...stillAsked].every((each) => refusing.has(each));
+
   const ask = async (member: Named, over: AbortSignal): Promise<Named> => {
     const relays = members.filter((other) => other !== member);
     for (;;) {
       const channel = await dialler.openInvited(member, SYNC_PROTOCOL, { relays, signal: over });
       const verdict = await probeMembership(channel, link.genesisHash, over);
       if (verdict === "accepted") return member;
-      if (verdict === "refused") refusing.add(member);
-      // A dial to a dead member takes long, and the others can be asked again meanwhile.
-      if (verdict === "refused" && (isNew !== true || [...awaited].every((each) => refusing.has(each))))
-        throw refusal();
-      // Without a refusal, the member is dialling this node at the same time, or prefers a recent session with the old one.
+      if (verdict === "refused") {
+        refusing.add(member);
+        if (isRefusalFinal()) throw refusal();
+      }
+      // A member closes the channel without a verdict if it is dialling this node at the same time, or if it prefers a recent session
+      // with an earlier run of this node. Both pass soon.
       await withTimeout({ clock, timeoutMs: SIMULTANEOUS_MS / 4, signal: over }, (pause) => nextAbort(pause));
     }
   };
+  const giveUp = (member: Named, error: unknown): never => {
+    stillAsked.delete(member);
+    // An earlier refusal says more than the timeout or the failed dial that has ended the retries.
+    throw refusing.has(member) ? refusal() : error;
+  };
+
   try {
     return await withTimeout({ clock, timeoutMs: DIAL_WAIT_MS, signal }, (over) =>
       Promise.any(
-        members.map((member) =>
-          ask(member, over).catch((error: unknown) => {
-            awaited.delete(member);
-            throw refusing.has(member) ? refusal() : error;
-          }),
-        ),
+        members.map((member) => ask(member, over).catch((error: unknown) => giveUp(member, error))),
       ),
     );
   } catch (error) {
@@ -69,8 +81,9 @@ export async function followLink(
   }
 }
 
-/** Throws `failed-precondition` if there is none. */
+/** The members that a link names, except this node. Throws `failed-precondition` if there is none. */
 export function otherMembers(link: Pick<StoreLink, "members">, self: PubKey): [Named, ...Named[]] {
+  // The first member has made the link and given its own addresses, so their host names may lead anywhere, even to this machine.
   const [first, ...others] = link.members
     .map((member, at): Named => (at === 0 ? { ...member, nameScope: "machine" } : member))
     .filter(({ peer }) => !equalBytes(peer, self));
@@ -88,6 +101,7 @@ function whyFailed(error: unknown): Reason {
   return LatticeError.from(error).code === "cancelled" ? "it did not answer" : reasonOf(error);
 }
 
+/** `errors` has one error for each member, in the same order. */
 function nobodyKnows(self: PubKey, members: readonly Named[], errors: readonly unknown[]): LatticeError {
   const tried = joinReasons(
     members.map(({ peer }, at) => reason`${shortForm(peer)}: ${whyFailed(errors[at])}`),

@@ -1,7 +1,8 @@
 /**
- * Joins a store with an invite or a link (weaver.md §7), on the side of the joining node.
+ * Joins a store, on the side of the joining node (weaver.md §7). `Node.join` and accounts call it with an invite, with a link that
+ * leads a member back to its store, or with a link and a recovery phrase. The *contact* is the member or keeper that accepts this node.
  *
- *   asking → admitted → syncing → synced → (returning) → arriving → done
+ *   asking → accepted → syncing → synced → (returning) → arriving → done
  *      └---→ alone ------------------------------------------┘
  *
  * Each state has one function, which returns the next state or throws. No state is saved: the store begins with its genesis
@@ -14,27 +15,33 @@ import {
   assert,
   coded,
   codeIn,
-  durationText,
   equalBytes,
   FUTURE_MS_MAX,
   LatticeError,
   reason,
   reasonOf,
   sha256,
-  type IntentionId,
   type PubKey,
   type Reason,
 } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
-import { decodeInviteToken, decodeStoreLink, type InviteToken, type StoreLink } from "@lattice/systemstore";
-import { assertNoAccountLink } from "./account-link.ts";
+import { faultReason } from "@lattice/sync";
+import type { InviteToken, StoreLink } from "@lattice/systemstore";
+import { seekAcceptance, type Acceptance, type Asker } from "./acceptance.ts";
 import { arriveAsPerson } from "./arrive.ts";
-import { askConsent, type Asker, type Consent } from "./consent.ts";
 import { LACKS_HEADS } from "./credentials.ts";
 import { recoverFromCopy } from "../people/recover-from-copy.ts";
 import type { Retirements } from "../retirements/retirements.ts";
 import type { People } from "../people/people.ts";
-import { whyInviteAdmitsNobody } from "./invites.ts";
+import { whyInviteAdmitsNobody } from "./invite-uses.ts";
+import {
+  asRecovery,
+  isInvite,
+  methodOf,
+  readToken,
+  type JoinChoices,
+  type Recovering,
+} from "./join-method.ts";
 import { FIRST_SYNC_PROGRESS_MS } from "../../../limits.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
@@ -50,35 +57,16 @@ import type { Encryption } from "../../secrecy/encryption/encryption.ts";
 import type { Newcomer } from "../people/enrolment.ts";
 import type { SessionPorts } from "../../../sessions/session-ports.ts";
 import { checkName, type NodeName } from "../../../stores/node-name.ts";
-import { faultReason } from "@lattice/sync";
+
+export type { JoinChoices };
 
 /** A stage of joining a store, with the number of intentions received so far. */
 export interface JoinStep {
   readonly stage: "connecting" | "admitted" | "syncing" | "done";
   readonly entry?: Entry;
   readonly intentionCount: number;
-  /** At the end, such as after a lost disk; one line each. */
+  /** The last step may have warnings, such as after a lost disk. Each is one line. */
   readonly warnings?: readonly Reason[];
-}
-
-export interface JoinChoices {
-  readonly signal?: AbortSignal;
-  /** The name with which a newcomer is admitted. Default: the name of this node. */
-  readonly name?: string | undefined;
-  /** If this node is a member already, the invite is left for somebody else, and does not raise its role. */
-  readonly sparesInvite?: boolean;
-  /** With a link: a recovery phrase, which makes this node a device of its person. */
-  readonly phrase?: string | undefined;
-  /** With an invite: the phrase of this node's person. If the store has readmitted that person, the join becomes a recovery. */
-  readonly ownPhrase?: string | undefined;
-  /** With a phrase: accepts a member that lacks changes which the link knows. */
-  readonly force?: boolean | undefined;
-  /** With a link: another device has admitted this node, so it has no earlier writes to wait for. With an invite, false says that it was a member before. */
-  readonly isNew?: boolean | undefined;
-  /** With a phrase: removes no device to make room. An account does that in all its teams together. */
-  readonly sparesDevices?: boolean | undefined;
-  /** Gets the warning that the keeper may lack writes, which the last step has too. */
-  readonly onLoss?: ((warning: Reason) => void) | undefined;
 }
 
 export interface JoinPorts extends SessionPorts {
@@ -95,79 +83,74 @@ export interface JoinPorts extends SessionPorts {
   readonly encryption: Encryption;
 }
 
-type JoinOptions = JoinPorts &
-  Omit<JoinChoices, "name" | "signal"> & {
-    readonly nodeName: string;
-    readonly signal: AbortSignal | undefined;
-  };
+/** What the caller has given to a join. */
+interface JoinOptions extends JoinPorts, Pick<Asker, "signal" | "sparesInvite"> {
+  readonly tokenText: string;
+  readonly nodeName: string;
+  readonly onLoss: JoinChoices["onLoss"];
+}
 
 /** The facts that stay the same during a join. */
-type Join = JoinOptions & Asker & { readonly text: string };
+type Join = JoinOptions & Asker;
 
 type JoinState =
   | { kind: "asking" }
-  /** No member has answered a recovery, but this node has a copy. */
-  | { kind: "alone"; copy: Copy; phrase: string; error: unknown }
-  /** A member has admitted this node, or knows it already. */
-  | { kind: "admitted"; consent: Consent }
+  /** No member has answered a recovery, but this node has a copy. `error` is thrown if the copy does not help either. */
+  | { kind: "alone"; copy: Copy; recovery: Recovering; error: unknown }
+  /** The contact has admitted this node, or knows it already. */
+  | { kind: "accepted"; acceptance: Acceptance }
   | { kind: "syncing"; copy: Copy; contact: PubKey; takeKeys: TakeKeys }
   | { kind: "synced"; copy: Copy; contact: PubKey; takeKeys: TakeKeys }
-  /** This node has lost writes of its own, or has damaged stores; see `Returns`. */
+  /** This node has lost writes of its own, or has damaged stores. It must not write until those writes are back. */
   | { kind: "returning"; copy: Copy; contact: PubKey }
   /** The node has the store, but not yet the name and the phrase of its person. */
   | { kind: "arriving"; copy: Copy; warnings: Reason[] }
   | { kind: "done"; copy: Copy; warnings: Reason[] };
 
 type In<Kind> = Extract<JoinState, { kind: Kind }>;
-/** See `Encryption.expect`. Undefined for a plain store. */
+/** Takes the keys of an encrypted store for good, once a sync has brought them. Undefined for a plain store. */
 type TakeKeys = (() => Promise<void>) | undefined;
+/** This node's copy of the root store, which is open. */
 type Copy = Entry & { readonly store: Store };
 
-/** See `Node.join`. Throws at once if the name is invalid. */
+/** Yields each stage when it begins. Throws at once if the name is invalid. All else happens while the caller iterates. */
 export function startJoin(
   tokenText: string,
-  { signal, name, sparesInvite, phrase, ownPhrase, force, isNew, sparesDevices, onLoss }: JoinChoices,
+  { signal, name, sparesInvite, onLoss, ...choices }: JoinChoices,
   ports: JoinPorts,
 ): AsyncIterable<JoinStep> {
   if (name !== undefined) checkName(name, "node");
   const nodeName = name ?? ports.name.value;
-  return joinStore(tokenText, {
-    ...ports,
-    nodeName,
-    sparesInvite,
-    phrase,
-    ownPhrase,
-    force,
-    isNew,
-    sparesDevices,
-    onLoss,
-    signal,
-  });
+  return joinStore(choices, { ...ports, tokenText, nodeName, sparesInvite, onLoss, signal });
 }
 
-async function* joinStore(text: string, options: JoinOptions): AsyncIterable<JoinStep> {
-  const join = readJoin(text, options);
+async function* joinStore(choices: JoinChoices, options: JoinOptions): AsyncIterable<JoinStep> {
+  const token = readToken(options.tokenText, choices, options);
+  const join = { ...options, method: methodOf(token, choices), newcomer: newcomerFor(token, options) };
   yield { stage: "connecting", intentionCount: 0 };
   try {
     yield* runJoin(join);
   } catch (error) {
-    if (join.ownPhrase === undefined || codeIn(reasonOf(error))?.code !== "phrase-needed") throw error;
-    yield* runJoin({ ...join, phrase: join.ownPhrase });
+    // A store that has readmitted this node's person takes a new device of that person only with the phrase.
+    const phrase = choices.ownPhrase;
+    if (phrase === undefined || codeIn(reasonOf(error))?.code !== "phrase-needed") throw error;
+    yield* runJoin({ ...join, method: methodOf(token, { ...choices, phrase }) });
   }
 }
 
 async function* runJoin(join: Join): AsyncIterable<JoinStep> {
   let state: JoinState = { kind: "asking" };
+  // A keeper says in its answer if it may lack writes that it has confirmed, as after a restore from a backup.
   const losses: Reason[] = [];
   while (state.kind !== "done") {
-    if (state.kind === "admitted" && state.consent.fault)
-      losses.push(faultReason(state.consent.fault, state.consent.contact));
+    if (state.kind === "accepted" && state.acceptance.fault)
+      losses.push(faultReason(state.acceptance.fault, state.acceptance.contact));
     state = yield* advance(state, join);
   }
-  const { copy } = state;
+
   const warnings = [...losses, ...state.warnings];
   for (const loss of losses) join.onLoss?.(loss);
-  yield { stage: "done", ...progressOf(copy, join), ...(warnings.length > 0 && { warnings }) };
+  yield { stage: "done", ...progressOf(state.copy, join), ...(warnings.length > 0 && { warnings }) };
 }
 
 async function* advance(
@@ -176,44 +159,54 @@ async function* advance(
 ): AsyncGenerator<JoinStep, JoinState> {
   if (state.kind === "asking") return await ask(join);
   if (state.kind === "alone") return await enrolInCopy(state, join);
-  if (state.kind === "admitted") return await createCopy(state, join);
+  if (state.kind === "accepted") return await createCopy(state, join);
   if (state.kind === "syncing") return yield* firstSync(state, join);
   if (state.kind === "synced") return await unlock(state, join);
   if (state.kind === "returning") return await fetchLostWrites(state, join);
   return await arrive(state, join);
 }
 
-/** Members come before a copy, because they would not know a node that has admitted itself. */
-async function ask(join: Join): Promise<In<"admitted" | "alone">> {
+/** A recovery tries the members before its own copy, because they would not know a node that has admitted itself. */
+async function ask(join: Join): Promise<In<"accepted" | "alone">> {
+  const { method, catalog } = join;
   try {
-    return { kind: "admitted", consent: await askConsent(join) };
+    return { kind: "accepted", acceptance: await seekAcceptance(join) };
   } catch (error) {
-    if ("secret" in join.token) throw error;
-    const entry = join.catalog.byGenesis(join.token.genesisHash);
+    if (method.kind !== "recovery") throw error;
+    const entry = catalog.byGenesis(method.token.genesisHash);
+    // The second code says that the link names nobody but this node.
     const isAlone = ["unavailable", "failed-precondition"].includes(LatticeError.from(error).code);
-    if (join.phrase === undefined || entry?.store === undefined || !isAlone) throw error;
-    return { kind: "alone", copy: { ...entry, store: entry.store }, phrase: join.phrase, error };
+    if (entry?.store === undefined || !isAlone) throw error;
+    return { kind: "alone", copy: { ...entry, store: entry.store }, recovery: method, error };
   }
 }
 
-async function enrolInCopy({ copy, phrase, error }: In<"alone">, join: Join): Promise<In<"arriving">> {
-  assert(!("secret" in join.token), "a recovery has a link");
-  if (!join.heads.every((id) => copy.store.history.has(id))) {
+async function enrolInCopy({ copy, recovery, error }: In<"alone">, join: Join): Promise<In<"arriving">> {
+  const { store } = copy;
+  if (!hasHeads(store, recovery)) {
     const text = reason`no member has let this node in, and its own copy does not help: ${LACKS_HEADS}`;
     throw new LatticeError("unavailable", text, { cause: error });
   }
-  if (!(await recoverFromCopy(copy.store, phrase, { ...join.newcomer, clock: join.clock }))) throw error;
-  await expectKeys(copy.store, join)?.();
+
+  const isRecovered = await recoverFromCopy(store, recovery.phrase, { ...join.newcomer, clock: join.clock });
+  if (!isRecovered) throw error;
+
+  const takeKeys = expectKeys(store, join);
+  await takeKeys?.();
   const warning = reason`no member has answered, so this node has enrolled in its own copy; the others hear of that when it reaches one: if it knows no address, ${advice("make-link", "make a link")} on a member, and recover again with it`;
   return { kind: "arriving", copy, warnings: [warning] };
 }
 
-async function createCopy({ consent }: In<"admitted">, join: Join): Promise<In<"syncing">> {
-  const { genesis, contact, inviterAheadMs } = consent;
-  assert(equalBytes(sha256(genesis.body), join.token.genesisHash), "a consent has a verified genesis");
-  await join.rebuilds.restore(join.token.genesisHash, genesis, contact);
-  await join.encryption.keepers.follow(join.token);
-  const copy = await begin(consent, join);
+async function createCopy({ acceptance }: In<"accepted">, join: Join): Promise<In<"syncing">> {
+  const { genesis, contact, inviterAheadMs } = acceptance;
+  const { token } = join.method;
+  assert(equalBytes(sha256(genesis.body), token.genesisHash), "an acceptance has a verified genesis");
+
+  // These two matter only if this node has the store already: it may be damaged, or its keepers may have changed.
+  await join.rebuilds.restore(token.genesisHash, genesis, contact);
+  await join.encryption.keepers.follow(token);
+
+  const copy = await openCopy(acceptance, join);
   if (inviterAheadMs !== undefined) join.clocks.checkOf(copy.store)?.note(contact, inviterAheadMs);
   return { kind: "syncing", copy, contact, takeKeys: expectKeys(copy.store, join) };
 }
@@ -221,16 +214,18 @@ async function createCopy({ consent }: In<"admitted">, join: Join): Promise<In<"
 async function* firstSync(state: In<"syncing">, join: Join): AsyncGenerator<JoinStep, In<"synced">> {
   const { copy, contact, takeKeys } = state;
   const { store } = copy;
-  if ("secret" in join.token || join.phrase !== undefined)
-    yield { stage: "admitted", entry: copy, intentionCount: 1 };
+  // A link alone admits nobody.
+  if (join.method.kind !== "link") yield { stage: "admitted", entry: copy, intentionCount: 1 };
+
   join.connector.retryNow(store);
   // A removed keeper still serves a recovery, and the session ends as soon as the log shows that removal.
-  const isOver = (): boolean => store.isOpen && join.encryption.keepers.isFormer(store, contact);
+  const isFormerKeeper = (): boolean => store.isOpen && join.encryption.keepers.isFormer(store, contact);
   const syncing = syncWithPeer(store, contact, join).then((outcome) =>
-    outcome.kind === "synced" || isOver() ? undefined : outcome.error,
+    outcome.kind === "synced" || isFormerKeeper() ? undefined : outcome.error,
   );
-  // A newcomer's key is at the end of the log, so all writes before it would have to be read twice.
+  // A newcomer's key is at the end of the log. So the state waits for the sync, or it would read all writes twice.
   if (takeKeys && !store.roster.wasAdmitted(join.self)) await store.reproject({ after: syncing });
+
   const error = yield* withProgress(syncing, copy, join);
   if (error === undefined) return { ...state, kind: "synced" };
   const text = reason`joined, but the first sync with ${shortForm(contact)} failed: ${error}; it continues automatically`;
@@ -241,26 +236,23 @@ async function* firstSync(state: In<"syncing">, join: Join): AsyncGenerator<Join
 async function unlock({ copy, contact, takeKeys }: In<"synced">, join: Join): Promise<JoinState> {
   const { store, row } = copy;
   if (takeKeys) assertNotHeldBack(store, join);
-  const isWhole = (): boolean =>
-    store.roster.wasAdmitted(join.self) && join.heads.every((id) => store.history.has(id));
-  if (join.phrase !== undefined && store.isOpen && !isWhole())
-    throw new LatticeError(
-      "unavailable",
-      reason`cannot recover through ${shortForm(contact)}: ${LACKS_HEADS}`,
-    );
+  assertRecoveryIsWhole(store, contact, join);
+
   await takeKeys?.();
   const isReturn = row.isReturning === true || join.catalog.subtree(copy).some(({ isDamaged }) => isDamaged);
   return isReturn ? { kind: "returning", copy, contact } : { kind: "arriving", copy, warnings: [] };
 }
 
-/** Also fetches the child stores, and asks all other members that are reachable. */
+/** Fetches this node's lost writes in the root and its child stores: from the contact, then from all members that are reachable. */
 async function fetchLostWrites({ copy, contact }: In<"returning">, join: Join): Promise<In<"arriving">> {
   const { catalog, membership, rebuilds, returns, signal } = join;
   const { store } = copy;
   await returns.fetchFrom(store, contact, signal);
   await rebuilds.restoreBelow(catalog.entryOf(store) ?? copy);
+
   const fetch = async (peer: PubKey): Promise<void> => {
-    if ((await syncWithPeer(store, peer, join)).kind === "failed") return;
+    const outcome = await syncWithPeer(store, peer, join);
+    if (outcome.kind === "failed") return;
     await Promise.all(catalog.below(store).map((child) => syncWithPeer(child, peer, join)));
     await returns.fetchFrom(store, peer, signal);
   };
@@ -269,71 +261,29 @@ async function fetchLostWrites({ copy, contact }: In<"returning">, join: Join): 
 }
 
 async function arrive({ copy, warnings }: In<"arriving">, join: Join): Promise<In<"done">> {
-  const { people, clock, phrase, token, text } = join;
-  const caveats = await arriveAsPerson(copy.store, { people, clock, phrase, isInvited: "secret" in token });
-  const makesRoom = phrase !== undefined && join.sparesDevices !== true;
-  const retired = makesRoom ? await join.retirements.makeRoom([copy.store], { ...join, phrase }) : [];
-  if (retired.length > 0) await join.encryption.keepers.tell(copy.store);
-  return {
-    kind: "done",
-    copy,
-    warnings: warnings.concat(caveats, retired, whyInviteAdmitsNobody(copy.store, text) ?? []),
-  };
-}
+  const { people, clock, method, signal, tokenText } = join;
+  const { store } = copy;
+  const recovery = asRecovery(method);
+  const isInvited = isInvite(method.token);
+  const caveats = await arriveAsPerson(store, { people, clock, phrase: recovery?.phrase, isInvited });
 
-/** Checks the token before anyone is asked. */
-function readJoin(text: string, options: JoinOptions): Join {
-  assertNoAccountLink(text);
-  const token = decodeStoreLink(text) ?? decodeInviteToken(text);
-  if ("secret" in token) assertCanRedeem(token, options);
-  const heads = "secret" in token || options.force === true ? [] : (token.heads ?? []);
-  return { ...options, text, token, heads: heads as IntentionId[], newcomer: newcomerFor(token, options) };
-}
+  let removedDevices: Reason[] = [];
+  if (recovery?.makesRoom === true)
+    removedDevices = await join.retirements.makeRoom([store], { phrase: recovery.phrase, signal });
+  if (removedDevices.length > 0) await join.encryption.keepers.tell(store);
 
-function assertCanRedeem(
-  { expiresMs, inviter, genesisHash }: InviteToken,
-  { self, clock, phrase, catalog }: JoinOptions,
-): void {
-  if (expiresMs <= clock.now()) {
-    const text = reason`the invite has expired, ${durationText(clock.now() - expiresMs)} ago by this computer's clock: ${advice("ask-invite", "ask for a new one", "for a new one")}, or set the clock`;
-    throw new LatticeError("invite-expired", text);
-  }
-  const { store, row } = catalog.byGenesis(genesisHash) ?? {};
-  if (equalBytes(inviter, self) && (store?.system.isMember(self) !== true || row?.removal !== undefined)) {
-    const text = reason`this node created the invite while it was a member: ${advice("ask-invite", "ask for a new one", "for a new one")}`;
-    throw new LatticeError("failed-precondition", coded("invite-invalid", { cause: "withdrawn" }, text));
-  }
-  if (equalBytes(inviter, self)) {
-    const text = "this node created the invite itself: join from another node";
-    throw new LatticeError("failed-precondition", coded("already-member", {}, text));
-  }
-  if (phrase === undefined) return;
-  const text = reason`a recovery phrase needs a link, and this is an invite: ask any member to ${advice("make-link", "make a link")}`;
-  throw new LatticeError("invalid-argument", coded("link-needed", {}, text));
-}
-
-/** Without its own admission a node has no keys. It gets them by itself when the clock is right. */
-function assertNotHeldBack(root: Store, { clocks, membership, self }: JoinPorts): void {
-  const difference = clocks.checkOf(root)?.difference();
-  if (root.roster.wasAdmitted(self) || difference === undefined || difference.aheadMs > -FUTURE_MS_MAX)
-    return;
-  const text = `cannot finish the join, because ${clockText(difference, (peer) => membership.labelOf(root, peer))}`;
-  throw new LatticeError("failed-precondition", coded("clock-wrong", { aheadMs: difference.aheadMs }, text));
+  const unusedInvite = whyInviteAdmitsNobody(store, tokenText) ?? [];
+  return { kind: "done", copy, warnings: warnings.concat(caveats, removedDevices, unusedInvite) };
 }
 
 /** A keeper must not see names, so a newcomer to an encrypted store names itself when it has the keys. */
 function newcomerFor(token: InviteToken | StoreLink, { people, nodeName: name }: JoinOptions): Newcomer {
-  const { isEncrypted } = "secret" in token ? token : typeOfRow(parseOffered(token.genesis).ops.storeType);
+  const { isEncrypted } = isInvite(token) ? token : typeOfRow(parseOffered(token.genesis).ops.storeType);
   return { ...people.newcomer, name, ...(isEncrypted && { name: "", personName: "" }) };
 }
 
-function expectKeys(root: Store, { encryption, nodeName: name, phrase, token }: Join): TakeKeys {
-  const secret = "secret" in token ? token.secret : undefined;
-  return cipherOf(root) && encryption.expect(root, { name, secret, phrase });
-}
-
-/** Creates the store if necessary. If an earlier attempt has left it without members, the new contact takes over. */
-async function begin({ genesis, contact, wasMember }: Consent, join: Join): Promise<Copy> {
+/** Opens this node's copy of the store, and creates it from the genesis if there is none. */
+async function openCopy({ genesis, contact, wasMember }: Acceptance, join: Join): Promise<Copy> {
   const { stores, catalog, membership, returns } = join;
   const origin = { inviter: contact, ...(wasMember === true && { isReturning: true }) };
   const { store, problem, ...entry } = await stores.begin(genesis, origin);
@@ -342,16 +292,50 @@ async function begin({ genesis, contact, wasMember }: Consent, join: Join): Prom
       "failed-precondition",
       unfinished(reason`joined, but the store is not open: ${problem}`),
     );
+
+  // A node that had left the store is back in it.
   const row = { ...entry.row, leaving: undefined };
   if (entry.row.leaving !== undefined) await stores.putRow(store, row);
-  const isOnlyCreator =
+
+  // An earlier attempt may have left a copy that knows no other member. This node then returns through the new contact.
+  const knowsOnlyItself =
     store.history.local.summary().count === 1 && store.system.admissionOf(store.author) !== undefined;
-  if (wasMember === true && (isOnlyCreator || membership.unprovenContact(store) !== undefined))
+  if (wasMember === true && (knowsOnlyItself || membership.unprovenContact(store) !== undefined))
     await stores.putRow(store, { ...row, ...origin }).finally(() => returns.attach(store));
   return { row, problem, ...catalog.entryOf(store), store };
 }
 
-/** The code of a cause, such as a full disk, says more. */
+/** Prepares an encrypted store for its first sync, so that the keys of the invite open its writes as they come. */
+function expectKeys(root: Store, { encryption, nodeName: name, method }: Join): TakeKeys {
+  const secret = isInvite(method.token) ? method.token.secret : undefined;
+  return cipherOf(root) && encryption.expect(root, { name, secret, phrase: asRecovery(method)?.phrase });
+}
+
+/**
+ * A node holds back writes that are dated far ahead of its clock. If its clock is behind, that includes its own admission, without
+ * which it has no keys. It gets them by itself when the clock is right.
+ */
+function assertNotHeldBack(root: Store, { clocks, membership, self }: JoinPorts): void {
+  const difference = clocks.checkOf(root)?.difference();
+  if (root.roster.wasAdmitted(self) || difference === undefined || difference.aheadMs > -FUTURE_MS_MAX)
+    return;
+  const text = `cannot finish the join, because ${clockText(difference, (peer) => membership.labelOf(root, peer))}`;
+  throw new LatticeError("failed-precondition", coded("clock-wrong", { aheadMs: difference.aheadMs }, text));
+}
+
+/** The admission of a recovered device cites the heads of the link, so it does not count in a log that lacks them. */
+function assertRecoveryIsWhole(root: Store, contact: PubKey, { method, self }: Join): void {
+  const recovery = asRecovery(method);
+  if (recovery === undefined || !root.isOpen) return;
+  if (root.roster.wasAdmitted(self) && hasHeads(root, recovery)) return;
+  throw new LatticeError("unavailable", reason`cannot recover through ${shortForm(contact)}: ${LACKS_HEADS}`);
+}
+
+function hasHeads({ history }: Store, { heads }: Recovering): boolean {
+  return heads.every((id) => history.has(id));
+}
+
+/** Gives a text the code `join-unfinished`, unless it has the code of its cause, such as a full disk, which says more. */
 function unfinished(text: Reason): Reason {
   return codeIn(text) ? text : coded("join-unfinished", {}, text);
 }

@@ -1,21 +1,27 @@
+/**
+ * Reconnects a node that has a store already to its members, at the addresses in a link. That helps if the members have moved, and the
+ * addresses that the node knows no longer work. `Node.findByLink` calls it.
+ */
 import { SYNC_PROTOCOL } from "@lattice/sync";
 import type { StoreLink } from "@lattice/systemstore";
 import type { Dialler, Named } from "../../../reach/dialler.ts";
 import type { Connector } from "../../../sessions/connector.ts";
 
-/** For a node that has the store. It sends no hello, which would replace a session that works. Never rejects. */
+/** Resolves when every member has answered or failed. Never rejects. */
 export async function redialByLink(
   { members }: StoreLink,
   dialler: Dialler,
   connector: Connector,
 ): Promise<void> {
-  // The transport ends a dial when it takes too long, and when it closes.
+  // This signal never aborts. The transport itself ends a dial when it takes too long, and when it closes.
   const { signal } = new AbortController();
   const find = async (member: Named): Promise<void> => {
     const channel = await dialler.openInvited({ ...member, nameScope: "machine" }, SYNC_PROTOCOL, {
       relays: [],
       signal,
     });
+    // The channel only shows that the member is reachable. A hello on it would replace a session that works, so the connector
+    // starts the sessions itself.
     channel.abort();
     connector.redial(member.peer, { hasNewRoute: true });
   };

@@ -1,6 +1,9 @@
 /**
- * The reasons for which a member refuses a join. A refusal travels as a general code and a text, so the newcomer finds its
- * problem and its advice by that text. Released members send these texts too, so they must not change.
+ * The reasons for which a member refuses a join. The member throws a `refusal`, and the newcomer passes what it receives to
+ * `explainRefusal`.
+ *
+ * Only a general error code and a text travel between the two. So the newcomer looks the text up in the same table, to find the
+ * *problem*, which is the code that apps act on, and the advice. Released members send these texts too, so they must not change.
  */
 import {
   advice,
@@ -18,77 +21,119 @@ const INVALID = "invite-invalid";
 const DENIED = "permission-denied";
 const NEW_IDENTITY = "join with a new identity, in an empty data directory";
 
+/** Each text has the form "what is wrong: what to do", or only the first part. */
 const REFUSALS = {
-  withdrawn: [INVALID, INVALID, INVITE_WITHDRAWN],
-  demoted: [DENIED, INVALID, "the inviter is no longer allowed to invite: ask an admin for an invite"],
-  stale: [DENIED, "removed", "this node was removed after the invite was made: ask for a new one"],
-  loneDevice: [
-    DENIED,
-    "removed",
-    "an invite for a group lets no former device back in: ask for one of your own",
-  ],
+  withdrawn: { code: INVALID, problem: INVALID, text: INVITE_WITHDRAWN },
+  demoted: {
+    code: DENIED,
+    problem: INVALID,
+    text: "the inviter is no longer allowed to invite: ask an admin for an invite",
+  },
+  stale: {
+    code: DENIED,
+    problem: "removed",
+    text: "this node was removed after the invite was made: ask for a new one",
+  },
+  loneDevice: {
+    code: DENIED,
+    problem: "removed",
+    text: "an invite for a group lets no former device back in: ask for one of your own",
+  },
   // Only release 0.4 sends this one.
-  group: [
-    DENIED,
-    "awaiting-admin",
-    "an invite for a group lets no former member back in: ask for one of your own",
-  ],
-  removed: [DENIED, "removed", `this node was removed from this store: ${NEW_IDENTITY}`],
-  otherPerson: [DENIED, "already-member", `this node is another member of this store: ${NEW_IDENTITY}`],
-  former: [INVALID, "awaiting-admin", "only an admin can let a former member back in"],
-  formerPhrase: [
-    INVALID,
-    "awaiting-admin",
-    "no present member of this store has this recovery phrase: ask an admin to readmit you",
-  ],
-  returned: [
-    DENIED,
-    "phrase-needed",
-    "you are a member again, but this device is new to the store: give the phrase",
-  ],
-  rank: [INVALID, "admin-needed", "this member cannot admit you: try again when the inviter is online"],
-  reader: [INVALID, "admin-needed", "this member is a reader, and cannot admit you"],
-  enrolment: [INVALID, "join-refused", "the enrolment is invalid"],
-  devices: [DENIED, "too-many-devices", "this person has too many devices: remove one first"],
-  level: [DENIED, "update-needed", "this store needs a newer Lattice: update, then join again"],
-  guesses: [
-    "resource-exhausted",
-    "too-many-attempts",
-    "too many wrong invites from this node: try again in ten minutes",
-  ],
+  group: {
+    code: DENIED,
+    problem: "awaiting-admin",
+    text: "an invite for a group lets no former member back in: ask for one of your own",
+  },
+  removed: {
+    code: DENIED,
+    problem: "removed",
+    text: `this node was removed from this store: ${NEW_IDENTITY}`,
+  },
+  otherPerson: {
+    code: DENIED,
+    problem: "already-member",
+    text: `this node is another member of this store: ${NEW_IDENTITY}`,
+  },
+  former: { code: INVALID, problem: "awaiting-admin", text: "only an admin can let a former member back in" },
+  formerPhrase: {
+    code: INVALID,
+    problem: "awaiting-admin",
+    text: "no present member of this store has this recovery phrase: ask an admin to readmit you",
+  },
+  returned: {
+    code: DENIED,
+    problem: "phrase-needed",
+    text: "you are a member again, but this device is new to the store: give the phrase",
+  },
+  rank: {
+    code: INVALID,
+    problem: "admin-needed",
+    text: "this member cannot admit you: try again when the inviter is online",
+  },
+  reader: { code: INVALID, problem: "admin-needed", text: "this member is a reader, and cannot admit you" },
+  enrolment: { code: INVALID, problem: "join-refused", text: "the enrolment is invalid" },
+  devices: {
+    code: DENIED,
+    problem: "too-many-devices",
+    text: "this person has too many devices: remove one first",
+  },
+  level: {
+    code: DENIED,
+    problem: "update-needed",
+    text: "this store needs a newer Lattice: update, then join again",
+  },
+  guesses: {
+    code: "resource-exhausted",
+    problem: "too-many-attempts",
+    text: "too many wrong invites from this node: try again in ten minutes",
+  },
 } as const;
 
-/** These replace the advice in the text of a refusal. */
-const WAYS_BACK: { readonly [Code in (typeof REFUSALS)[keyof typeof REFUSALS][1]]?: Reason } = {
+type RefusalName = keyof typeof REFUSALS;
+type Problem = (typeof REFUSALS)[RefusalName]["problem"];
+
+/** For these problems, the newcomer shows this advice in place of the second part of the member's text. */
+const BETTER_ADVICE: { readonly [Each in Problem]?: Reason } = {
   "too-many-devices": "remove one on a device that still works",
   "awaiting-admin": reason`${advice("ask-readmission", "ask an admin to readmit you")}, and then repeat this`,
   "phrase-needed": reason`${advice("give-phrase", "give the phrase")}, or recover with it and a link, for which any member can ${advice("make-link", "make one")}`,
 };
 
-export function refusal(name: keyof typeof REFUSALS): LatticeError {
-  const [code, , text] = REFUSALS[name];
+export function refusal(name: RefusalName): LatticeError {
+  const { code, text } = REFUSALS[name];
   return new LatticeError(code, text, { details: { refusal: name } });
 }
 
-/** Adds the problem and the advice to a refusal that a newcomer has received. Other errors stay as they are. */
+/**
+ * Adds the problem and the advice to a refusal that a newcomer has received. Other errors stay as they are. `shown` is what the
+ * newcomer has shown to the member.
+ */
 export function explainRefusal(error: unknown, shown: "invite" | "phrase"): unknown {
   const { code, message: text, details } = LatticeError.from(error);
   const isRefusal = code.startsWith("invite-") || code === DENIED || code === "resource-exhausted";
-  if (!isRefusal || codeIn(reasonOf(error))) return error;
-  const said = { text, advice: adviceOf(text) };
+  const hasProblem = codeIn(reasonOf(error)) !== undefined;
+  if (!isRefusal || hasProblem) return error;
+
+  const said = { text, advice: adviceIn(text) };
+  // These two error codes are specific enough, so they get no problem.
   if (code === "invite-used" || code === "invite-expired") return new LatticeError(code, said, { details });
-  const known = Object.values(REFUSALS).find((each) => each[2] === text)?.[1];
-  if (known !== undefined && WAYS_BACK[known] !== undefined) {
-    return new LatticeError(code, coded(known, {}, reason`${text.split(":")[0]!}: ${WAYS_BACK[known]}`), {
-      details,
-    });
+
+  const known = Object.values(REFUSALS).find((each) => each.text === text)?.problem;
+  if (known !== undefined && BETTER_ADVICE[known] !== undefined) {
+    const whatIsWrong = text.split(":")[0]!;
+    const advised = reason`${whatIsWrong}: ${BETTER_ADVICE[known]}`;
+    return new LatticeError(code, coded(known, {}, advised), { details });
   }
+
   const problem = known ?? (code === INVALID ? INVALID : "join-refused");
-  const data = problem === INVALID ? { cause: known ? "withdrawn" : `unknown-${shown}` } : {};
-  return new LatticeError(code, coded(problem, data, said), { details });
+  // Released apps expect one code for a withdrawn and for an unknown invite, so its data names the cause.
+  const cause = known ? "withdrawn" : `unknown-${shown}`;
+  return new LatticeError(code, coded(problem, problem === INVALID ? { cause } : {}, said), { details });
 }
 
-function adviceOf(refused: string): Advice[] {
+/** Finds the advice in the words of a refusal, such as "ask for a new one", and returns it as data. */
+function adviceIn(refused: string): Advice[] {
   const [text, subject] =
     /ask ((?:an admin )?for (?:a new \w+|an invite|one of your own))$/.exec(refused) ?? [];
   if (text !== undefined) return [{ kind: "ask-invite", text, subject }];

@@ -1,4 +1,11 @@
-/** The ops with which a newcomer enrols: with a ticket, an older invite, or a recovery key (people.md §3, §4). */
+/**
+ * Signs a newcomer's *enrolment*: the intentions that admit it to a store with people (people.md §3, §4, §6). The newcomer signs them
+ * with a key that the store knows already, and the member that it has asked takes them into its log. There are three such keys:
+ *
+ * - A *ticket* is an invite from level 4 on. It only admits others.
+ * - An invite of level 3 becomes the first key of its user's person, and must step down afterwards.
+ * - A recovery key, which a phrase has opened, admits a new device to its person.
+ */
 import type { Offered } from "@lattice/kernel";
 import {
   assert,
@@ -17,71 +24,93 @@ import { admission, naming, recoveryAdmission, type Newcomer, type Seat } from "
 import { signChain, systemStep, type Step } from "../people/key-chain.ts";
 import { newRecoveryKey } from "../people/phrase/phrase.ts";
 
-/** What a member has offered, in the store with this genesis. */
+/**
+ * What a member has offered, in the store with this genesis: the person, the role, and the `end` of the signing key's chain, where
+ * the enrolment goes. An offer without an `end` is refused before it comes here.
+ */
 export type Offer = sync.Enrol & { readonly genesisId: IntentionId };
 
-/** The ticket admits one key. If that is a recovery key, it founds the person and admits the device, so that it outranks it. */
+/** A ticket admits exactly one key: the device, or a new recovery key, which then admits the device and so outranks it. */
 export function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer): Offered[] {
   const { signer: device, name, phraseKey, random } = newcomer;
   const seat = seatOf(offer);
   const end = offer.end!;
   const storeId = storeIdOf(seat.genesisHash);
-  const use = (member: Signer, { op }: Step): Offered[] => {
+  /** The admitted key signs its admission too, so that no other holder of the ticket can change or replay it. */
+  const useTicket = (member: Signer, { op }: Step): Offered[] => {
     const place = { genesisHash: seat.genesisHash, ticket: ticket.publicKey, timestamp: end.timestamp };
     assert(op.oneofKind === "system" && op.system.op.oneofKind === "admit", "a ticket signs only admissions");
     const step = systemStep({ oneofKind: "admit", admit: signUse(member, op.system.op.admit, place) });
     return signChain(ticket, [step], { storeId, end });
   };
-  if (!equalBytes(seat.person, ticket.publicKey)) return use(device, admission(device, seat, { name }));
+
+  if (!foundsPerson(ticket, seat)) return useTicket(device, admission(device, seat, { name }));
+
+  // A new person is named by its first key. Without a phrase, that is the device.
   if (phraseKey === undefined)
-    return use(device, admission(device, { ...seat, person: device.publicKey }, { name }));
+    return useTicket(device, admission(device, { ...seat, person: device.publicKey }, { name }));
+
   const recovery = newRecoveryKey(phraseKey, random);
-  const own = { ...seat, person: recovery.signer.publicKey };
-  const first = use(recovery.signer, recoveryAdmission(recovery, own, phraseKey));
-  const { id } = decodeIntention(first[0]!.body) as Intention;
-  const start = { prev: offer.genesisId, prevSeq: 0, grants: [id], timestamp: end.timestamp + 1n };
-  const steps = [admission(device, own, { name }), ...naming(newcomer.personName)];
-  return [...first, ...signChain(recovery.signer, steps, { storeId, end: start })];
+  const ownSeat = { ...seat, person: recovery.signer.publicKey };
+  const use = useTicket(recovery.signer, recoveryAdmission(recovery, ownSeat, phraseKey));
+
+  // The recovery key begins a chain of its own, right after the use that admits it.
+  const { id: useId } = decodeIntention(use[0]!.body) as Intention;
+  const start = { prev: offer.genesisId, prevSeq: 0, grants: [useId], timestamp: end.timestamp + 1n };
+  const steps = [admission(device, ownSeat, { name }), ...naming(newcomer.personName)];
+  return [...use, ...signChain(recovery.signer, steps, { storeId, end: start })];
 }
 
-/** It begins the invite's chain, so that the closing cuts whatever another holder of the token has written. */
+/** An invite of level 3 admits a recovery key if there is a phrase, then the device. It names a new person, and steps down. */
 export function enrolByInvite(invite: Signer, offer: Offer, newcomer: Newcomer): Offered[] {
-  const { phraseKey, random } = newcomer;
+  const { signer: device, name, phraseKey, random } = newcomer;
   const seat = seatOf(offer);
-  const isNewPerson = equalBytes(seat.person, invite.publicKey);
-  const steps = [
-    admission(newcomer.signer, seat, { name: newcomer.name, secretHash: keyInviteId(invite.publicKey) }),
-  ];
+  const isNewPerson = foundsPerson(invite, seat);
+
+  // The `secretHash` marks the invite as used.
+  const steps = [admission(device, seat, { name, secretHash: keyInviteId(invite.publicKey) })];
   if (isNewPerson && phraseKey !== undefined) {
+    // The recovery key is admitted first, so that it outranks the device.
     const recovery = newRecoveryKey(phraseKey, random);
     steps.unshift(recoveryAdmission(recovery, seat, phraseKey));
   }
   if (isNewPerson) steps.push(...naming(newcomer.personName));
+
   const nonce = random.bytes(NONCE_BYTES);
   const stepDown = { member: invite.publicKey, role: Role.UNSPECIFIED, nonce, signature: new Uint8Array(0) };
   steps.push(systemStep({ oneofKind: "stepDown", stepDown }));
-  const end = { ...offer.end!, prev: offer.genesisId, prevSeq: 0 };
-  return signChain(invite, steps, { storeId: storeIdOf(seat.genesisHash), end });
+
+  // The steps begin the invite's chain, whatever the offer says. The revocation that later closes the invite keeps one chain, so it
+  // then cuts all that another holder of the token has written.
+  const start = { ...offer.end!, prev: offer.genesisId, prevSeq: 0 };
+  return signChain(invite, steps, { storeId: storeIdOf(seat.genesisHash), end: start });
 }
 
-/** It cites the `heads`, so the device is a member only in a log that has them. */
+/**
+ * `heads` are the latest changes of the members that the newcomer's link knows. The admission cites them, so the device is a member
+ * only in a log that has them.
+ */
 export function enrolByRecoveryKey(
   recovery: Signer,
   offer: Offer & { readonly heads: readonly Uint8Array[] },
-  { signer, name }: Newcomer,
+  { signer: device, name }: Newcomer,
 ): Offered[] {
   const seat = seatOf(offer);
-  const { after, heads } = offer;
   const end = offer.end!;
-  const step = {
-    ...admission(signer, seat, { name, ...(after.length > 0 && { after }) }),
-    cites: heads as IntentionId[],
-  };
-  const timestamp = step.cites.reduce(
-    (most, id) => (idTimestamp(id) < most ? most : idTimestamp(id) + 1n),
-    end.timestamp,
-  );
+  const cites = offer.heads as IntentionId[];
+  // If the device was a member before, `after` names the revocations that this admission lifts.
+  const { after } = offer;
+  const step = { ...admission(device, seat, { name, ...(after.length > 0 && { after }) }), cites };
+
+  // An intention must be dated after all that it cites.
+  let { timestamp } = end;
+  for (const id of cites) if (idTimestamp(id) >= timestamp) timestamp = idTimestamp(id) + 1n;
   return signChain(recovery, [step], { storeId: storeIdOf(seat.genesisHash), end: { ...end, timestamp } });
+}
+
+/** An invite for a new person has its own key as the person. An invite for a device has the person of its maker. */
+function foundsPerson(invite: Signer, { person }: Seat): boolean {
+  return equalBytes(person, invite.publicKey);
 }
 
 function seatOf({ genesisId, person, role }: Offer): Seat {

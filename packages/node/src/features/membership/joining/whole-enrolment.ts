@@ -1,6 +1,9 @@
 /**
- * Checks an enrolment before a member takes it (people.md §3). A part of one would leave the invite open, with a key in it that
- * somebody else has chosen.
+ * Checks an *enrolment* before a member takes it into its log (people.md §3, §6). An enrolment is the few intentions with which a
+ * newcomer admits itself, signed with the key of its invite or with a recovery key.
+ *
+ * The newcomer is not trusted, and a part of an enrolment would leave the invite open, with a key in it that somebody else has
+ * chosen. So the log must be able to take all steps at once, each step must be valid, and together they must have the expected shape.
  */
 import { decodeOps, type Store } from "@lattice/kernel";
 import {
@@ -25,14 +28,16 @@ import {
   Role,
   verifyConsent,
   verifyUse,
+  type SystemState,
 } from "@lattice/systemstore";
 import { ENROLMENT_STEP_BYTES_MAX, ENROLMENT_STEPS_MAX } from "../../../limits.ts";
 
 export interface Enrolling {
-  /** The invite or the recovery key, and its person. */
+  /** The invite or the recovery key that signs the enrolment. */
   readonly key: PubKey;
+  /** The person of that key. An invite that founds a new person is its own. */
   readonly person: Uint8Array;
-  /** The newcomer. */
+  /** The newcomer's device. */
   readonly peer: PubKey;
   readonly nowMs: number;
 }
@@ -42,14 +47,24 @@ interface Step {
   readonly op: weaver.SystemOp["op"];
 }
 
-/** One letter for each step: a recovery key, the device, a name, a step down. A capital is the use of a ticket. */
+/**
+ * The steps that each kind of key may sign, with one letter for each step:
+ *
+ *   r  admits a new recovery key     n  sets a name
+ *   d  admits the newcomer's device  s  the invite steps down
+ *
+ * A capital is the *use* of a ticket: an admission that the admitted key has signed too. A ticket is an invite from level 4 on.
+ */
 const SHAPES = {
   ticket: /^(D|Rdn?)$/,
   deviceTicket: /^D$/,
-  invite: /^r?dn?s$/,
-  deviceInvite: /^ds$/,
+  level3Invite: /^r?dn?s$/,
+  level3DeviceInvite: /^ds$/,
   recovery: /^d$/,
 } as const;
+
+/** The letter of a step that fits no shape. */
+const INVALID = "?";
 
 export function isWholeEnrolment(
   root: Store,
@@ -58,84 +73,105 @@ export function isWholeEnrolment(
 ): boolean {
   const { system } = root;
   const { key, person } = enrolling;
-  const steps = bodies.length > ENROLMENT_STEPS_MAX ? [] : bodies.flatMap((body) => stepIn(body) ?? []);
-  if (steps.length === 0 || steps.length < bodies.length || !isComplete(root, steps, enrolling)) return false;
-  const isForDevice = !equalBytes(key, person);
-  const shape = system.isTicket(key)
-    ? SHAPES[isForDevice ? "deviceTicket" : "ticket"]
-    : system.inviteTermOf(key) !== undefined
-      ? SHAPES[isForDevice ? "deviceInvite" : "invite"]
-      : SHAPES.recovery;
-  const { op: first, intention } = steps[0]!;
-  // It would have no effect before the grant, and a closing would keep what is before it in the chain.
+  if (bodies.length === 0 || bodies.length > ENROLMENT_STEPS_MAX) return false;
+  const steps = bodies.flatMap((body) => decodeStep(body) ?? []);
+  if (steps.length < bodies.length || !fitsLog(root, steps, enrolling)) return false;
+
+  const shape = shapeFor(system, enrolling);
+  const first = steps[0]!;
   const grant = system.inviteTermOf(key) ?? system.standingOf(key)?.terms[0];
   assert(grant !== undefined, "only a key with a grant enrols a newcomer");
-  const isOlder = shape === SHAPES.invite || shape === SHAPES.deviceInvite;
-  if (compareBytes(intention.id, grant.id) < 0 || (isOlder && intention.seq !== 1)) return false;
-  const founder = shape === SHAPES.ticket && first.oneofKind === "admit" ? first.admit.member : undefined;
-  const letters = steps.map((step, at) =>
-    equalBytes(step.intention.author, (at > 0 && founder) || key)
-      ? letterOf(root, step, { ...enrolling, person: founder ?? person })
-      : "?",
-  );
+  // An op has no effect if it is dated before the grant of its author.
+  if (compareBytes(first.intention.id, grant.id) < 0) return false;
+  // The revocation that closes an invite of level 3 keeps the enrolment, and with it all that comes earlier in the invite's chain.
+  const mustBeginChain = shape === SHAPES.level3Invite || shape === SHAPES.level3DeviceInvite;
+  if (mustBeginChain && first.intention.seq !== 1) return false;
+
+  // The key that a ticket admits is the first of a new person, and signs the remaining steps.
+  const founder =
+    shape === SHAPES.ticket && first.op.oneofKind === "admit" ? first.op.admit.member : undefined;
+  const letters = steps.map((step, at) => {
+    const signer = at === 0 ? key : (founder ?? key);
+    if (!equalBytes(step.intention.author, signer)) return INVALID;
+    return letterOf(root, step, { ...enrolling, person: founder ?? person });
+  });
   return shape.test(letters.join(""));
 }
 
-function stepIn({ body, signature }: sync.SignedBody): Step | undefined {
+/** Undefined unless the body is a small intention with a valid signature and one system op. */
+function decodeStep({ body, signature }: sync.SignedBody): Step | undefined {
   if (body.length > ENROLMENT_STEP_BYTES_MAX) return undefined;
   const intention = decodeIntention(body);
-  if (typeof intention === "string" || !verifyIntention(intention.author, intention.hash, signature))
-    return undefined;
+  const isMalformed = typeof intention === "string";
+  if (isMalformed || !verifyIntention(intention.author, intention.hash, signature)) return undefined;
   const op = decodeOps(intention)?.op;
   return op?.oneofKind === "system" && op.system.schema === 1 ? { intention, op: op.system.op } : undefined;
 }
 
-/** Whether the log takes all steps now, or else none: each builds on the one before, and has no other new parent. */
-function isComplete({ id: storeId, history }: Store, steps: readonly Step[], { nowMs }: Enrolling): boolean {
-  const known = new Map(steps.map(({ intention }) => [bytesKey(intention.id), intention]));
+/** Whether the log would witness all steps now. It must not take some of them, and reject or hold back the others. */
+function fitsLog({ id: storeId, history }: Store, steps: readonly Step[], { nowMs }: Enrolling): boolean {
+  const stepById = new Map(steps.map(({ intention }) => [bytesKey(intention.id), intention]));
   return steps.every(({ intention }, at) => {
     const { id, storePrev, seq, timestamp, author } = intention;
     const parents = parentsOf(intention).map(
-      (each) => known.get(bytesKey(each)) ?? history.local.get(each)?.intention,
+      (each) => stepById.get(bytesKey(each)) ?? history.local.get(each)?.intention,
     );
     const prev = parents.find((each) => each && equalBytes(each.id, storePrev));
-    return (
-      equalBytes(intention.storeId, storeId) &&
-      hlcToMs(timestamp) < nowMs + FUTURE_MS_MAX &&
-      parents.every(
-        (each) => each !== undefined && each.timestamp < timestamp && compareBytes(each.id, id) < 0,
-      ) &&
-      prev?.seq === seq - 1 &&
-      (prev.seq === 0 || equalBytes(prev.author, author)) &&
-      (at === 0 || parents.includes(steps[at - 1]!.intention))
+
+    const isTooFarAhead = hlcToMs(timestamp) >= nowMs + FUTURE_MS_MAX;
+    const followsParents = parents.every(
+      (each) => each !== undefined && each.timestamp < timestamp && compareBytes(each.id, id) < 0,
     );
+    // Every chain begins at the genesis, which has the sequence number 0.
+    const continuesChain = prev?.seq === seq - 1 && (prev.seq === 0 || equalBytes(prev.author, author));
+    const buildsOnLastStep = at === 0 || parents.includes(steps[at - 1]!.intention);
+    const isForStore = equalBytes(intention.storeId, storeId);
+    return isForStore && !isTooFarAhead && followsParents && continuesChain && buildsOnLastStep;
   });
 }
 
-function letterOf(
-  { genesisHash, system }: Store,
-  { intention, op }: Step,
-  { key, person, peer }: Enrolling,
-): string {
+function shapeFor(system: SystemState, { key, person }: Enrolling): RegExp {
+  if (system.inviteTermOf(key) === undefined) return SHAPES.recovery;
+  const isForDevice = !equalBytes(key, person);
+  if (system.isTicket(key)) return isForDevice ? SHAPES.deviceTicket : SHAPES.ticket;
+  return isForDevice ? SHAPES.level3DeviceInvite : SHAPES.level3Invite;
+}
+
+function letterOf(root: Store, { intention, op }: Step, enrolling: Enrolling): string {
+  const { key } = enrolling;
   if (op.oneofKind === "setMemberName") return "n";
   if (op.oneofKind === "stepDown") {
     const { member, role, nonce } = op.stepDown;
-    return equalBytes(member, key) && role === Role.UNSPECIFIED && nonce.length === NONCE_BYTES ? "s" : "?";
+    const endsInvite = equalBytes(member, key) && role === Role.UNSPECIFIED && nonce.length === NONCE_BYTES;
+    return endsInvite ? "s" : INVALID;
   }
-  if (op.oneofKind !== "admit") return "?";
-  const { member, consent, role, box, secretHash, useSignature } = op.admit;
-  const invite = system.inviteTermOf(key);
+  if (op.oneofKind !== "admit") return INVALID;
+
+  const letter = letterOfAdmission(root, op.admit, enrolling);
+  if (letter === INVALID || op.admit.useSignature === undefined) return letter;
+  const isUse = verifyUse(op.admit, { genesisHash: root.genesisHash, ticket: key, id: intention.id });
+  return isUse ? letter.toUpperCase() : INVALID;
+}
+
+/** The admitted key must get the role of the signing key, and must have agreed to belong to the person. */
+function letterOfAdmission(
+  { genesisHash, system }: Store,
+  admit: weaver.Admit,
+  { key, person, peer }: Enrolling,
+): string {
+  const { member, consent, role, box, secretHash } = admit;
   if (consent === undefined || !equalBytes(consent.person, person) || role !== system.roleNow(key))
-    return "?";
-  if (faultOfAdmit(op.admit, role, { isByOwn: true }) !== "" || !verifyConsent(member, genesisHash, consent))
-    return "?";
-  // Only this field marks an older invite as used.
-  const isMarked =
-    invite === undefined || invite.isTicket === true || equalBytes(secretHash, keyInviteId(key));
-  const isDevice = consent.kind === KeyKind.UNSPECIFIED && equalBytes(member, peer) && isMarked;
-  const isNewPhrase =
-    consent.kind === KeyKind.RECOVERY && box && system.admissionOf(member as PubKey) === undefined;
-  const letter = isDevice ? "d" : isNewPhrase ? "r" : "?";
-  if (useSignature === undefined) return letter;
-  return verifyUse(op.admit, { genesisHash, ticket: key, id: intention.id }) ? letter.toUpperCase() : "?";
+    return INVALID;
+  const hasFault = faultOfAdmit(admit, role, { isByOwn: true }) !== "";
+  if (hasFault || !verifyConsent(member, genesisHash, consent)) return INVALID;
+
+  // The box holds the sealed seed of a recovery key, without which no phrase could open it.
+  if (consent.kind === KeyKind.RECOVERY)
+    return box && system.admissionOf(member as PubKey) === undefined ? "r" : INVALID;
+
+  // Only `secretHash` marks an invite of level 3 as used.
+  const isLevel3Invite = system.inviteTermOf(key) !== undefined && !system.isTicket(key);
+  if (isLevel3Invite && !equalBytes(secretHash, keyInviteId(key))) return INVALID;
+  const isDevice = consent.kind === KeyKind.UNSPECIFIED;
+  return isDevice && equalBytes(member, peer) ? "d" : INVALID;
 }

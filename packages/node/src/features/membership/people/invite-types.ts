@@ -14,7 +14,9 @@ export interface NewInvite {
 }
 
 export interface MadeInvite {
+  /** The text that the newcomer needs. It has the secret, so it cannot be made again. */
   readonly token: string;
+  /** The id of the invite in the log. */
   readonly secretHash: Hash;
   readonly expiresMs: number;
   /** The token has private addresses, but no public one. */
@@ -23,6 +25,6 @@ export interface MadeInvite {
   readonly isForPages: boolean;
   /** The widest scope of the addresses in the token. Undefined if it has none. */
   readonly scope?: Scope | undefined;
-  /** The other members in the token, as far as they fit. Each admits the newcomer once it has the invite, or only relays. */
+  /** The other members that fit in the token. One with `canAdmit` admits the newcomer once it has the invite. The rest only relay. */
   readonly helpers: readonly { peer: PubKey; addresses: readonly string[]; canAdmit: boolean }[];
 }

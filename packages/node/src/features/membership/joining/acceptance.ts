@@ -1,0 +1,123 @@
+/**
+ * The first step of a join: finds a member that agrees to sync the store with this node, and gets the store's genesis.
+ *
+ * With an invite or a recovery phrase, a member or keeper that the token names must admit this node first. With a link alone, a
+ * member must know it already. The node creates no store here, but it remembers the addresses that it hears.
+ */
+import { parseGenesis, verifyGenesis } from "@lattice/kernel";
+import { advice, equalBytes, LatticeError, reason, type PubKey } from "@lattice/model";
+import type { JoinGrant } from "@lattice/sync";
+import { inviteId } from "@lattice/systemstore";
+import { sourceOf } from "../../../reach/address-book.ts";
+import type { Reach } from "../../../reach/reach.ts";
+import type { Newcomer } from "../people/enrolment.ts";
+import { askAdmins, type AskOptions, type Contacts, type CredentialsFor } from "./ask-admins.ts";
+import { inviteCredentials, phraseCredentials } from "./credentials.ts";
+import { followLink, otherMembers } from "./follow-link.ts";
+import type { JoinMethod, Link, Recovering } from "./join-method.ts";
+
+/** The node that wants to join. */
+export interface Asker extends Pick<AskOptions, "self" | "clock" | "signal" | "sparesInvite"> {
+  readonly method: JoinMethod;
+  readonly newcomer: Newcomer;
+  readonly reach: Reach;
+}
+
+export interface Acceptance extends Pick<JoinGrant, "genesis" | "wasMember" | "inviterAheadMs" | "fault"> {
+  /** The member or keeper that has accepted this node. */
+  readonly contact: PubKey;
+}
+
+type By<Kind> = Extract<JoinMethod, { kind: Kind }>;
+
+export async function seekAcceptance(asker: Asker): Promise<Acceptance> {
+  const { method } = asker;
+  if (method.kind === "invite" || method.kind === "recovery-by-invite") return await byInvite(method, asker);
+
+  assertLeadsToRoot(method.token);
+  if (method.kind === "link") return await byLink(method, asker);
+  return await byPhrase(method.token, method, asker);
+}
+
+function byInvite(method: By<"invite" | "recovery-by-invite">, asker: Asker): Promise<Acceptance> {
+  const { token } = method;
+  const credentials =
+    method.kind === "invite"
+      ? inviteCredentials(token, asker.newcomer)
+      : phraseCredentials(method, token.genesisHash, asker.newcomer);
+  const contacts = { ...token, inviteId: inviteId(token) };
+  return askContacts(contacts, method.mayEnrol ? credentials : withoutEnrolment(credentials), asker);
+}
+
+/**
+ * A member asks a node that it does not know to *enrol*: to sign its own admission. A former member must decline. A member with
+ * an old copy may never have heard of it, and would make it a second person.
+ */
+function withoutEnrolment(credentials: CredentialsFor): CredentialsFor {
+  const enrol = (): Promise<never> =>
+    Promise.reject(new LatticeError("unavailable", "it has not heard of this node yet"));
+  return (contact) => ({ ...credentials(contact), enrol });
+}
+
+function assertLeadsToRoot({ genesis, genesisHash }: Link): void {
+  const { parent } = parseGenesis(verifyGenesis(genesis, genesisHash));
+  if (parent.length > 0)
+    throw new LatticeError(
+      "invite-invalid",
+      reason`the link does not lead to a root store: ask any member to ${advice("make-link", "make a link")}`,
+    );
+}
+
+async function byLink({ token: link, isNew }: By<"link">, asker: Asker): Promise<Acceptance> {
+  const { dialler, book } = asker.reach;
+  const contact = await followLink(link, { ...asker, dialler, isNew });
+
+  for (const { peer, addresses } of link.members)
+    book.learn(peer, addresses, { reporter: asker.self, scope: "machine" });
+  return { genesis: link.genesis, contact: contact.peer, wasMember: !isNew };
+}
+
+async function byPhrase(link: Link, recovery: Recovering, asker: Asker): Promise<Acceptance> {
+  const { genesisHash } = link;
+  const credentials = phraseCredentials(recovery, genesisHash, asker.newcomer);
+  // Any member can answer a recovery. The first one takes the place of an inviter: it is asked first, and its refusal is final.
+  const [{ peer: inviter, addresses }, ...others] = otherMembers(link, asker.self);
+  const helpers = others.map((member) => ({ ...member, admits: true }));
+  try {
+    return await askContacts({ genesisHash, inviter, addresses, helpers }, credentials, asker);
+  } catch (error) {
+    // A keeper that the team has left knows no phrase of it any more, but the link may also name the present one.
+    const keepers = link.members.filter(({ isKeeper }) => isKeeper === true);
+    const otherKeepers = keepers.filter(({ peer }) => !equalBytes(peer, inviter));
+    const wasKeeperAsked = otherKeepers.length < keepers.length;
+    const isPhraseUnknown = LatticeError.from(error).code === "invite-invalid";
+    if (!wasKeeperAsked || !isPhraseUnknown || otherKeepers.length === 0) throw error;
+
+    return await byPhrase({ ...link, members: otherKeepers }, recovery, asker).catch((later: unknown) => {
+      // The first refusal says more than a keeper that is unreachable.
+      throw LatticeError.from(later).code === "unavailable" ? error : later;
+    });
+  }
+}
+
+async function askContacts(
+  contacts: Contacts,
+  credentials: CredentialsFor,
+  asker: Asker,
+): Promise<Acceptance> {
+  const { dialler, own, book } = asker.reach;
+  const { channel, grant } = await askAdmins(contacts, {
+    ...asker,
+    nodeName: asker.newcomer.name,
+    credentials,
+    dialler,
+    addresses: own.list(),
+  });
+
+  for (const { peer, addresses } of grant.peers) book.learn(peer as PubKey, addresses, sourceOf(channel));
+  book.trust(contacts.inviter, contacts.addresses);
+
+  // Release 0.1 does not say whether this node was a member, but the creator of the store certainly was.
+  const isCreator = equalBytes(verifyGenesis(grant.genesis, contacts.genesisHash).author, asker.self);
+  return { ...grant, contact: channel.peer, wasMember: grant.wasMember ?? isCreator };
+}

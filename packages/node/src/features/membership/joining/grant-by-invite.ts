@@ -1,0 +1,194 @@
+/**
+ * Answers a request to join that has shown a known invite (weaver.md §7, people.md §3, §5). The peer is admitted in one of three ways:
+ *
+ * - If the invite is a key and the store has never seen the peer, the peer *enrols*: it signs its own admission with that key.
+ * - Otherwise an admin writes the admission. That also promotes a present member, and readmits a former one.
+ * - If the invite is not a key, a writer can *redeem* it: the peer is a reader until an admin's node gives it the invite's role.
+ *
+ * A former key has *gone alone* if it has left or was removed without its person, as a stolen or sold device is.
+ */
+import { blockReason } from "@lattice/kernel/internal";
+import { assert, compareBytes, equalBytes, LatticeError, type PubKey } from "@lattice/model";
+import type { sync } from "@lattice/proto";
+import { KeyKind, type InviteState, type SystemState } from "@lattice/systemstore";
+import { NODE_NAME_CHARS_MAX } from "../../../limits.ts";
+import { conditionOf, type InviteCondition } from "../../../stores/invite-condition.ts";
+import { ownActor } from "../people/actor.ts";
+import { recoveryKeysWith, recoveryOf } from "../people/boxes.ts";
+import { grantStep, isUnconfirmed, presentKeys } from "../people/grants.ts";
+import { hasGoneAlone, hasLeft, hasLeftOn, isBinding, keysToReadmit } from "../people/has-gone-alone.ts";
+import { consentOfInvite, isForDevice } from "../people/key-invites.ts";
+import { formerPhraseWith, readmissionOf } from "../people/readmissions.ts";
+import { enrolNewcomer } from "./enrol-newcomer.ts";
+import { assertSamePerson, assertSupported, type JoinAttempt } from "./join-attempt.ts";
+import { refusal } from "./refusals.ts";
+
+const NOTHING = new Uint8Array(0);
+
+/**
+ * Resolves with an offer if the peer must enrol first, and with undefined if this node has done what it can. The caller then checks
+ * whether the peer is a member. Throws the refusal that the peer is told.
+ */
+export async function grantByInvite(
+  attempt: JoinAttempt,
+  invite: InviteState,
+): Promise<sync.Enrol | undefined> {
+  const { store, request, peer } = attempt;
+  const { system, roster, gate } = store;
+  const inviteKey = invite.key as PubKey | undefined;
+  if (inviteKey === undefined) assertMayGrantRole(attempt, invite);
+  assertSupported(attempt, system.levelNow());
+  const block = gate.check("use");
+  if (block !== undefined) throw new LatticeError("permission-denied", blockReason(block));
+  if (!shouldUse(attempt, invite)) return undefined;
+
+  const isStranger = system.admissionOf(peer) === undefined;
+  const addsDevice = isForDevice(system, invite);
+  if (isStranger && !addsDevice) assertNewPerson(attempt);
+  if (isStranger && inviteKey !== undefined)
+    return await enrolNewcomer(attempt, inviteKey, consentOfInvite(system, inviteKey));
+  if (addsDevice) {
+    assertSamePerson(attempt, invite.inviter as PubKey);
+    return undefined;
+  }
+
+  // From here on, this node writes with its own key. After the restore of a backup, that could fork its chain.
+  if (gate.find("restored")) gate.assert("automatic-write");
+  const name = request.nodeName.slice(0, NODE_NAME_CHARS_MAX);
+  if (roster.canGrant(store.author, invite.role)) {
+    await admitAsAdmin(attempt, invite, name);
+  } else if (request.proof !== undefined) {
+    if (system.isFormerMember(peer)) throw refusal(hasGoneAlone(system, peer) ? "rank" : "former");
+    if (inviteKey === undefined) await redeem(attempt, request.proof, name);
+  }
+  return undefined;
+}
+
+/** The inviter must still be able to grant the invite's role. So must this node, if it was shown the secret as an admin. */
+function assertMayGrantRole({ store, request }: JoinAttempt, { inviter, role }: InviteState): void {
+  const { roster, author } = store;
+  const isAskedAsAdmin = request.proof === undefined;
+  // An inviter that has lost its role writes no admission, and the caller then refuses the peer for that reason.
+  if (isAskedAsAdmin && equalBytes(inviter, author)) return;
+
+  const granters = isAskedAsAdmin ? [inviter as PubKey, author] : [inviter as PubKey];
+  if (!granters.every((key) => roster.canGrant(key, role))) throw refusal("rank");
+}
+
+/** Returns false if the peer needs nothing from the invite, and throws if it may not use it. */
+function shouldUse(attempt: JoinAttempt, invite: InviteState): boolean {
+  const { store, request, peer, clock } = attempt;
+  const { system, roster } = store;
+  const condition = conditionOf(invite, clock.now());
+  // The invite may have ended while its holder waited for the readmission.
+  if (condition !== "open" && system.isMember(peer) && readmissionOf(system, peer)) return false;
+
+  // A join that broke off is repeated with the invite that it has used.
+  const hasUsedIt = [invite.usedBy, ...invite.users].some((user) => equalBytes(user, peer));
+  if (!hasUsedIt) assertOpen(condition, invite.uses);
+  if (system.isFormerMember(peer) && (hasUsedIt || isRevokedSince(system, invite, peer)))
+    throw hasLeft(system, peer) ? askForReadmission(attempt, peer) : refusal("stale");
+  if (hasUsedIt) return false;
+
+  const isForGroup = (invite.uses ?? 1) > 1;
+  if (roster.can(peer, "read") && (request.sparesInvite === true || isForGroup)) return false;
+
+  // Many people have seen an invite for a group. So it readmits only a person who has left, and only on the device that did that.
+  if (isForGroup && system.admissionOf(peer) !== undefined && !hasLeftOn(system, peer))
+    throw hasGoneAlone(system, peer) ? refusal("loneDevice") : askForReadmission(attempt, peer);
+  return true;
+}
+
+function assertOpen(condition: InviteCondition, uses = 1): void {
+  if (condition === "used" && uses > 1)
+    throw new LatticeError("invite-used", `all ${uses} places of the invite are used: ask for a new one`);
+  if (condition === "used")
+    throw new LatticeError("invite-used", "the invite was used by somebody else: ask for a new one");
+  if (condition === "revoked") throw refusal("withdrawn");
+  if (condition === "expired")
+    throw new LatticeError("invite-expired", "the invite has expired: ask for a new one");
+}
+
+/**
+ * A new device of a former member must not found a second person, who could not edit the rows of the first. The request gives such
+ * a device away by its `phraseTag`, a hash of the public key of its recovery phrase.
+ */
+function assertNewPerson(attempt: JoinAttempt): void {
+  const { system } = attempt.store;
+  const { phraseTag } = attempt.request;
+  if (phraseTag === undefined) return;
+
+  const former = formerPhraseWith(system, phraseTag);
+  if (former !== undefined) throw askForReadmission(attempt, former);
+  if (recoveryKeysWith(system, phraseTag).some(({ key }) => readmissionOf(system, key)))
+    throw refusal("returned");
+}
+
+/** Gives the invite's role to the peer, and to the other keys of its person, if it has any. */
+async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: string): Promise<void> {
+  const { store, peer } = attempt;
+  const { system, roster } = store;
+  const { role, secretHash } = invite;
+  const isFormer = system.isFormerMember(peer);
+  const personKeys = isFormer ? keysToReadmit(system, peer) : presentKeys(system, peer);
+
+  // The peer comes back as a person of its own if it has gone alone. It also does if it no longer has its person's phrase, because
+  // that may have leaked, and brought the devices of a thief.
+  const isAlone = isFormer && (lacksPhrase(attempt, personKeys) || hasGoneAlone(system, peer));
+  const keys = isAlone || personKeys.length === 0 ? [peer] : personKeys;
+
+  const steps = keys.flatMap((key) => {
+    const isRevoked = isRevokedSince(system, invite, key);
+    if (equalBytes(key, peer))
+      return grantStep(system, key, { role, secretHash, name, isAlone, liftsNothing: isRevoked });
+    // Only its own person can give a role to an unconfirmed key.
+    const isSkipped = isRevoked || roster.hasRole(key, role) || isUnconfirmed(system, key);
+    return isSkipped ? [] : grantStep(system, key, { role });
+  });
+  await ownActor(store).write(steps);
+}
+
+/**
+ * Whether a former member's person has had a phrase, but the request shows none of those that would return with `returningKeys`.
+ * Throws if it shows only some of them, as after a move to another account. An admin must then decide about the others.
+ */
+function lacksPhrase(attempt: JoinAttempt, returningKeys: readonly PubKey[]): boolean {
+  const { store, peer, request } = attempt;
+  const { system } = store;
+  const phrases = system
+    .keysOf(peer)
+    .filter((key) => system.kindOf(key) === KeyKind.RECOVERY)
+    .flatMap((key) => recoveryOf(system, key) ?? []);
+  const returning = phrases.filter(({ key }) => returningKeys.some((each) => equalBytes(each, key)));
+  const shown = returning.filter(({ tag }) => equalBytes(tag, request.phraseTag ?? NOTHING));
+
+  if (shown.length > 0 && shown.length < returning.length) throw askForReadmission(attempt, peer);
+  return phrases.length > 0 && shown.length === 0;
+}
+
+/** The caller has checked the proof, and that the invite is open. */
+async function redeem({ store, peer }: JoinAttempt, proof: sync.InviteProof, name: string): Promise<void> {
+  if (!store.roster.can(store.author, "write")) throw refusal("reader");
+  await store.submitSystem({ oneofKind: "redeem", redeem: { ...proof, member: peer, name } });
+}
+
+/**
+ * Whether the member was revoked, or has stepped down, after the invite was made. The invite must not lift that, or a removed member
+ * could return with a token that it has kept.
+ */
+function isRevokedSince(system: SystemState, { secretHash, key }: InviteState, member: PubKey): boolean {
+  const revocations = system.standingOf(member)?.terms.flatMap((term) => term.revocations) ?? [];
+  // A binding only confirms the step down of a phrase, and can come at any later time. The step down itself is in this list too.
+  const ids = revocations.filter((each) => !isBinding(system, member, each)).map(({ id }) => id);
+  if (ids.length === 0) return false;
+
+  const madeId = key === undefined ? system.inviteOp(secretHash)?.id : system.admissionOf(key as PubKey);
+  assert(madeId !== undefined, "a listed invite has an op that made it");
+  return ids.some((id) => compareBytes(id, madeId) > 0);
+}
+
+/** Notes for the admins that a former member asks to come back, and returns the refusal that tells it to wait for one. */
+function askForReadmission({ store, onAsksBack }: JoinAttempt, former: PubKey): LatticeError {
+  onAsksBack?.(store, former);
+  return refusal("former");
+}

@@ -1,0 +1,84 @@
+/**
+ * Chooses the other members and keepers that an invite or a link names, and their addresses. The holder of the token can then join
+ * while the token's maker is offline or unreachable. A token has room for only a few of each, so the most useful come first.
+ */
+import type { Store } from "@lattice/kernel";
+import type { PubKey } from "@lattice/model";
+import { isForBrowsers, parseBrowserEndpoint, scopeOf, SCOPES } from "@lattice/net";
+import type { InviteToken, Role } from "@lattice/systemstore";
+import type { Named } from "../../../reach/dialler.ts";
+import {
+  INVITE_ADDRESSES_MAX,
+  INVITE_BROWSER_ADDRESSES_MAX,
+  INVITE_RELAYS_MAX,
+} from "../../../reach/limits.ts";
+import type { Reach } from "../../../reach/reach.ts";
+import type { LastSeen } from "../../../sessions/last-seen.ts";
+import type { Membership } from "../../../stores/membership.ts";
+
+interface ContactPorts {
+  readonly membership: Membership;
+  readonly reach: Reach;
+  readonly lastSeen: LastSeen;
+}
+
+/**
+ * The contacts of an invite for this role: all that can admit its holder, and the first few in any case, because they can relay.
+ * `membersAdmit` says that writers can admit the holder too.
+ */
+export function helpersOfInvite(
+  root: Store,
+  { role, membersAdmit }: { role: Role; membersAdmit: boolean },
+  ports: ContactPorts,
+): NonNullable<InviteToken["helpers"]> {
+  const { roster } = root;
+  // Nobody can dial a page, and it would take the place of a node.
+  const nodes = contactsOf(root, ports).filter(({ peer }) => !ports.reach.book.isPage(peer));
+  return nodes
+    .map((contact) => ({
+      ...contact,
+      admits: contact.isKeeper === true || roster.canGrant(contact.peer, role),
+    }))
+    .filter(
+      ({ admits, peer }, at) =>
+        admits || at < INVITE_RELAYS_MAX || (membersAdmit && roster.can(peer, "write")),
+    );
+}
+
+/** All peers of a store: the keepers first, then those with a public address that has worked, then those that were seen last. */
+export function contactsOf(root: Store, { membership, reach: { book }, lastSeen }: ContactPorts): Named[] {
+  const peers = membership.peersOf(root).map((peer) => ({
+    peer,
+    isKeeper: membership.isKeeper(root, peer),
+    isPublic: book.contact(peer).proven.some((address) => scopeOf(address) === "public"),
+    seenMs: lastSeen.heardMs(peer),
+  }));
+  peers.sort(
+    (a, b) =>
+      Number(b.isKeeper) - Number(a.isKeeper) ||
+      Number(b.isPublic) - Number(a.isPublic) ||
+      b.seenMs - a.seenMs,
+  );
+  return peers.map(({ peer, isKeeper }) => ({
+    peer,
+    ...(isKeeper && { isKeeper }),
+    addresses: bestAddresses(peer, book),
+  }));
+}
+
+/** A few addresses for nodes, and a few for pages. One that has worked comes first, then public ones before private ones. */
+function bestAddresses(peer: PubKey, book: Reach["book"]): string[] {
+  const nearness = (address: string): number => SCOPES.indexOf(scopeOf(address));
+  const known = [...book.candidates(peer), ...book.addresses(peer)].sort((a, b) => nearness(a) - nearness(b));
+  const best = [...new Set([...book.contact(peer).proven.slice(0, 1), ...known])];
+
+  const forNodes = best.filter((address) => !isForBrowsers(address)).slice(0, INVITE_ADDRESSES_MAX);
+  const forPages = best.filter(isLastingForPages).slice(0, INVITE_BROWSER_ADDRESSES_MAX);
+  return [...forNodes, ...forPages];
+}
+
+/** This leaves out WebTransport, whose addresses are long, and expire with their certificate. */
+function isLastingForPages(address: string): boolean {
+  const carrier = parseBrowserEndpoint(address)?.carrier;
+  return carrier === "webrtc" || carrier === "websocket";
+}
