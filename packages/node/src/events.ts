@@ -45,9 +45,11 @@ export class NodeEvents {
   }
 
   publish(event: Omit<NodeEvent, "seq" | "timeMs">): void {
-    const numbered = { ...event, timeMs: this.#now(), seq: ++this.#seq };
+    this.#seq++;
+    const numbered = { ...event, timeMs: this.#now(), seq: this.#seq };
+    this.#kept.push(numbered);
     // Removing half of them now and then costs less than removing one at a time.
-    if (this.#kept.push(numbered) > EVENTS_KEPT_MAX) this.#kept = this.#kept.slice(EVENTS_KEPT_MAX / 2);
+    if (this.#kept.length > EVENTS_KEPT_MAX) this.#kept = this.#kept.slice(EVENTS_KEPT_MAX / 2);
     this.#live.publish(numbered);
   }
 

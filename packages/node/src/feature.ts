@@ -74,7 +74,8 @@ interface Handlers {
 
 export class Features {
   readonly #list: NodeFeature[] = [];
-  #warning: readonly NodeFeature[] = [];
+  /** The features of `#list` that have `warnings`. They are kept apart because every reply of a store asks for them. */
+  #withWarnings: readonly NodeFeature[] = [];
   readonly #clock: Clock;
   readonly #logged: Logged;
   #cancelTick: (() => void) | undefined;
@@ -86,7 +87,7 @@ export class Features {
 
   add(...features: readonly NodeFeature[]): void {
     this.#list.push(...features);
-    this.#warning = this.#list.filter((feature) => "warnings" in feature);
+    this.#withWarnings = this.#list.filter((feature) => "warnings" in feature);
   }
 
   /** Calls all handlers at once. Resolves when they are done, and never rejects. */
@@ -114,7 +115,7 @@ export class Features {
   }
 
   warnings(store: Store): Reason[] {
-    return this.#warning.flatMap((feature) => feature.warnings!(store));
+    return this.#withWarnings.flatMap((feature) => feature.warnings!(store));
   }
 
   start(): void {

@@ -1,3 +1,4 @@
+/** The entry of the package. `NodeCore` is the node that a page runs, and `Node` adds what only a machine needs. */
 export * from "#on-disk";
 export type { Account } from "./features/membership/account/account.ts";
 export type { AccountStatus, AccountTeam } from "./features/membership/account/account-status.ts";

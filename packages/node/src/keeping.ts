@@ -1,3 +1,11 @@
+/**
+ * What makes a node the keeper of a team. A keeper stores a team's encrypted stores and passes them on, but cannot
+ * read them.
+ *
+ * The package `keeper` runs one node for each team, and passes this as the option `keeping`. The parts ask it
+ * wherever a keeper must act differently from a member. An *appeal* is a refused peer's proof that it belongs to
+ * the team.
+ */
 import type { Store } from "@lattice/kernel";
 import type { PubKey } from "@lattice/model";
 import type { sync } from "@lattice/proto";

@@ -1,9 +1,14 @@
+/**
+ * Runs asynchronous work on the same id one after the other, and work on different ids side by side.
+ *
+ * A keeper uses it for each team, for example, because the files of a team can be open only once.
+ */
 import { bytesKey } from "@lattice/model";
 
 type Id = Uint8Array | string;
 
-/** Lets the work on one store or team take turns, because each of its files can be open only once. */
 export class Turns {
+  /** For each id, the end of the last work that has asked for a turn. These promises never reject. */
   readonly #last = new Map<string, Promise<unknown>>();
 
   isTaken(id: Id): boolean {
@@ -23,8 +28,8 @@ export class Turns {
 
   /** Resolves when nothing runs or waits for this id, or for any. Never rejects. */
   async idle(id?: Id): Promise<void> {
-    while (id === undefined ? this.#last.size > 0 : this.isTaken(id))
-      await (id === undefined ? Promise.all(this.#last.values()) : this.#last.get(keyOf(id)));
+    if (id === undefined) while (this.#last.size > 0) await Promise.all(this.#last.values());
+    else while (this.isTaken(id)) await this.#last.get(keyOf(id));
   }
 }
 

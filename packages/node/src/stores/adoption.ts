@@ -1,4 +1,8 @@
-/** Creates a child store on this node as soon as its parent lists it. A child has the members of its root, so nobody joins it. */
+/**
+ * Creates a child store on this node as soon as its parent lists it. A child has the members of its root, so
+ * nobody joins it: each member *adopts* it from the genesis in the parent's system table. That happens at the
+ * start, and after each change of that table.
+ */
 import {
   decodeIntention,
   equalBytes,
@@ -39,10 +43,14 @@ export class Adoption implements NodeFeature {
     const { catalog, keeping, logged } = this.#options;
     for (const { genesisHash, genesisBody, genesisSignature, alias } of parent.system.children()) {
       const above = catalog.entryOf(parent);
+      // The parent may have closed while an earlier child was created.
       if (above?.store !== parent) return;
       if (catalog.byGenesis(genesisHash) !== undefined || !isWanted(above.row.children, alias)) continue;
       if (catalog.isDestroyed(genesisHash, above.row)) continue;
-      if (keeping?.mayAdopt() === false) return void this.#unfinished.add(parent);
+      if (keeping?.mayAdopt() === false) {
+        this.#unfinished.add(parent);
+        return;
+      }
       const genesis = { body: genesisBody, signature: genesisSignature };
       const entry = await this.adopt(parent, genesis).catch((error: unknown) => {
         const { retry, code } = LatticeError.from(error);
@@ -53,10 +61,13 @@ export class Adoption implements NodeFeature {
     }
   }
 
-  /** Tries again to create such children. */
+  /** Tries again to create the children that have failed for a temporary reason. */
   async onTick(): Promise<void> {
-    for (const parent of [...this.#unfinished])
-      if (this.#unfinished.delete(parent) && parent.isOpen) await this.adoptChildren(parent);
+    for (const parent of [...this.#unfinished]) {
+      // An overlapping tick may have taken this parent already.
+      const isDue = this.#unfinished.delete(parent);
+      if (isDue && parent.isOpen) await this.adoptChildren(parent);
+    }
   }
 
   /** Creates a child here, wanted or not. If this node may have written to it before, it waits for those writes. */
@@ -70,6 +81,7 @@ export class Adoption implements NodeFeature {
     // Otherwise an admin could make members send plain text to a keeper.
     if (typeOfRow(ops.storeType).isEncrypted !== row.isEncrypted)
       throw new LatticeError("invalid-argument", "a child must be encrypted if and only if its root is");
+    // This node may have written to the child before it lost its disk, or before it deleted its copy.
     const wasHere =
       (row.returnedMs !== undefined && createdMs(parent, genesis) < row.returnedMs) ||
       inventory.wasDeleted(storeIdOf(hash));
@@ -81,7 +93,10 @@ export class Adoption implements NodeFeature {
   }
 }
 
-/** A derived genesis has no member as its author, and has the time of its parent. Then the first op that adds it counts. */
+/**
+ * When a child was created. A derived genesis, whose author is not a member, has the timestamp of its parent. For such a child,
+ * this is the time of the first op that adds it to the parent.
+ */
 function createdMs(parent: Store, { body }: Offered): number {
   const { author, timestamp } = decodeIntention(body) as Intention;
   if (!parent.roster.wasAdmitted(author))

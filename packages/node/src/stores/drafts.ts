@@ -1,6 +1,9 @@
 /**
  * Makes a new store, with all its content and children, appear at once or not at all. Service.
  *
+ * Creating a root or a copy takes many writes. Until the last one, each new store is a *draft*: it has files and
+ * is open, but users and peers cannot see it. If the process ends before that, the next start removes the drafts.
+ *
  * Invariants
  *  1. The inventory marks a store as a draft before the store has files, and until they are removed or the store is complete.
  *  2. A draft has no row in the inventory, and the catalog neither lists nor resolves it.

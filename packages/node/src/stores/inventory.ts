@@ -1,6 +1,9 @@
 /**
- * A node's metadata (`meta.db`): the list of its stores, its name, and its
- * peers' last addresses and receipts.
+ * What a node saves outside its stores (`meta.db`): which stores it has, its name, and what it knows of its peers.
+ *
+ * The table `stores` has one JSON row for each store, and `peers` has the last addresses of each peer. All else is
+ * in `settings`, under the keys that the functions below the class build. Earlier releases read the same file, so
+ * keys and JSON fields keep their names.
  */
 import type { FetchMode } from "@lattice/files";
 import {
@@ -244,7 +247,7 @@ export class Inventory {
     await this.#storage.flush();
   }
 
-  /** Returns before that is durable. */
+  /** Returns before the removal is durable. */
   removeReceipt(store: StoreId, member: PubKey): void {
     this.#storage.transaction((table) => table("settings").delete(utf8(receiptsKey(store) + toHex(member))));
     this.#storage.flush().catch(this.#onUnsaved);
@@ -257,7 +260,7 @@ export class Inventory {
     return new Map(rows.map(([key, serial]) => [bytesKey(key.subarray(gte.length)), readSeqBe(serial)]));
   }
 
-  /** Undefined removes it. Returns before the write is durable, because the member answers the same again. */
+  /** An undefined serial removes the refusal. Returns before the write is durable, because the member answers the same again. */
   putRefusal(store: StoreId, member: PubKey, serial: number | undefined): void {
     const key = concatBytes(utf8(refusalsKey(store)), member);
     if (serial === undefined) this.#storage.transaction((table) => table("settings").delete(key));
@@ -321,7 +324,7 @@ function nameKey(store: StoreId): string {
   return `store-name/${toHex(store)}`;
 }
 
-/** The start of the settings about the keepers of a root. They go with the store. */
+/** The start of the settings about the keepers of a root. `removeStores` removes them with the store. */
 export function keeperKey(id: StoreId): string {
   return `keepers/${toHex(id)}/`;
 }

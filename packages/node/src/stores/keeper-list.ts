@@ -1,4 +1,11 @@
-/** The keepers that the log of an encrypted root names (encryption.md §6). */
+/**
+ * Reads from the log of an encrypted root which keepers its team has (encryption.md §6). A keeper stores the
+ * team's data but has no role, so it is not in the roster.
+ *
+ * An admin adds or removes a keeper with a system op of a kind that the system table ignores. This class finds and
+ * decodes those ops, and reads them again whenever the system ops change. An op counts only if an admin has
+ * written it and no revocation has cut it.
+ */
 import type { Store } from "@lattice/kernel";
 import { isByAdmin, keySourceOf, type KeySource } from "@lattice/kernel/internal";
 import {
@@ -20,14 +27,14 @@ export interface NamedKeeper {
 }
 
 type Change = NamedKeeper & { readonly isPresent: boolean };
-/** A change of its addresses keeps `addedId`. */
+/** `addedId` names the op that has added the keeper. It stays the same when only the addresses change. */
 type Added = NamedKeeper & { readonly addedId: IntentionId };
 
-/** The maps are by the `bytesKey` of an identity. */
+/** What the system ops of one version say. The maps are by the `bytesKey` of an identity. */
 interface Read {
   readonly version: number | undefined;
   readonly named: ReadonlyMap<string, Added>;
-  /** True if one of its ops counts, and otherwise the author of the last. */
+  /** Each identity that an op has ever named: `true` if one of those ops counts, and otherwise the author of the last one. */
   readonly ever: ReadonlyMap<string, true | PubKey>;
   readonly present: readonly Added[];
   readonly changeId?: IntentionId | undefined;
@@ -36,7 +43,7 @@ interface Read {
 export class KeeperList {
   readonly #root: Store;
   readonly #source: KeySource;
-  /** By the id of each op of an unknown kind. Most are keys, which are large. */
+  /** A cache, by the id of each op of an unknown kind. Most such ops hold encryption keys, and are slow to decode. */
   readonly #decoded = new Map<string, Change | undefined>();
   #read: Read | undefined;
 
@@ -62,12 +69,12 @@ export class KeeperList {
     return this.#catchUp().changeId;
   }
 
-  /** For each identity, the last op of an admin decides. */
+  /** Whether the last op that counts for this identity has added it. */
   isNamed(key: PubKey): boolean {
     return this.#catchUp().named.has(bytesKey(key));
   }
 
-  /** The present and the former ones. */
+  /** The present and the former keepers. */
   everNamed(): PubKey[] {
     return Array.from(this.#catchUp().ever.keys(), (name) => bytesFromKey(name) as PubKey);
   }
@@ -84,7 +91,7 @@ export class KeeperList {
     return (this.#catchUp().ever.get(bytesKey(key)) ?? true) !== true;
   }
 
-  /** Those whose every addition a revocation has cut, with the time at which the latest revocation of its author has arrived. */
+  /** The identities whose every addition a revocation has cut, with the time at which the latest revocation of its author has arrived. */
   cut(): { identity: PubKey; arrivedMs: number }[] {
     const { system, history } = this.#root;
     return [...this.#catchUp().ever].flatMap(([name, author]) => {
@@ -118,7 +125,8 @@ export class KeeperList {
       else if (counts) named.delete(name);
     }
     const present = [...named.values()].filter(({ identity }) => !roster.can(identity, "read"));
-    return (this.#read = { version, named, ever, changeId, present: present.slice(0, KEEPERS_MAX) });
+    this.#read = { version, named, ever, changeId, present: present.slice(0, KEEPERS_MAX) };
+    return this.#read;
   }
 }
 

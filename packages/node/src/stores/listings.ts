@@ -1,8 +1,10 @@
 /**
- * Adds a child that was a draft to the list of its parent. Service.
+ * Adds a new child to the list of its parent, after the child's content is complete. Service.
  *
- * The inventory and the parent's log cannot change in one step. So the inventory notes what is left to do before the draft is
- * complete, and the node repeats it after a crash or an error. Members never see a child that lacks its content.
+ * A child that starts with content, such as a copy, is built as a hidden draft, so that members never see it half
+ * full. Other nodes learn of it only when the parent's log lists it. The inventory and that log cannot change in
+ * one step. So the inventory notes what is left to do before the draft is complete, and the node repeats it after
+ * a crash or an error.
  */
 import { assertEffect, type Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
@@ -43,19 +45,22 @@ export class Listings implements NodeFeature {
     this.#options = options;
   }
 
-  /** Must be awaited before the draft begins. */
+  /** Notes that the parent must list the child under this name. Must be awaited before the draft begins. */
   defer(id: StoreId, name: string): Promise<void> {
     return this.#options.inventory.putUnlistedName(id, name);
   }
 
-  /** Does nothing unless the child waits. */
+  /** Lists the child in its parent. Does nothing unless it was deferred and is no longer a draft. */
   async complete(id: StoreId): Promise<void> {
     const { catalog } = this.#options;
     const waiting = this.#waiting.get(bytesKey(id));
     const child = catalog.get(id)?.store;
     if (waiting === undefined || child === undefined || catalog.isDraft(id)) return;
-    // A second attempt would see the parent's write before it is durable.
-    await (waiting.attempt ??= this.#attempt(child, waiting).finally(() => (waiting.attempt = undefined)));
+    // Callers share one attempt, because a second one would see the parent's write before it is durable.
+    waiting.attempt ??= this.#attempt(child, waiting).finally(() => {
+      waiting.attempt = undefined;
+    });
+    await waiting.attempt;
   }
 
   /** Whether other nodes cannot know of the child yet. */
@@ -104,7 +109,8 @@ export class Listings implements NodeFeature {
     const { catalog } = this.#options;
     for (const { id } of this.#waiting.values()) {
       const entry = catalog.get(id);
-      if (entry && catalog.parentOf(entry.row)?.store?.gate.check("automatic-write")) continue;
+      const parentBlock = entry && catalog.parentOf(entry.row)?.store?.gate.check("automatic-write");
+      if (parentBlock) continue;
       // `findings` reports the error.
       await this.complete(id).catch(() => undefined);
     }

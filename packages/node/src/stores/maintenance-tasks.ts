@@ -1,4 +1,7 @@
-/** Knows the verifications and rebuilds that run on a node: how far they are, and how to stop them. */
+/**
+ * Tracks the verifications and rebuilds that run on a node. They can take long, so the node lists their progress,
+ * and cancels them when it closes. The kernel does the work itself.
+ */
 import { advice, LatticeError, reason, type StoreId } from "@lattice/model";
 import type { UpkeepOptions, UpkeepProgress } from "@lattice/kernel";
 
@@ -9,6 +12,7 @@ export interface UpkeepTask extends UpkeepProgress {
 }
 
 export class MaintenanceTasks {
+  /** The latest progress of each task. A task appears with its first report. */
   readonly #tasks = new Map<symbol, UpkeepTask>();
   readonly #running = new Set<Promise<unknown>>();
   readonly #closing = new AbortController();
@@ -48,7 +52,7 @@ export class MaintenanceTasks {
   }
 }
 
-/** The error of the storage names a temporary file, which is gone by now. */
+/** Says why the task needs space if the disk is full. The error of the storage names a temporary file, which is gone by now. */
 function explained(cause: unknown, kind: UpkeepTask["kind"]): unknown {
   const { code, details } = LatticeError.from(cause);
   if (code !== "disk-full" || details["system"] !== undefined) return cause;

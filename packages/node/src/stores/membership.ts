@@ -1,6 +1,9 @@
 /**
- * Knows the other members of each store: which peers to sync with, and whom to ask if the
- * store has lost its list of members.
+ * Knows the other members of each store: which peers to sync with, what they may read, and what to call them.
+ *
+ * A child has the members of its root. Keepers, which hold encrypted stores without a role, are peers too. The
+ * inventory remembers the members of each root, so that a node whose store has lost part of its log still knows
+ * whom to ask for it.
  */
 import { bytesKey, type Clock, equalBytes, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
@@ -47,7 +50,7 @@ export class Membership {
     return this.#catalog.rootOf(store)?.store?.system ?? store.system;
   }
 
-  /** They have no role, but get sessions and count as holders. */
+  /** The keepers of the root. They have no role, but get sessions and count as holders. */
   keepersOf(store: Store): readonly PubKey[] {
     return this.#keepers.identitiesOf(store);
   }
@@ -94,7 +97,7 @@ export class Membership {
     return peers;
   }
 
-  /** Anybody can make a link, so being named in one is not enough. */
+  /** Whether a peer may get the writes of a store. Being named in a link is not enough, because anybody can make one. */
   mayRead(store: Store, peer: PubKey): boolean {
     if (store.roster.can(peer, "read"))
       return this.#getsSessions(store, peer) && !this.#isBeingRevoked(store, peer);
@@ -104,7 +107,7 @@ export class Membership {
     return rememberedIn(this.#catalog.rootOf(store)?.row).some((member) => equalBytes(member, peer));
   }
 
-  /** Invites and recovery keys do not, nor the devices of a person beyond the limit. */
+  /** Some keys with a role get no sessions: invites, recovery keys, and the devices of a person beyond the limit. */
   #getsSessions(store: Store, peer: PubKey): boolean {
     const members = this.of(store);
     return !members.hasPeople() || members.isMember(peer);

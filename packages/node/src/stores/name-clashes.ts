@@ -45,7 +45,8 @@ export class NameClashes {
 
   #childrenByName(parent: Entry): Map<string, ChildStore[]> {
     const byName = new Map<string, ChildStore[]>();
-    for (const child of this.#lifecycle.isDestroyed(parent) ? [] : childrenOf(parent, this.#catalog))
+    if (this.#lifecycle.isDestroyed(parent)) return byName;
+    for (const child of childrenOf(parent, this.#catalog))
       if (child.name !== "" && child.status !== "destroyed")
         byName.set(child.name, [...(byName.get(child.name) ?? []), child]);
     return byName;

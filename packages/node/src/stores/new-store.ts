@@ -1,7 +1,9 @@
+/** What a caller says about a store that it wants to create. `StoreFactory` creates it. */
 import type { Store } from "@lattice/kernel";
 
 export interface NewStore {
   readonly name: string;
+  /** The name of a store type. If it is empty, the store gets the node's default. */
   readonly type: string;
   /** Undefined for a root store. */
   readonly parent: Store | undefined;

@@ -23,7 +23,7 @@ export class NodeName {
     await this.#inventory.putSetting("name", name);
   }
 
-  /** After a return, takes the name from the store, unless the user has set a new one. Writes nothing that could fork the log. */
+  /** After a lost disk, takes the name from the store, unless the user has set a new one. Writes nothing that could fork the log. */
   async restore(store: Store): Promise<void> {
     const known = store.system.deviceName(this.#self);
     if (this.value === "" && known !== "") await this.#inventory.putSetting("name", known);

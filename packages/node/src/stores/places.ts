@@ -1,3 +1,4 @@
+/** Says where a node with a file system keeps its stores. A *place* holds the log and the state of one store. */
 import { join } from "node:path";
 import { formatStoreId, type Random, type StoreId } from "@lattice/model";
 import { directoryPlace, type DirectoryPlaceOptions, type StorePlace } from "@lattice/kernel";

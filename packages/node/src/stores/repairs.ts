@@ -16,6 +16,7 @@ interface RepairsOptions {
 export class Repairs {
   readonly #options: RepairsOptions;
   readonly #running = new Map<string, Promise<unknown>>();
+  /** Each promise resolves when the switch is done, or after `SWITCH_WAIT_MS`. */
   readonly #switching = new Map<string, Promise<void>>();
   /** Unlike `#switching`, this keeps the switches that take too long. */
   readonly #unfinishedSwitches = new Map<string, Promise<void>>();

@@ -38,6 +38,7 @@ type Laziness = Partial<Record<"opensChildrenLater" | "opensRootsLater", boolean
 interface Waiter {
   /** Returns the store that the caller waits for; undefined if it waits for all. */
   readonly find: () => StoreRow | undefined;
+  /** Whether that store opens ahead of the others, and without the delay. */
   readonly isUrgent: boolean;
   readonly wake: () => void;
 }
@@ -47,6 +48,7 @@ export class Startup {
   /** The stores that are not open yet. */
   readonly #unopened = new Map<string, StoreRow>();
   readonly #waiters = new Set<Waiter>();
+  /** Set while stores open in the background. */
   #background: Promise<void> | undefined;
   #isDelaying = true;
   /** Set while the background waits for the end of its first delay, or for a call that needs a store. */
@@ -96,7 +98,7 @@ export class Startup {
 
   /** Opens all stores now. Resolves when that is done or stopped. Undefined if there is no need to wait. */
   whenDone(): Promise<void> | undefined {
-    this.#endRest();
+    this.#endDelay();
     return this.#background;
   }
 
@@ -132,7 +134,10 @@ export class Startup {
     await this.whenDone();
   }
 
-  /** Returning and leaving concern all stores of a root, and an interrupted redating must end before anything is sent. */
+  /**
+   * Whether this row rules out opening any store later. Returning and leaving concern all stores of a root, an interrupted
+   * redating must end before anything is sent, and a store whose name is not remembered could not be found.
+   */
   #needsAll(row: StoreRow): boolean {
     const { id, genesisHash, isReturning, leaving } = row;
     const { inventory } = this.#options;
@@ -146,7 +151,7 @@ export class Startup {
   async #finishInBackground(): Promise<void> {
     const { clock, features } = this.#options;
     const turn = (): Promise<void> => pause(clock, 0);
-    const cancel = clock.after(START_DELAY_MS, () => this.#endRest());
+    const cancel = clock.after(START_DELAY_MS, () => this.#endDelay());
     await turn();
     if (!this.#isStopped && this.isServing) void features.emit("onStoresChanged");
     await this.#finish(async () => {
@@ -156,15 +161,15 @@ export class Startup {
     }).finally(cancel);
   }
 
-  #endRest(): void {
+  #endDelay(): void {
     this.#isDelaying = false;
     this.#resume?.();
   }
 
-  async #finish(pause?: () => Promise<void>): Promise<void> {
+  async #finish(beforeEach?: () => Promise<void>): Promise<void> {
     const { catalog, stores, adoption, clockRepair } = this.#options;
     while (this.#unopened.size > 0) {
-      if (pause !== undefined) await pause();
+      if (beforeEach !== undefined) await beforeEach();
       if (this.#isStopped) return;
       const row = this.#next();
       await stores.open(row);
@@ -186,6 +191,7 @@ export class Startup {
     if (!this.#isStopped) this.#options.features.start();
   }
 
+  /** The store that a call waits for, or else the next in turn. An unopened store above it comes first. */
   #next(): StoreRow {
     const wanted = [...this.#waiters].flatMap(({ find, isUrgent }) => (isUrgent && find()) || []);
     let next = wanted.find((row) => this.#isUnopened(row)) ?? this.#unopened.values().next().value!;

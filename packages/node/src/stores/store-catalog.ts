@@ -26,6 +26,9 @@ import { SHORT_FORM_DIGITS, shortForm } from "@lattice/model/internal/short-form
 import { weaver } from "@lattice/proto";
 import type { StoreRow } from "./inventory.ts";
 
+/** The key under which `#byParent` lists the roots. */
+const NO_PARENT = "";
+
 type IsDestroyed = (entry: Entry) => boolean;
 
 /** A store of this node, open or not. */
@@ -45,12 +48,13 @@ export interface Entry {
 
 export class StoreCatalog {
   readonly #entries = new Map<string, Entry>();
-  /** Each write to a child store looks up its root. */
+  /** A cache, because each write to a child store looks up its root. */
   readonly #rootIds = new WeakMap<StoreRow, StoreId>();
-  /** The entries by the genesis hash of their parent; roots are below the empty key. */
+  /** The entries by the genesis hash of their parent. */
   readonly #byParent = new Map<string, Map<string, Entry>>();
   readonly #drafts = new Set<string>();
   readonly #rememberedName: (id: StoreId) => string | undefined;
+  /** A cache for `entries`. */
   #ordered: readonly Entry[] | undefined;
 
   constructor(rememberedName: (id: StoreId) => string | undefined = () => undefined) {
@@ -103,7 +107,7 @@ export class StoreCatalog {
 
   /** All entries, parents before their children. */
   entries(): Entry[] {
-    this.#ordered ??= this.#descendants("").filter(({ row }) => !this.isDraft(row.id));
+    this.#ordered ??= this.#descendants(NO_PARENT).filter(({ row }) => !this.isDraft(row.id));
     return [...this.#ordered];
   }
 
@@ -288,5 +292,5 @@ function startsId(text: string, id: StoreId, digitCountMin: number): boolean {
 }
 
 function parentKeyOf({ parentHash }: StoreRow): string {
-  return parentHash === undefined ? "" : bytesKey(parentHash);
+  return parentHash === undefined ? NO_PARENT : bytesKey(parentHash);
 }

@@ -1,3 +1,7 @@
+/**
+ * Checks and changes the name of a store. The name is in the store's system table, so all members see the same
+ * one.
+ */
 import { assertEffect, type Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
 import { LatticeError, utf8 } from "@lattice/model";

@@ -66,11 +66,14 @@ export class Stores {
   readonly #options: StoresOptions;
   readonly #inventory: Inventory;
   readonly #catalog: StoreCatalog;
+  /** The stores that are being added, by their genesis hash. */
   readonly #beginning = new Map<string, Promise<Entry>>();
   /** Stores that failed to open for a temporary reason, such as a full disk. */
   readonly #toReopen = new Map<string, StoreRow>();
   readonly #typeByName: Map<string, StoreType>;
+  /** The end of the queue of `followRoot`. */
   #following: Promise<void> = Promise.resolve();
+  /** Resolves when all stores that have failed so far are closed. */
   #failing: Promise<void> = Promise.resolve();
   #isClosed = false;
 
@@ -178,17 +181,23 @@ export class Stores {
     if (entry?.store !== store) return;
     const { row } = entry;
     const { features, repairs } = this.#options;
+    // The kernel marks an error with a remedy if opening the store again repairs the damage.
     const hasRemedy = !!error.details["remedy"];
     this.#noteFailure(row, error);
     const followed = this.followRoot(row, { isBrief: hasRemedy });
     const closed = features.detach(store).then(() => store.close());
     this.#failing = Promise.allSettled([this.#failing, closed]).then(() => undefined);
-    if (!hasRemedy) return void (await Promise.all([closed, followed]));
+    if (!hasRemedy) {
+      await Promise.all([closed, followed]);
+      return;
+    }
+
     const endSwitch = repairs.beginSwitch(row.id);
     // A rebuild that is under way may open the store, or leave it closed.
     const repair = Promise.allSettled([closed, followed, repairs.of(row.id)]).then(() => {
       const now = this.#catalog.get(row.id);
-      return this.#isClosed || !now || now.store ? undefined : this.reopen(now.row);
+      const isStillClosed = now !== undefined && now.store === undefined;
+      return isStillClosed && !this.#isClosed ? this.reopen(now.row) : undefined;
     });
     await repairs.track(row.id, repair.finally(endSwitch));
   }
@@ -254,7 +263,7 @@ export class Stores {
     return entry;
   }
 
-  /** Never rejects. The entry gets the error. */
+  /** Opens a store and puts it in the catalog. Never rejects: after an error, the entry of the store has the problem. */
   async open(row: StoreRow, genesis = row.genesis): Promise<void> {
     const key = bytesKey(row.id);
     const { placeOf, signer, clock, random, features, logged } = this.#options;
@@ -280,6 +289,7 @@ export class Stores {
         ...(genesis && { genesis }),
       });
       opened = store;
+      // The root may have closed meanwhile.
       if (mustWait()) return await store.close();
       this.#catalog.put({ row, store, problem: "" });
       this.#toReopen.delete(key);
@@ -297,7 +307,10 @@ export class Stores {
       // The damage may be in the state of this store or of one above it.
       const hasRemedy = error.details["remedy"];
       // A repair may be the caller, so this must not wait for the next one.
-      if (opened && hasRemedy) return void this.fail(opened, error).catch(logged("close a store"));
+      if (opened && hasRemedy) {
+        this.fail(opened, error).catch(logged("close a store"));
+        return;
+      }
       this.#noteFailure(row, error);
       // Otherwise its files would stay in use, and it could not be opened again.
       await this.discard(opened);
@@ -321,26 +334,34 @@ export class Stores {
     void this.#options.features.emit("onStoresChanged");
   }
 
-  /** Closes or opens the stores below a root that has closed or opened. Ignores a child. Never rejects. */
+  /**
+   * Closes or opens the stores below a root that has closed or opened. Ignores a child. Never rejects. With `isBrief`, the root
+   * will open again at once, so only those children close whose state is being rebuilt.
+   */
   followRoot({ id, parentHash }: StoreRow, { isBrief = false } = {}): Promise<void> {
     if (parentHash !== undefined) return Promise.resolve();
     const follow = async (): Promise<void> => {
       const root = this.#catalog.get(id);
-      for (const { row: child } of root ? this.#catalog.subtree(root).slice(1) : []) {
+      if (root === undefined) return;
+      for (const { row: child } of this.#catalog.subtree(root).slice(1)) {
         // The caller of the repair gets its error.
         if (!this.#catalog.get(child.id)?.store)
           await Promise.allSettled([this.#options.repairs.of(child.id)]);
         const entry = this.#catalog.get(child.id);
         if (this.#isClosed || entry === undefined) continue;
         const { row, store, waitsForRoot } = entry;
-        if (waitsForRoot) await this.reopen(row);
-        else if (store && (!isBrief || store.gate.find("rebuilding")) && this.#holdBack(row))
-          await this.discard(store);
+        if (waitsForRoot) {
+          await this.reopen(row);
+          continue;
+        }
+        const needsRoot = store !== undefined && (!isBrief || store.gate.find("rebuilding"));
+        if (!needsRoot) continue;
+        const isHeldBack = this.#holdBack(row);
+        if (isHeldBack) await this.discard(store);
       }
     };
-    return (this.#following = this.#following
-      .then(follow)
-      .catch(this.#options.logged("follow a root store")));
+    this.#following = this.#following.then(follow).catch(this.#options.logged("follow a root store"));
+    return this.#following;
   }
 
   /** Lists a child as closed if its root is missing. Returns whether it is. */
@@ -381,6 +402,7 @@ export class Stores {
     await store.close().catch(this.#options.logged("close a store"));
   }
 
+  /** Lets a child read the roles from its root, whichever `Store` is open for that. Undefined for a root. */
   rolesFor(row: StoreRow): RootRoles | undefined {
     return row.parentHash && new RootRoles(() => this.#catalog.rootAbove(row)?.store?.system);
   }
@@ -395,7 +417,7 @@ export function isDamage({ code, details }: LatticeError): boolean {
   return code === "corrupt" && !details["remedy"];
 }
 
-/** The storage reports damage without knowing what to do about it. */
+/** Adds advice to an error that reports damage without any. The storage does not know what a user can do about it. */
 export function advised(error: LatticeError): LatticeError {
   return isDamage(error) && adviceIn(reasonOf(error)).length === 0 ? lostLog(error.message, error) : error;
 }
