@@ -58,8 +58,11 @@ export function sourceOf({ peer, route }: { peer: PubKey; route?: Route | undefi
 export class AddressBook {
   readonly #options: AddressBookOptions;
   readonly #contacts = new Map<string, Contact>();
+  /** The peers whose addresses an admin has published. */
   readonly #keepers = new Set<string>();
+  /** The addresses from which the last beacon of each peer came, on the local network. */
   readonly #nearby = new Map<string, { addresses: readonly string[]; atMs: number }>();
+  /** The addresses that were dialled in this period although they have never worked (invariant 3). */
   readonly #unproven = new Map<string, { addresses: Set<string>; atMs: number }>();
 
   constructor(options: AddressBookOptions) {
@@ -192,6 +195,7 @@ export class AddressBook {
       this.prove(peer, [route.address], route.scope);
   }
 
+  /** Remembers that the peer has answered at these addresses. */
   prove(peer: PubKey, addresses: readonly string[], scope: Scope): void {
     const { proven, isLocal } = this.contact(peer);
     this.#update(peer, {

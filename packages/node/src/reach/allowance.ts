@@ -1,3 +1,7 @@
+/**
+ * A simple rate limit. The relay counts bytes with it, the hole puncher holes, and the search on the local network
+ * its work.
+ */
 import { steadyNow, type Clock } from "@lattice/model";
 
 interface AllowanceOptions {
@@ -27,6 +31,8 @@ export class Allowance {
   spend(user: string, amount = 1): boolean {
     if (this.spent(user) === 0)
       this.#periods.set(user, { sinceMs: steadyNow(this.#options.clock), spent: 0 });
-    return (this.#periods.get(user)!.spent += amount) <= this.#options.max;
+    const period = this.#periods.get(user)!;
+    period.spent += amount;
+    return period.spent <= this.#options.max;
   }
 }

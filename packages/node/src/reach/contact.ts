@@ -3,7 +3,7 @@ import { fromHex, isIdentityKey, toHex, type PubKey } from "@lattice/model";
 import { decodeAddresses, verifyAddresses, type AddressRecord } from "./address-record.ts";
 
 export interface Contact {
-  /** Its signature is valid. */
+  /** The addresses that the peer has signed. The signature was verified. */
   readonly record?: AddressRecord | undefined;
   /** Addresses at which this node has reached the peer, latest first. */
   readonly proven: readonly string[];

@@ -43,7 +43,7 @@ export interface Named {
   readonly addresses: readonly string[];
   /** How near the host names in these addresses may lead. Default: public, since the inviter has only passed them on. */
   readonly nameScope?: Scope;
-  /** An admin has published its names, so the default for them is private. */
+  /** An admin has published the addresses of a keeper, so `nameScope` is private by default. */
   readonly isKeeper?: boolean;
 }
 
@@ -89,7 +89,7 @@ export class Dialler {
     }
   }
 
-  /** For a node that does not have the store. Relays serve it if it has an invite or is a member. */
+  /** Like `open`, for a node that does not have the store yet. Relays serve it if it has an invite or is a member. */
   openInvited(
     admin: Named,
     protocol: string,

@@ -1,4 +1,10 @@
-/** Looks for a direct path to each peer that syncs through a relay, and moves the sessions there. */
+/**
+ * Looks for a direct path to each peer that syncs through a relay, and moves the sessions there.
+ *
+ * A search runs as long as a session with the peer is relayed. In each round it dials the peer directly, and may
+ * ask for a *hole*: a way through both routers (see `HolePuncher`). The pause between rounds grows, unless a new
+ * route turns up.
+ */
 import {
   bytesKey,
   compareBytes,
@@ -76,7 +82,7 @@ export class DirectPaths {
     }
   }
 
-  /** Undefined if no attempt has failed yet. */
+  /** Why the last hole to a peer has failed; undefined if none has. */
   obstacleTo(peer: PubKey): string | undefined {
     return this.#searches.get(bytesKey(peer))?.obstacle;
   }
@@ -92,11 +98,12 @@ export class DirectPaths {
     search.cancelTimer = undefined;
     search.hasNews = false;
     await withTimeout({ clock, timeoutMs: DIAL_WAIT_MS, signal }, (over) => this.#try(search, over));
-    const pauseMs = jitteredBackOffMs(search.roundCount++, {
+    const pauseMs = jitteredBackOffMs(search.roundCount, {
       minMs: DIRECT_RETRY_MS_MIN,
       maxMs: DIRECT_RETRY_MS_MAX,
       random,
     });
+    search.roundCount++;
     if (!signal.aborted) this.#schedule(search, search.hasNews ? HEAD_START_MS : pauseMs);
   }
 
@@ -106,10 +113,13 @@ export class DirectPaths {
     const puncher = this.#options.puncher();
     const { peer, roundCount } = search;
     const move = (channel: Channel): void => connector.moveTo(channel);
-    const noteObstacle = (error: unknown): void =>
-      void (search.obstacle = signal.aborted ? "no answer" : LatticeError.from(error).message);
+    const noteObstacle = (error: unknown): void => {
+      search.obstacle = signal.aborted ? "no answer" : LatticeError.from(error).message;
+    };
+    const hasSmallerKey = compareBytes(self, peer) < 0;
+    const isOwnTurn = hasSmallerKey === (roundCount % 2 === 0);
     const attempts = [dialler.open(peer, SYNC_PROTOCOL, { signal, isDirect: true }).then(move)];
-    if (puncher !== undefined && compareBytes(self, peer) < 0 === (roundCount % 2 === 0))
+    if (puncher !== undefined && isOwnTurn)
       attempts.push(puncher.open(peer, SYNC_PROTOCOL, signal).then(move, noteObstacle));
     // The relayed session goes on, and the next round tries again.
     await Promise.allSettled(attempts);

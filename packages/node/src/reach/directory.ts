@@ -23,6 +23,9 @@ import { NEWS_DELAY_MS, NEWS_DELAY_MS_MAX, NEWS_DELAY_PER_SESSION_MS } from "./l
 import type { OwnAddresses } from "./own-addresses.ts";
 import type { RootStores } from "../sessions/root-stores.ts";
 
+/** The subject under which `NeighbourState.sent` has the lists of wanted and connected members. */
+const LISTS = "";
+
 export interface DirectoryOptions {
   readonly clock: Clock;
   readonly rootStores: RootStores;
@@ -44,11 +47,11 @@ export interface Neighbour {
 interface NeighbourState extends Neighbour {
   readonly store: Store;
   readonly send: (reach: sync.Reach) => void;
-  /** From the peer's last frame; members by `bytesKey`. */
+  /** The next three are from the peer's last frame. Members are given by `bytesKey`. */
   relays: boolean;
   wanted: readonly string[];
   connected: ReadonlySet<string>;
-  /** What the peer has been told, by member and under "" for the rest. */
+  /** What the peer has been told: the record of each member under its key, and the lists under `LISTS`. */
   readonly sent: Map<string, string>;
 }
 
@@ -168,26 +171,28 @@ export class Directory {
     own: sync.AddressRecord,
   ): void {
     const { book, relays } = this.#options;
-    const records = isNews(neighbour, bytesKey(neighbour.store.author), bytesKey(own.signature)) ? [own] : [];
+    const isOwnNew = noteTold(neighbour, bytesKey(neighbour.store.author), bytesKey(own.signature));
+    const records = isOwnNew ? [own] : [];
     for (const key of neighbour.wanted.filter((each) => members.has(each))) {
       const record = recordOf(members.get(key)!);
       const sameRouter = isSameRouter(neighbour.route, direct.get(key)?.route);
-      if (records.length === REACH_RECORDS_MAX) this.noteChange();
-      else if (
-        record !== undefined &&
-        isNews(neighbour, key, `${record.scope}${sameRouter}${bytesKey(record.signature)}`)
-      )
-        records.push({ ...record, sameRouter });
+      if (records.length === REACH_RECORDS_MAX) {
+        // The frame is full, so the other records follow in the next one.
+        this.noteChange();
+      } else if (record !== undefined) {
+        const isNew = noteTold(neighbour, key, `${record.scope}${sameRouter}${bytesKey(record.signature)}`);
+        if (isNew) records.push({ ...record, sameRouter });
+      }
     }
+
     const connected = isDirect(neighbour)
       ? neighbour.wanted.flatMap((key) => direct.get(key)?.peer ?? [])
       : [];
     const observed = neighbour.route?.kind === "direct" ? neighbour.route.address : "";
     const dialled = book.contact(neighbour.peer).proven.includes(observed);
-    if (
-      isNews(neighbour, "", `${wanted.length}${[...wanted, ...connected].map(bytesKey).join()}`) ||
-      records.length > 0
-    )
+    const lists = `${wanted.length}${[...wanted, ...connected].map(bytesKey).join()}`;
+    const areListsNew = noteTold(neighbour, LISTS, lists);
+    if (areListsNew || records.length > 0)
       neighbour.send({ wanted, connected, relays, records, observed, dialled });
   }
 
@@ -231,8 +236,8 @@ function isDirect({ route }: NeighbourState): boolean {
   return route?.kind !== "relayed";
 }
 
-/** Also notes that the peer has been told. */
-function isNews({ sent }: NeighbourState, subject: string, content: string): boolean {
+/** Notes that the peer is being told this about a subject. Returns whether it is news to the peer. */
+function noteTold({ sent }: NeighbourState, subject: string, content: string): boolean {
   const before = sent.get(subject);
   sent.set(subject, content);
   return content !== before;

@@ -1,4 +1,8 @@
-/** Sends beacons while a member is missing, less and less often, and recognizes those of members. */
+/**
+ * Finds members on the local network. A *beacon* is a multicast packet that only members of a store can recognize
+ * (see `beacon.ts`). The node sends beacons while a member is missing, less and less often, and reports the sender
+ * of each one that it recognizes.
+ */
 import { LatticeError, type Clock, type PubKey, type Random } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Beacons, Transport } from "@lattice/net";
@@ -7,6 +11,9 @@ import { Allowance } from "./allowance.ts";
 import { beaconKey, encodeBeacon, findSender, type Sender } from "./beacon.ts";
 import { BEACON_MS_MAX, BEACON_MS_MIN, TAGS_PER_SECOND_MAX } from "./limits.ts";
 import type { RootStores } from "../sessions/root-stores.ts";
+
+/** A sender is unknown until its beacon is checked, so all share one limit on that work. */
+const ALL_SENDERS = "";
 
 export interface NearbySearchOptions {
   readonly transport: Transport;
@@ -61,13 +68,14 @@ export class NearbySearch implements Beacons {
   }
 
   receive(addresses: readonly string[], beacon: Uint8Array): void {
-    if (!this.#work.spend("")) return;
+    const isWithinLimit = this.#work.spend(ALL_SENDERS);
+    if (!isWithinLimit) return;
     const { rootStores, onFound } = this.#options;
     const candidates = rootStores.roots().flatMap((store): Sender[] => {
       const key = this.#keys.get(store);
       return key === undefined ? [] : rootStores.peersOf(store).map((member) => ({ key, member }));
     });
-    this.#work.spend("", candidates.length);
+    this.#work.spend(ALL_SENDERS, candidates.length);
     const member = findSender(beacon, addresses, candidates);
     try {
       if (member !== undefined) onFound(member, addresses);

@@ -1,4 +1,7 @@
-/** This node's addresses: those of its transport, and those at which peers see it beyond its router. */
+/**
+ * The addresses that this node gives to its peers. Some come from its transport. Behind a router, the node also
+ * learns its outside address from peers, which report where its connections come from.
+ */
 import { bytesKey, type Clock, type PubKey, type Signer } from "@lattice/model";
 import { formatEndpoint, groupedByHost, parseEndpoint, scopeOf, type Transport } from "@lattice/net";
 import type { sync } from "@lattice/proto";
@@ -13,7 +16,7 @@ interface OwnAddressesOptions {
 
 interface Observation {
   readonly host: string;
-  /** Undefined unless the peer has dialled it. */
+  /** Undefined unless the peer has dialled this address. */
   readonly port: number | undefined;
   isPeerGone: boolean;
 }
@@ -33,12 +36,9 @@ export class OwnAddresses {
     const all = transport.addresses();
     const listening = transport.traversal?.listening ?? [];
     const named = all.filter((address) => !listening.includes(address));
-    return all.length === 0
-      ? []
-      : groupedByHost(new Set([...named, ...this.#observed(listening), ...all])).slice(
-          0,
-          RECORD_ADDRESSES_MAX,
-        );
+    if (all.length === 0) return [];
+    const ordered = new Set([...named, ...this.#observed(listening), ...all]);
+    return groupedByHost(ordered).slice(0, RECORD_ADDRESSES_MAX);
   }
 
   /** Returns the same object while the addresses stay the same. */

@@ -12,7 +12,7 @@
  *   improve         DirectPaths   keeps trying to replace a relayed connection with a direct one
  *                   HolePuncher   opens such a connection through two routers
  *
- * `ReachServer` has the parts that only a node can use which others may dial.
+ * A page can only dial. So `NearbySearch`, `Relay` and `HolePuncher` belong to `ReachServer`, which only `Node` has.
  */
 import { bytesKey, type Clock, type PubKey, type Random, type Signer } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
@@ -129,7 +129,7 @@ export class Reach implements NodeFeature {
     return all.filter(({ addresses }) => addresses.length > 0).slice(0, ADDRESS_BOOK_PEERS_MAX);
   }
 
-  /** Takes such a list. Ignores entries of non-members. */
+  /** Takes the `addressList` of a peer. Ignores entries of non-members. */
   learn(store: Store, list: readonly sync.PeerAddresses[], source: Source): void {
     if (list.length === 0) return;
     const members = new Set(this.options.rootStores.peersOf(store).map(bytesKey));
@@ -141,7 +141,7 @@ export class Reach implements NodeFeature {
     this.#isClosed = true;
   }
 
-  /** Without `peer`, tries all. */
+  /** Ends the pause before the next dial of a peer, or of all peers if it is undefined. */
   tryAgain(peer: PubKey | undefined, { hasNewRoute } = { hasNewRoute: true }): void {
     this.options.connector.redial(peer, { hasNewRoute });
     if (hasNewRoute) this.directPaths.retrySoon(peer);

@@ -70,11 +70,9 @@ export class Relay {
   #authorize({ peer, route }: Channel, request: sync.RelayRequest): string {
     const { rootStores, quotaBytes } = this.#options;
     const isMember = shareStore(rootStores, peer, request.target);
-    if (
-      route?.kind === "relayed" ||
-      equalBytes(peer, request.target) ||
-      !(isMember || this.#isInvited(request))
-    )
+    const isSoundTunnel = route?.kind !== "relayed" && !equalBytes(peer, request.target);
+    const isAllowed = isSoundTunnel && (isMember || this.#isInvited(request));
+    if (!isAllowed)
       throw new LatticeError(
         "permission-denied",
         "it relays only for members and open invites that it knows",

@@ -1,4 +1,7 @@
-/** One request and one reply at the start of a channel. */
+/**
+ * A small protocol that relays, hole punching and keepers share. The side that opens a channel sends one request.
+ * The other side accepts or refuses it with one reply. After that, the channel may carry further frames.
+ */
 import { LatticeError, type Clock } from "@lattice/model";
 import { type Channel, continueChannel } from "@lattice/net";
 import { decodeBounded, sync } from "@lattice/proto";
@@ -66,7 +69,9 @@ export function accept(channel: Channel, accepted = ""): Promise<void> {
 /** Tells the peer why, and closes the channel. Never rejects. */
 export async function refuse(channel: Channel, error: unknown, clock: Clock): Promise<void> {
   const { code, message, details } = LatticeError.from(error);
-  const refused = { code, message: code === "internal" || details["file"] ? "it cannot help now" : message };
+  // The message of a bug, or one about a file of this machine, is not for peers.
+  const isPrivate = code === "internal" || details["file"];
+  const refused = { code, message: isPrivate ? "it cannot help now" : message };
   // A peer that is gone needs no answer.
   await channel
     .send(sync.Reply.toBinary({ reply: { oneofKind: "refused", refused } }))

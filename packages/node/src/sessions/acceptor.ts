@@ -1,6 +1,10 @@
 /**
- * Answers the sessions that peers begin. A member gets one, a former member with an appeal gets a one-way session, and
- * others are refused.
+ * Answers the channels that peers open for a sync session. It reads the hello, which names a store, and then
+ * decides.
+ *
+ * A member or keeper of that store gets a session, which `Connector` runs. Another peer may have sent an *appeal*:
+ * proof that this node has missed its admission. It then gets a one-way session (`AppealSessions`). All others are
+ * refused.
  */
 import { equalBytes, type Clock, type Hash, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
@@ -21,7 +25,7 @@ export interface AcceptPolicy
 export class Acceptor {
   readonly #options: AcceptPolicy & { readonly clock: Clock };
   readonly #appeals: AppealSessions;
-  /** Channels without a first frame. */
+  /** The channels whose hello has not come yet. They belong to no session, so `close` must abort them. */
   readonly #silent = new Set<Channel>();
   #isClosed = false;
 

@@ -1,7 +1,10 @@
 /**
- * One-way sessions with refused members and unknown devices whose appeal shows that this node has missed a change of the members (weaver.md §7).
+ * One-way sessions with peers that this node takes for non-members (weaver.md §7).
  *
- * The peer gets nothing but the frontier. If it is a member after all, an ordinary session follows.
+ * This node may have missed the op that has admitted a peer, and perhaps only that peer has it. So a refused peer
+ * can send an *appeal* in its hello: the latest signed changes of the members that it has. If one is new here, the
+ * peer may send its writes for a limited time, and gets nothing but the frontier. If it is a member after all, an
+ * ordinary session follows.
  */
 import type { Clock, PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
@@ -40,16 +43,8 @@ export class AppealSessions {
   begin(store: Store, { channel, hello, frames, first }: Greeted): boolean {
     const key = peeringKey(store, channel.peer);
     if (hello.appeal === undefined || this.#open.has(key)) return false;
-    const isKnown = store.system.isFormerMember(channel.peer);
-    const isHeard = isKnown || (this.#keeping?.hearsStranger(channel.peer) ?? store.system.hasPeople());
-    if (store.parent !== undefined || !isHeard) return false;
-    // Only a keeper can have lost the one other copy of an enrolment. The holder of an older invite could plant a key.
-    const takesInvites = isKnown || this.#keeping?.takesInvites() === true;
-    const counts = (author: PubKey): boolean =>
-      (store.system.kindOf(author) !== KeyKind.INVITE && !store.system.isTicket(author)) ||
-      (takesInvites && store.system.isTicket(author) && isOpen(store, author, this.#clock.now()));
-    const supports = (author: PubKey): boolean => counts(author) && this.#keeping?.bars(author) !== true;
-    if (!verifyAppeal(store, hello.appeal, supports)) return false;
+    if (!this.#accepts(store, channel.peer, hello.appeal)) return false;
+
     const clock = this.#clock;
     const extend = (port: SessionPort) => [
       addresses(port, { list: () => [], learn: () => {} }),
@@ -63,6 +58,21 @@ export class AppealSessions {
     });
     this.#open.set(key, { session, run });
     return true;
+  }
+
+  #accepts(store: Store, peer: PubKey, appeal: sync.Batch): boolean {
+    const isFormerMember = store.system.isFormerMember(peer);
+    const isHeard = isFormerMember || (this.#keeping?.hearsStranger(peer) ?? store.system.hasPeople());
+    if (store.parent !== undefined || !isHeard) return false;
+
+    // An invite supports a stranger only at a keeper, because only a keeper can have lost the one other copy of an enrolment.
+    // Elsewhere, the holder of an older invite could use it to plant a key.
+    const takesInvites = isFormerMember || this.#keeping?.takesInvites() === true;
+    const mayAdmit = (author: PubKey): boolean => {
+      if (store.system.isTicket(author)) return takesInvites && isOpen(store, author, this.#clock.now());
+      return store.system.kindOf(author) !== KeyKind.INVITE;
+    };
+    return verifyAppeal(store, appeal, (author) => mayAdmit(author) && this.#keeping?.bars(author) !== true);
   }
 
   /** Ends the chosen sessions, and resolves when they have ended. */

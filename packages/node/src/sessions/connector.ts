@@ -144,8 +144,9 @@ export class Connector {
         Math.max(peering.bannedUntilMs, peering.dialedMs + REDIAL_MS_MIN),
       );
       if (peer === undefined) peering.restartCount = 0;
-      if (hasNewRoute && peering.dialing !== undefined && peering.restartCount++ < DIAL_RESTARTS_MAX)
-        stopDialing(peering);
+      if (!hasNewRoute || peering.dialing === undefined) continue;
+      peering.restartCount++;
+      if (peering.restartCount <= DIAL_RESTARTS_MAX) stopDialing(peering);
     }
     if (peerings.some(({ session }) => session === undefined)) this.#timer.reset();
   }
@@ -185,9 +186,10 @@ export class Connector {
       signal.addEventListener("abort", done, { once: true });
       // The end of a session that is already closing must not count as the failure of the next attempt.
       const isEnding = peering.session !== undefined;
-      peering.awaited.push(() =>
-        isEnding && this.#retriesSoon(peering) ? peering.awaited.push(done) : done(),
-      );
+      peering.awaited.push(() => {
+        if (isEnding && this.#retriesSoon(peering)) peering.awaited.push(done);
+        else done();
+      });
       // A caller waits, so this peering is dialled even if its root has no session.
       this.#timer.include(peering);
     });
@@ -244,7 +246,7 @@ export class Connector {
     this.#track(this.#dial(peering));
   }
 
-  /** If the peering has a session, looks for a direct one to replace it. */
+  /** Dials a peer and starts a session. If the peering has one, looks for a direct one to replace it. */
   async #dial(peering: Peering): Promise<void> {
     const { clock, dial } = this.#options;
     const dialing = new AbortController();
@@ -256,6 +258,7 @@ export class Connector {
         signal: dialing.signal,
         isDirect: peering.session !== undefined,
       });
+      // `stopDialing` has given up this dial meanwhile.
       if (peering.dialing !== dialing) return channel.abort();
       peering.dialing = undefined;
       this.#start(peering, channel, channel.frames[Symbol.asyncIterator]());
@@ -313,17 +316,24 @@ export class Connector {
     if (peering.store.parent === undefined) this.#dialChildren(peering);
   }
 
-  /** A keeper that was restored from a backup may have forgotten this node's enrolment, which nobody else has. */
+  /**
+   * Whether the next hello carries an appeal, which proves that this node belongs. It follows a refusal as removed. In a store
+   * with people it follows any refusal, because a keeper that was restored from a backup may have forgotten this node's enrolment.
+   */
   #appeals(peering: Peering): boolean {
     const { store, failure } = peering;
     if (store.parent !== undefined || failure?.kind !== "refused") return false;
     return failure.code === REMOVED || store.system.hasPeople();
   }
 
+  /** Child stores dial a peer only while their root has a session with it, which has just begun. */
   #dialChildren(inRoot: Peering): void {
     for (const peering of this.#peerings.below(inRoot)) {
       // The peer is reachable again.
-      if (peering.failure?.kind === "dial") peering.notBeforeMs = peering.failures = 0;
+      if (peering.failure?.kind === "dial") {
+        peering.failures = 0;
+        peering.notBeforeMs = 0;
+      }
       this.#maybeDial(peering);
       this.#timer.include(peering);
     }
@@ -366,6 +376,7 @@ export class Connector {
   }
 }
 
+/** How often this node has been given a role in the store. A higher count than before shows a new admission. */
 function grantCountOf(store: Store): number {
   return store.isOpen ? (store.system.standingOf(store.author)?.terms.length ?? 0) : 0;
 }

@@ -1,4 +1,8 @@
-/** One timer for all peerings of a node. It fires when the pause of the next peering that needs a dial has ended. */
+/**
+ * The one timer with which `Connector` waits for its next dial. A *peering* is its state for one store and one
+ * peer, and has a pause after each failure. The timer fires when the first pause ends among the peerings that need
+ * a dial.
+ */
 import { steadyNow, type Clock } from "@lattice/model";
 import { FAULT_PAUSE_MS, PEERINGS_PER_MS, REDIAL_MS_MAX } from "../limits.ts";
 import type { Peering } from "./peering.ts";
@@ -17,7 +21,7 @@ export class DialTimer {
     this.#onDue = onDue;
   }
 
-  /** Returns zero or less if the peer may be dialed, also after the clock was set back. */
+  /** Returns zero or less if the peer may be dialed. A longer wait than any pause means that the clock was set back, and counts as over. */
   waitMs({ notBeforeMs }: Peering): number {
     const waitMs = notBeforeMs - this.#clock.now();
     return waitMs <= Math.max(REDIAL_MS_MAX, FAULT_PAUSE_MS) ? waitMs : 0;

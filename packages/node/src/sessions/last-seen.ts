@@ -28,7 +28,7 @@ export class LastSeen implements NodeFeature {
     this.#options = options;
   }
 
-  /** 0 if never. */
+  /** When a session with the peer last started, ended or was in sync; 0 if never. */
   ms(peer: PubKey): number {
     return this.#of(peer).atMs;
   }
@@ -55,6 +55,7 @@ export class LastSeen implements NodeFeature {
     const nowMs = this.#options.clock.now();
     const seen = this.#of(peer);
     seen.atMs = Math.floor(nowMs);
+    // Sessions are frequent, so the time is saved only now and then, and when the node closes.
     if (Math.abs(nowMs - seen.savedMs) >= SEEN_SAVE_MS) this.#save(seen);
   }
 

@@ -1,4 +1,8 @@
-/** Tells `Connector` and `Reach` which stores sync, with whom, and what each peer may get. */
+/**
+ * Tells `Connector` and `Reach` which stores sync, with whom, and what each peer may get. Those two know nothing
+ * of drafts, repairs or the start of a node. This joins the parts that do, and answers from their present state on
+ * each call.
+ */
 import { equalBytes, LatticeError, toHex, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Logged } from "../error-log.ts";

@@ -26,7 +26,7 @@ export interface PeerVerdict {
   readonly verdict: "same" | "other-set" | "different" | "partial" | "unreachable";
 }
 
-/** Without a reason, each abort would create an error with a stack. */
+/** The reason for aborting a wait that has ended. Without one, each abort would create an error with a stack. */
 const OVER = Symbol("over");
 
 const APART = "it is on another checkpoint, and neither node has switched: see the warnings of both";

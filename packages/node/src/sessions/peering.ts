@@ -1,4 +1,8 @@
-/** The state that `Connector` keeps for one peer and one store. */
+/**
+ * A *peering* is the state that `Connector` keeps for one peer and one store: the session or the dial that is
+ * running, why the last one failed, and when to try again. It is plain data, with a few functions that read or
+ * change it.
+ */
 import { bytesKey, type PubKey, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { DialAttempt, Route } from "@lattice/net";
@@ -16,7 +20,7 @@ export type PeeringFailure =
 /** The state of the peering to one peer about one store. */
 export interface PeeringStatus {
   readonly session: SyncSession | undefined;
-  /** Of the present or the last session. */
+  /** The route of the present or the last session. */
   readonly route: Route | undefined;
   readonly failure: PeeringFailure | undefined;
   /** 0 during a dial. */
@@ -28,11 +32,17 @@ export interface Peering {
   readonly peer: PubKey;
   session: SyncSession | undefined;
   route: Route | undefined;
+  /** When the present or the last session began. */
   startedMs: number;
+  /** Set during a dial, which it can abort. */
   dialing: AbortController | undefined;
+  /** When the last dial began. */
   dialedMs: number;
+  /** How often a new route has come during a dial, since the last failure. Only the first few restart the dial. */
   restartCount: number;
+  /** The failures in a row. Each makes the next pause longer. */
   failures: number;
+  /** The end of the pause before the next dial. */
   notBeforeMs: number;
   /** Until then, sessions from this peer are rejected because it broke the protocol. */
   bannedUntilMs: number;

@@ -1,5 +1,6 @@
 /**
- * The peerings of a node: one for each member of each root store, and one for a child store once it is needed.
+ * The table of `Connector`. A *peering* is its state for one store and one peer. There is one for each member of each root
+ * store, and one for a child store once it is needed.
  *
  * A child store dials a member by itself only while the root has a session with it. So a member that is offline costs one
  * peering, however many stores there are.
@@ -17,7 +18,7 @@ export interface PeeringsOptions {
   readonly below?: (root: Store) => readonly Store[];
   /** The peers that need a session about a store. */
   readonly peersOf: (store: Store) => readonly PubKey[];
-  /** A page dials by itself. */
+  /** Whether a peer is a web page. Nobody can dial a page, so the node waits for it to dial. */
   readonly isPage?: (peer: PubKey) => boolean;
 }
 
@@ -26,6 +27,7 @@ export class Peerings {
   readonly #peerings = new Map<string, Peering>();
   /** The peerings that have a session. In a large team, most have none. */
   readonly #connected = new Set<Peering>();
+  /** A cache for `sessionsWith`. */
   #sessionsByPeer: Map<string, SyncSession[]> | undefined;
 
   constructor(options: PeeringsOptions) {
@@ -48,7 +50,10 @@ export class Peerings {
   ensure(store: Store, peer: PubKey): Peering {
     const key = peeringKey(store, peer);
     let peering = this.#peerings.get(key);
-    if (peering === undefined) this.#peerings.set(key, (peering = newPeering(store, peer)));
+    if (peering === undefined) {
+      peering = newPeering(store, peer);
+      this.#peerings.set(key, peering);
+    }
     return peering;
   }
 
@@ -78,7 +83,7 @@ export class Peerings {
     return this.#options.stores().flatMap((store) => this.get(store, peer) ?? []);
   }
 
-  /** Returns the peerings of all child stores to the peer of a root's peering. */
+  /** Returns the peerings of all child stores to the peer of a root's peering. Creates those that are missing. */
   below({ store: root, peer }: Peering): Peering[] {
     return this.#options.below?.(root).map((store) => this.ensure(store, peer)) ?? [];
   }
@@ -131,6 +136,7 @@ export class Peerings {
     return removed;
   }
 
+  /** For a child store, the peering of its root with the same peer. */
   #inRoot(store: Store, peer: PubKey): Peering | undefined {
     const root = this.#options.rootOf?.(store);
     return root && this.get(root, peer);

@@ -1,9 +1,9 @@
+/** Gives all sessions of a store one `PushTree`, which chooses the peers that get each new write at once. */
 import type { Clock } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { PushTree } from "@lattice/sync";
 import type { NodeFeature } from "../feature.ts";
 
-/** Gives all sessions of a store one `PushTree`. */
 export function pushTrees({ clock }: { clock: Clock }): NodeFeature {
   const trees = new WeakMap<Store, PushTree>();
   return {

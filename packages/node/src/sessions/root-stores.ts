@@ -1,3 +1,7 @@
+/**
+ * What `reach` needs to know about the stores of a node. A child has the members of its root, so only roots
+ * matter.
+ */
 import { equalBytes, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 

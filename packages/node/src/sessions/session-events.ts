@@ -1,10 +1,13 @@
+/**
+ * Publishes an event of the node when a peer connects, is in sync or disconnects, for people and programs that
+ * watch.
+ */
 import type { SyncSession } from "@lattice/sync";
 import type { NodeEventKind, NodeEvents } from "../events.ts";
 import type { NodeFeature } from "../feature.ts";
 import type { Membership } from "../stores/membership.ts";
 import type { Connector } from "./connector.ts";
 
-/** Publishes the events of a node that are about its sessions. */
 export function sessionEvents(parts: {
   events: NodeEvents;
   membership: Membership;
@@ -17,6 +20,7 @@ export function sessionEvents(parts: {
     onSessionStarted: (session) => publish(session, "peer-connected", (name) => `${name} is connected`),
     onSessionSame: (session) => publish(session, "synced", (name) => `in sync with ${name}`),
     onSessionEnded: (session) => {
+      // If a newer session has replaced this one, the peer is still connected.
       if (connector.session(session.store, session.peer) === undefined)
         publish(session, "peer-disconnected", (name) => `${name} has disconnected`);
     },

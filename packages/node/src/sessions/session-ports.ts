@@ -1,3 +1,4 @@
+/** A group of parts that many features need together. Their options extend it. */
 import type { Clock } from "@lattice/model";
 import type { StoreCatalog } from "../stores/store-catalog.ts";
 import type { Connector } from "./connector.ts";
