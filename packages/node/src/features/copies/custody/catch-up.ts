@@ -1,4 +1,9 @@
-/** Brings this node's copies up to date, across switches to other checkpoints. */
+/**
+ * Brings this node's copies up to date before a step that depends on them, such as copying a team.
+ *
+ * A sync can bring a checkpoint. The store then *switches*: it closes, and opens again as a new `Store` with a
+ * shorter log. The functions here go on with that new `Store`.
+ */
 import type { Store } from "@lattice/kernel";
 import { bytesKey, type PubKey } from "@lattice/model";
 import { syncWithPeer, type SyncOutcome } from "../../../sessions/peer-sync.ts";
@@ -24,7 +29,8 @@ export async function syncAcrossSwitches(
     const synced = await Promise.all(peers.map((peer) => syncWithPeer(store, peer, ports)));
     const next = await ports.pruning.settled(store);
     if (next === store) return { store, synced };
-    ports.connector.retryNow((store = next));
+    store = next;
+    ports.connector.retryNow(store);
   }
 }
 
@@ -54,14 +60,17 @@ export async function catchUp(
     );
   };
   // Only the root has the keys and the checkpoints of its children, and only a child knows its own children.
-  if (!(await isCurrent(root))) return false;
+  const isRootCurrent = await isCurrent(root);
+  if (!isRootCurrent) return false;
+
   const done = new Set([bytesKey(root.id)]);
   for (;;) {
     const now = catalog.get(top.id)?.store ?? top;
-    const due = familyOf(catalog, now).open.filter(
-      ({ store }) => done.size < done.add(bytesKey(store.id)).size,
-    );
+    const due = familyOf(catalog, now).open.filter(({ store }) => !done.has(bytesKey(store.id)));
     if (due.length === 0) return now.isOpen;
-    if ((await Promise.all(due.map(({ store }) => isCurrent(store)))).includes(false)) return false;
+
+    for (const { store } of due) done.add(bytesKey(store.id));
+    const areCurrent = await Promise.all(due.map(({ store }) => isCurrent(store)));
+    if (areCurrent.includes(false)) return false;
   }
 }

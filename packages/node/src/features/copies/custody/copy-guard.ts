@@ -106,6 +106,7 @@ export class CopyGuard {
 
   async #ask(top: Entry, signal: AbortSignal | undefined): Promise<Risk[]> {
     const { catalog } = this.#options;
+    // A row with a genesis waits for its type, so it has no data yet.
     if (top.store === undefined) return top.row.genesis ? [] : [{ path: catalog.pathOf(top), kind: "store" }];
     const ownTips = new Map(familyOf(catalog, top.store).open.map(({ store }) => [store, ownTipOf(store)]));
     const asking = familyOf(catalog, top.store).open.map(async (part) => {
@@ -127,6 +128,7 @@ export class CopyGuard {
     return [...risks, ...closed.map(({ path }): Risk => ({ path, kind: "store" }))];
   }
 
+  /** Members confirm only writes in the log, so this is false if an archive of this node has others. */
   #isAllInLog(store: Store): boolean {
     return this.#options.pruning.gapOf(store) !== "archived-writes";
   }
@@ -161,15 +163,11 @@ export class CopyGuard {
     const { receipts, membership } = this.#options;
     const areHeld = (): boolean => {
       const sessions = this.#sessions(store);
-      if (
-        sessions.some(
-          ({ peer, isSame }) =>
-            isSame &&
-            this.#staysWithoutReceipt(store, peer) &&
-            isRelease01(this.#options.inventory.software(peer)),
-        )
-      )
-        return true;
+      const isOldReleaseInSync = ({ peer, isSame }: SyncSession): boolean =>
+        isSame &&
+        this.#staysWithoutReceipt(store, peer) &&
+        isRelease01(this.#options.inventory.software(peer));
+      if (sessions.some(isOldReleaseInSync)) return true;
       return fitTips(tips).every((tip) => sessions.some(({ peer }) => this.#confirms(store, peer, tip)));
     };
     if (membership.peersOf(store).length > 0)
@@ -197,11 +195,12 @@ export class CopyGuard {
     return receipt !== undefined && confirms(store.history.local, receipt, [tip]);
   }
 
+  /** Whether a peer keeps the store although no receipt can show all of it: it sends none, or the tips do not fit in one. */
   #staysWithoutReceipt(store: Store, peer: PubKey): boolean {
     const receipt = this.#options.receipts.exchangeOf(store).presentReceipt(peer);
-    const isCut = fitTips(store.history.local.tips()).length < store.history.local.tips().length;
+    const hasTooManyTips = fitTips(store.history.local.tips()).length < store.history.local.tips().length;
     if (receipt === undefined) return isRelease01(this.#options.inventory.software(peer));
-    return isCut && !isWithdrawal(receipt);
+    return hasTooManyTips && !isWithdrawal(receipt);
   }
 
   #sessions(store: Store): SyncSession[] {
@@ -211,7 +210,7 @@ export class CopyGuard {
   }
 }
 
-/** Every copy has the genesis, and so has the parent. */
+/** The tips of the log, except the genesis. Every copy has that, and so has the parent. */
 function writesOf({ history }: Store): Tip[] {
   return history.local.tips().filter(({ seq }) => seq > 0);
 }

@@ -1,4 +1,9 @@
-/** Waits until enough members hold the writes of one store, and then its files, because a write is worth nothing without its file. */
+/**
+ * One wait of `Custody.wait`, for one store. It waits until enough members hold the writes, and then until they
+ * hold the files, because a write is worth nothing without its file. Both steps share one time limit.
+ *
+ * The writes that count are the *entrusted* ones: this node's own, and those whose author no longer holds them.
+ */
 import type { Files, StoreFiles } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
 import { bytesKey, equalBytes, steadyNow, type Clock, type FileRef, type PubKey } from "@lattice/model";
@@ -23,9 +28,9 @@ export interface WaitOptions {
 export interface Waited {
   /** What too few members hold; undefined if enough hold everything. */
   readonly short: "writes" | "files" | undefined;
-  /** They hold that, or else everything. This node comes first. */
+  /** The members that hold what `short` names, or everything if it is undefined. This node comes first. */
   readonly holders: readonly PubKey[];
-  /** They have no room for the files. */
+  /** The members that have no room for the files. */
   readonly full: readonly PubKey[];
   /** Files that are not on this node, and that too few others are known to hold. The wait does not cover them. */
   readonly uncoveredFileCount: number;

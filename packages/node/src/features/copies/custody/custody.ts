@@ -67,11 +67,11 @@ export interface PartReport extends OpenPart, PartFacts, FileCounts {
 }
 
 interface FileCounts extends Pick<PartFacts, "fileCount" | "heldFileCounts" | "filesProblem"> {
-  /** They are complete here, and no other member is known to hold them. */
+  /** The files that are complete here, and that no other member is known to hold. */
   readonly onlyHereFileCount: number;
-  /** They are not complete here. This includes the lost ones. */
+  /** The files that are not complete here. This includes the lost ones. */
   readonly absentFileCount: number;
-  /** They were complete here, and are damaged or missing now. */
+  /** The files that were complete here, and are damaged or missing now. */
   readonly lostFileCount: number;
 }
 

@@ -8,9 +8,9 @@ import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
 export interface Family {
   /** The top comes first. */
   readonly open: readonly OpenPart[];
-  /** They have failed, and may hold anything. */
+  /** The stores that are on this node but not open. They may hold anything. */
   readonly closed: readonly { readonly path: string; readonly type: string; readonly problem: Reason }[];
-  /** This node has nothing of them, and does not know what is below them. */
+  /** The stores that a parent lists and this node lacks. It does not know what is below them. */
   readonly absent: readonly AbsentPart[];
 }
 

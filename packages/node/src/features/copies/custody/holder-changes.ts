@@ -1,7 +1,7 @@
 /** Tells listeners when this node learns something new about who holds the writes or the files of a store. */
 import type { Store } from "@lattice/kernel";
 
-/** It is called in the middle of other work, so it must only note the change, and must not throw. */
+/** A listener is called in the middle of other work, so it must only note the change, and must not throw. */
 export type HolderListener = (what: "writes" | "files") => void;
 
 export class HolderChanges {

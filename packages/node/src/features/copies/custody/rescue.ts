@@ -32,7 +32,7 @@ export interface Rescued {
 }
 
 interface RescueRequest {
-  /** The devices that go. */
+  /** The devices that are about to be removed. */
   readonly members: readonly PubKey[];
   readonly signal: AbortSignal;
 }
@@ -124,8 +124,10 @@ export class Rescue {
     await withTimeout({ clock, timeoutMs: CONFIRM_MS, signal }, (over) =>
       Promise.all(sources.map((peer) => connector.attempt(root, peer, over))),
     );
-    for (let count = -1; count < tried.size; signal.throwIfAborted()) {
-      count = tried.size;
+    // A child that has just been synced may list further children, so this repeats until a round finds nothing new.
+    let triedBefore: number;
+    do {
+      triedBefore = tried.size;
       await Promise.all(
         familyOf(catalog, root)
           .absent.filter(({ genesisHash }) => isNew(genesisHash))
@@ -136,7 +138,8 @@ export class Rescue {
           .open.filter(({ store }) => isNew(store.id))
           .map(({ store }) => sync(store)),
       );
-    }
+      signal.throwIfAborted();
+    } while (tried.size > triedBefore);
   }
 
   async #fetchFiles(

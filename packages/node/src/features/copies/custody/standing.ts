@@ -24,7 +24,7 @@ export interface Standing extends MemberHolding {
   readonly isKeeper: boolean;
   /** It is a keeper that has no room. */
   readonly isFull: boolean;
-  /** Why, unless that is its quota. */
+  /** Why the keeper has no room, unless the reason is its quota. */
   readonly outage?: string;
   /** It has confirmed writes that this node lacks. */
   readonly isAhead: boolean;
@@ -37,8 +37,9 @@ export interface Standing extends MemberHolding {
   /** The stores below the top that it does not keep, and those that it has not confirmed. */
   readonly notKept: readonly string[];
   readonly unconfirmed: readonly string[];
-  /** It is connected, but on another checkpoint. */
+  /** The stores in which it is connected, but on another checkpoint. */
   readonly apart: readonly string[];
+  /** The stores that this node cannot compare: it lacks them, is still fetching them, or cannot count their files. */
   readonly unchecked: readonly string[];
 }
 

@@ -41,6 +41,7 @@ export function filesFeature({
     // A new copy may still lack this node's earlier writes if its peers are just as new. A write would then fork its log.
     onSessionSame: ({ store }) => (holdings.isBehind(store) ? undefined : allowFiles(store)),
     onAdmitted: (root, { peer: newcomer, level }) => {
+      // Level 0 is release 0.1, which cannot read files.
       const stores = level === 0 ? [] : [root, ...catalog.below(root)];
       return Promise.all(stores.map((store) => allowFiles(store, { newcomer })));
     },

@@ -287,7 +287,7 @@ export class Holdings {
     const { receipts } = this.#options;
     const isVoid = this.#isOutdated(store, member) || receipts.isAbsent(store, member);
     const receipt = isVoid ? undefined : receipts.of(store, member);
-    return receipt && receipts.isDoubted(receipt) ? undefined : receipt;
+    return receipt && receipts.isStale(receipt) ? undefined : receipt;
   }
 
   /** A member that went back to release 0.1 cannot replace its last receipt, so that one does not count. */

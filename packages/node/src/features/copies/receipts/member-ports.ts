@@ -1,3 +1,4 @@
+/** A group of parts that many features need together. Their options extend it. */
 import type { SessionPorts } from "../../../sessions/session-ports.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { Receipts } from "./receipts.ts";

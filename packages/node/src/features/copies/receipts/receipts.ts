@@ -55,7 +55,8 @@ export class Receipts implements NodeFeature {
   readonly #refusals = new WeakMap<Store, Map<string, number>>();
   /** The stores of each running `withdraw`. */
   readonly #withdrawals = new Set<ReadonlySet<Store>>();
-  readonly #doubted = new WeakSet<Receipt>();
+  /** See `isStale`. */
+  readonly #stale = new WeakSet<Receipt>();
   readonly #waiters = new Set<Waiter>();
   /** These stores get no more receipts, although they stay open until all features have let go of them. */
   readonly #detached = new WeakSet<Store>();
@@ -72,18 +73,18 @@ export class Receipts implements NodeFeature {
   onHello({ store, peer, apart }: SyncSession): void {
     this.#noteAnswer(store, peer, "accepted");
     const receipt = apart && this.of(store, peer);
-    if (receipt === undefined || isWithdrawal(receipt) || this.#doubted.has(receipt)) return;
-    this.#doubted.add(receipt);
+    if (receipt === undefined || isWithdrawal(receipt) || this.#stale.has(receipt)) return;
+    this.#stale.add(receipt);
     this.#saved.remove(store.id, peer);
     this.#options.holderChanges.note(store, "writes");
   }
 
   /**
-   * Whether its member has since shown up on another checkpoint. It may have been restored from a backup, and such a session brings no
+   * Whether the member of a receipt has since shown up on another checkpoint. It may have been restored from a backup, and such a session brings no
    * new receipt that would say so.
    */
-  isDoubted(receipt: Receipt): boolean {
-    return this.#doubted.has(receipt);
+  isStale(receipt: Receipt): boolean {
+    return this.#stale.has(receipt);
   }
 
   /** A member that has deleted a store can only refuse. */
@@ -152,8 +153,11 @@ export class Receipts implements NodeFeature {
     return this.isCertainlyAbsent(store, member) && this.#hasRefused(store, member);
   }
 
+  /** Whether a member has refused a session, and has signed no receipt since. */
   #hasRefused(store: Store, member: PubKey): boolean {
-    return (this.#refusalsOf(store).get(bytesKey(member)) ?? -1) >= (this.of(store, member)?.serial ?? 0);
+    const serialAtRefusal = this.#refusalsOf(store).get(bytesKey(member));
+    const latestSerial = this.of(store, member)?.serial ?? 0;
+    return serialAtRefusal !== undefined && serialAtRefusal >= latestSerial;
   }
 
   #noteAnswer(store: Store, member: PubKey, answer: "refused" | "accepted"): void {

@@ -20,6 +20,7 @@ import { RECEIPTS_SAVE_MS } from "../../../limits.ts";
 import type { Logged } from "../../../error-log.ts";
 
 const FORMAT = 1;
+const ARRIVAL_AT = 1;
 const SIGNATURE_AT = 9;
 const BODY_AT = SIGNATURE_AT + SIGNATURE_BYTES;
 
@@ -93,7 +94,7 @@ export class SavedReceipts {
       signature: row.subarray(SIGNATURE_AT, BODY_AT),
       body: row.subarray(BODY_AT),
     });
-    if (receipt !== undefined) this.#arrivedMs.set(receipt, readSeqBe(row, 1));
+    if (receipt !== undefined) this.#arrivedMs.set(receipt, readSeqBe(row, ARRIVAL_AT));
     return receipt;
   }
 }

@@ -28,6 +28,7 @@ export class ClockRepair implements NodeFeature {
   readonly #running = new Map<Store, Promise<void>>();
   /** The last known difference between this machine's clock and its steady clock. */
   #offsetMs: number;
+  /** The last update after the clock was set. Requests wait for it. */
   #looking = Promise.resolve();
 
   constructor(options: ClockRepairOptions) {

@@ -61,13 +61,10 @@ export class ClockWarnings implements NodeFeature {
   /** Warns if others have a write that is dated ahead, because all later writes must come after it. */
   #waitOf(store: Store): Reason[] {
     const waitMs = store.history.unsent.waitMs();
-    // Otherwise the wrong clock is the reason, which has its own warning.
-    if (
-      waitMs <= 0 ||
-      this.#options.clocks.checkOf(store)?.isRight !== true ||
-      this.#options.clockRepair.isRepairable(store)
-    )
-      return [];
+    if (waitMs <= 0) return [];
+    // This machine's clock may be the reason, which has its own warning. Or the writes are about to be redated.
+    const isClockRight = this.#options.clocks.checkOf(store)?.isRight === true;
+    if (!isClockRight || this.#options.clockRepair.isRepairable(store)) return [];
     const ahead = durationText(waitMs + FUTURE_MS_MAX);
     const remedy =
       waitMs > WAIT_MS_MAX

@@ -58,7 +58,7 @@ export class Diagnosis {
   /** Dials the member if necessary, compares with it, and checks all steps. */
   async examine(store: Store, peer: PubKey, signal?: AbortSignal): Promise<MemberDiagnosis> {
     const { clocks, connector, membership, peerStates } = this.#options;
-    // A session can turn out to be dead, or move to another path.
+    // This tries twice, because a session can turn out to be dead, or move to another path.
     const compared = (await this.#compare(store, peer, signal)) ?? (await this.#compare(store, peer, signal));
     if (!store.isOpen) return { route: "", steps: [frontierStep("busy", { name: "", relay: undefined })] };
     const { route, steps } = this.ofConnection(store, peer);

@@ -98,7 +98,7 @@ export class Upgrades implements NodeFeature {
       await this.raiseLevel(child, level.to);
       await this.allowFiles(child);
       // All software with this level has the layouts of the built-in types.
-      if (level.to === STORE_LEVEL && child.type.type.startsWith("core:")) await this.raiseLayout(child);
+      if (level.to === STORE_LEVEL && hasBuiltInType(child)) await this.raiseLayout(child);
     }
     return upgrade;
   }
@@ -130,13 +130,13 @@ export class Upgrades implements NodeFeature {
       const schema = store.type.files?.schema ?? 1;
       if (store.system.schemaNow() >= schema || !store.roster.can(self, "admin")) return;
       // Its members may meet only a keeper, and all software with encryption has files in its built-in types.
-      const isKnown = cipherOf(store) !== undefined && store.type.type.startsWith("core:");
+      const isKnown = cipherOf(store) !== undefined && hasBuiltInType(store);
       // A store with one member needs nothing here, because its first file raises the schema.
       if ((!isKnown && membership.of(store).memberCount() < 2) || store.gate.check("use")) return;
       const root = catalog.rootOf(store)?.store;
       const isAgreed = root?.type === store.type && root.system.schemaNow() >= schema;
       const isReady = (peer: PubKey): boolean =>
-        (newcomer !== undefined && equalBytes(peer, newcomer) && store.type.type.startsWith("core:")) ||
+        (newcomer !== undefined && equalBytes(peer, newcomer) && hasBuiltInType(store)) ||
         this.#readiness(store, peer, { schema, level: 0 }) === "ready";
       // `raise` would date it ahead, and this node's next writes would win against later ones of others.
       if (isKnown || isAgreed || membership.peersOf(store).every(isReady))
@@ -190,13 +190,15 @@ export class Upgrades implements NodeFeature {
   /** Whether a peer's software knows a level; by default, that of revocations, steps down and archives. */
   levelOf(peer: PubKey, needed: number = REVOCATION_LEVEL): MemberReadiness["readiness"] {
     const level = this.#options.inventory.software(peer)?.level;
-    return level === undefined ? "unknown" : level < needed ? "waiting" : "ready";
+    if (level === undefined) return "unknown";
+    return level < needed ? "waiting" : "ready";
   }
 
   /** The level that a revocation in this store needs. */
   fenceOf(store: Store): number {
     const members = this.#options.membership.of(store);
-    return members.hasTickets() ? TICKET_LEVEL : members.hasPeople() ? PEOPLE_LEVEL : REVOCATION_LEVEL;
+    if (members.hasTickets()) return TICKET_LEVEL;
+    return members.hasPeople() ? PEOPLE_LEVEL : REVOCATION_LEVEL;
   }
 
   /** Whether a peer's software is known to be too old for the store. */
@@ -237,4 +239,8 @@ export class Upgrades implements NodeFeature {
 /** Never lowers a number, even if the store is ahead of this software. */
 function stepTo(from: number, known: number): Step {
   return { from, to: Math.max(from, known) };
+}
+
+function hasBuiltInType({ type }: Store): boolean {
+  return type.type.startsWith("core:");
 }

@@ -9,6 +9,7 @@ export function holdsAll({ history }: Store, tips: readonly daemon.ExportedTip[]
   return tips.every((tip) => tip.id.length === ID_BYTES && history.holds(toTip(tip)));
 }
 
+/** Whether the store has the writes of the earlier export that this one continues. A full export needs none. */
 export function holdsBase(store: Store | undefined, { base, window }: daemon.ExportedStore): boolean {
   const numbered = new Map(window?.base.map((tip) => [bytesKey(tip.id), tip]));
   return base.every((id) => {

@@ -3,7 +3,7 @@ import { bytesKey, type FileRef } from "@lattice/model";
 
 export const FILE_PREFIX_BYTES = 16;
 
-/** As a key for the result of `filePrefixes`. */
+/** The key under which the result of `filePrefixes` would have this file. */
 export function filePrefix({ hash }: FileRef): string {
   return bytesKey(hash.subarray(0, FILE_PREFIX_BYTES));
 }

@@ -75,7 +75,7 @@ export class Importer implements NodeFeature {
     this.#snapshots = new SnapshotImports(options);
   }
 
-  /** A switch in the middle of an import must not end its claim. */
+  /** Keeps this node from writing until the file's part of its own chain is in. A switch opens a new `Store`, which needs that claim again. */
   attach(store: Store): void {
     const seq = this.#ownSeqs.get(bytesKey(store.id));
     if (seq !== undefined) store.ownChain.claim("import", seq);
@@ -179,7 +179,10 @@ export class Importer implements NodeFeature {
   async finish(header: daemon.ExportHeader): Promise<{ entry: Entry; warnings: Reason[] }> {
     const { catalog, reach, restores, repairs } = this.#options;
     const top = await this.#open(topOf(header));
-    if (top === undefined) throw (this.#isDestroyed(topOf(header)) ? destroyed : unlisted)(topOf(header));
+    if (top === undefined) {
+      const target = topOf(header);
+      throw this.#isDestroyed(target) ? destroyed(target) : unlisted(target);
+    }
     const refusals: (() => LatticeError)[] = [];
     const notes: Reason[] = header.missing.map((text) => `the export lacks ${text}`);
     const isMember = top.roster.can(top.author, "read");

@@ -1,4 +1,9 @@
-/** Hands the parts of a snapshot from the calls of an import to the switch that reads them. It holds one part at a time. */
+/**
+ * Hands the parts of a snapshot from an import to the switch that moves the store to that snapshot.
+ *
+ * An import gets each part in a call of its own (`put`), while the switch is one long task that asks for them
+ * (`get`). The queue holds one part at a time, so a large snapshot is never in memory as a whole.
+ */
 import { LatticeError, type Clock } from "@lattice/model";
 import { IMPORT_PART_WAIT_MS } from "../../../limits.ts";
 

@@ -83,9 +83,13 @@ export async function copyHistory(from: Store, to: Store, { signal, rewrite }: C
   }
 }
 
-/** Without a key, `submit` would not add its write to the log at once. */
+/** Waits until an encrypted store has a key to write with. Without one, `submit` would not add its write to the log at once. */
 async function whenKeyed(store: Store): Promise<void> {
-  for (let keying; (keying = cipherOf(store)?.whenReady());) await keying;
+  let keying = cipherOf(store)?.whenReady();
+  while (keying) {
+    await keying;
+    keying = cipherOf(store)?.whenReady();
+  }
 }
 
 /** Returns undefined if the op is not of the store's type or has no effect. */

@@ -74,10 +74,11 @@ export async function copyStore(from: Store, request: CopyRequest, ports: CopyPo
   const { catalog, repairs } = ports;
   const copy = async (readsAtOnce: boolean): Promise<Copy> => {
     await repairs.whenAllSwitched();
-    const [now, parent] = [from, request.parent].map(
-      (store) => store && (catalog.entryOf(store)?.store ?? store),
-    );
-    return await new Copier({ ...ports, ...request, parent, readsAtOnce }).copy(now!);
+    // A switch to a checkpoint opens a store again as a new `Store`.
+    const present = (store: Store): Store => catalog.entryOf(store)?.store ?? store;
+    const original = present(from);
+    const parent = request.parent && present(request.parent);
+    return await new Copier({ ...ports, ...request, parent, readsAtOnce }).copy(original);
   };
   try {
     return await copy(false);
@@ -90,7 +91,7 @@ export async function copyStore(from: Store, request: CopyRequest, ports: CopyPo
 
 type CopierOptions = CopyRequest & CopyPorts & { readonly readsAtOnce: boolean };
 
-/** One attempt. */
+/** One attempt to copy. It surveys the original, fetches its files, and then fills a draft that appears only when it is complete. */
 class Copier {
   readonly #options: CopierOptions;
   readonly #signal: AbortSignal;

@@ -1,6 +1,10 @@
 /**
- * Keeps the logs that checkpoints have replaced for as long as they may be needed, and then deletes them (pruning.md §6).
- * Service. Every method that returns a promise needs the store's turn.
+ * Keeps the logs that checkpoints have replaced, the *archives*, for as long as they may be needed, and then
+ * deletes them (pruning.md §6). They let users read the past, and let an admin go back to an earlier checkpoint.
+ * Service.
+ *
+ * A caller of a method that reads or deletes archives must have the store's turn in `Pruning`, because an archive
+ * can be open only once.
  */
 import { equalBytes, formatStoreId, hlcToMs, LatticeError, type Clock, type StoreId } from "@lattice/model";
 import type { Files } from "@lattice/files";
@@ -87,19 +91,20 @@ export class ArchiveRetention {
     return archives;
   }
 
+  /** Like `list`, but first reads the archives that it has not read yet. */
   async review(store: Store): Promise<Archive[]> {
     const archives = archivesOf(store.place!);
-    const reviews: [number, ArchiveReview][] = [];
+    const reviews: { name: number; review: ArchiveReview }[] = [];
+    // Newest first, because each archive is compared with what the log after it covers.
     for (const name of archives.list().toReversed()) {
       const next = (): readonly Tip[] =>
-        reviews[0]?.[1].coveredTips ?? store.history.snapshot?.coverage.tips() ?? [];
+        reviews[0]?.review.coveredTips ?? store.history.snapshot?.coverage.tips() ?? [];
       const known = this.#reviews.get(store)?.get(name);
-      reviews.unshift([
-        name,
-        known ?? (await withArchive(archives, name, (archive) => reviewArchive(archive, next()))),
-      ]);
+      const review =
+        known ?? (await withArchive(archives, name, (archive) => reviewArchive(archive, next())));
+      reviews.unshift({ name, review });
     }
-    this.#reviews.set(store, new Map(reviews));
+    this.#reviews.set(store, new Map(reviews.map(({ name, review }) => [name, review])));
     return store.isOpen ? this.list(store) : [];
   }
 

@@ -1,4 +1,9 @@
-/** Finds the snapshot of an earlier checkpoint in this node's archives or in those of its peers, and offers its own (pruning.md §8). Service. */
+/**
+ * Finds the snapshot of an earlier checkpoint, which an admin needs to go back to it (pruning.md §8). Service.
+ *
+ * That snapshot is in an *archive*: an old log that this node or a peer still keeps. This class asks the peers for
+ * theirs, and answers such requests. The store's *turn* is the lock that `Pruning` has for each store.
+ */
 import type { Store } from "@lattice/kernel";
 import {
   archivedPart,
@@ -34,7 +39,9 @@ export interface Offer extends sync.ArchiveOffer {
 
 type Put = Parameters<SnapshotSource>[0];
 
+/** Stands for the start of the history in place of the name of a checkpoint. */
 const START = new Uint8Array(0);
+const NO_PART = new Uint8Array(0);
 
 export class ArchiveSources {
   readonly #options: ArchiveSourcesOptions;
@@ -109,13 +116,10 @@ export class ArchiveSources {
       store.isOpen && store.roster.can(peer, "admin") ? await this.#runFrom(store, name) : undefined;
     const archive = run?.[0];
     if (run === undefined || (archive?.isErased && !this.#options.disputes.of(store))) return undefined;
-    const { snapshot } = store.history;
     const part = archive
       ? await withArchive(archivesOf(store.place!), archive.switchedMs, (old) => archivedPart(old, index))
-      : snapshot && index < snapshot.partCount
-        ? snapshot.part(index)
-        : undefined;
-    return { part: part ?? START, offer: this.#offerOf(store, run) };
+      : presentPart(store, index);
+    return { part: part ?? NO_PART, offer: this.#offerOf(store, run) };
   }
 
   /** The archive that begins at the checkpoint, and all later ones. Empty if the present log begins there. */
@@ -134,4 +138,8 @@ export class ArchiveSources {
     const passed = run.length === 0 ? [] : names.filter((name) => name !== undefined);
     return { passed, isWhole: run.length > 0 && run.every(({ isWhole }) => isWhole) };
   }
+}
+
+function presentPart({ history: { snapshot } }: Store, index: number): Uint8Array | undefined {
+  return snapshot && index < snapshot.partCount ? snapshot.part(index) : undefined;
 }

@@ -1,6 +1,10 @@
 /**
- * Writes checkpoints: when an admin asks for one, and once in each window if this node has written the last (pruning.md §4).
- * Service. Every method that returns a promise needs the store's turn.
+ * Writes checkpoints: when an admin asks for one, and once in each window if this node has written the last
+ * (pruning.md §4). Service.
+ *
+ * A checkpoint is an op in the root that names a snapshot of a child's old writes. It makes their verdicts final,
+ * so most of this file checks that no revocation or erasure speaks against it. A caller that writes one must have
+ * the store's turn, which is the lock that `Pruning` has for each store.
  */
 import {
   advice,
@@ -67,6 +71,8 @@ export interface CheckpointRequest {
   readonly before?: ((store: Store) => Promise<unknown>) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
+
+const NONCE_BYTES = 16;
 
 type Put = Parameters<SnapshotSource>[0];
 
@@ -213,7 +219,7 @@ export class Checkpointer {
           basis: basis?.name ?? new Uint8Array(0),
           isErasure,
           repeats,
-          nonce: random.bytes(16),
+          nonce: random.bytes(NONCE_BYTES),
           replaces: [...replaces],
           isReturn,
         };

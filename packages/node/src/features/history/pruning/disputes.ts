@@ -36,7 +36,7 @@ export class Disputes {
     this.#known = known;
   }
 
-  /** About the checkpoint that the store is on. */
+  /** Why the checkpoint that the store is on is disputed; undefined if it is not. */
   of(store: Store): Dispute | undefined {
     const own = this.#known.own(store);
     if (own === undefined) return undefined;

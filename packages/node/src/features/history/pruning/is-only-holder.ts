@@ -1,3 +1,4 @@
+/** Pruning usually waits until it has heard from another member. This says when there is nobody to wait for. */
 import type { Store } from "@lattice/kernel";
 import type { Membership } from "../../../stores/membership.ts";
 import type { Receipts } from "../../copies/receipts/receipts.ts";

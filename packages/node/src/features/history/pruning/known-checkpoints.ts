@@ -1,4 +1,7 @@
-/** Reads the checkpoints of a store from its root's log, and keeps them until that has other system ops. */
+/**
+ * Reads the checkpoints of a child store, which are ops in the log of its root. It caches them until the root's
+ * system ops change.
+ */
 import { bytesKey, LatticeError, toHex, type Hash } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { Checkpoints, checkpointsIn, systemVersion, type Checkpoint } from "@lattice/kernel/internal/pruning";
@@ -7,6 +10,7 @@ import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 
 /** Names the beginning of a history, as if it were a checkpoint. */
 const START = "start";
+const NAME_DIGITS_MIN = 4;
 
 export class KnownCheckpoints {
   readonly #catalog: StoreCatalog;
@@ -26,7 +30,10 @@ export class KnownCheckpoints {
     const version = root?.isOpen === true ? systemVersion(root) : undefined;
     if (root === undefined || version === undefined) return undefined;
     let read = this.#read.get(root);
-    if (read?.version !== version) this.#read.set(root, (read = { version, byStore: checkpointsIn(root) }));
+    if (read?.version !== version) {
+      read = { version, byStore: checkpointsIn(root) };
+      this.#read.set(root, read);
+    }
     return read.byStore.get(bytesKey(child)) ?? new Checkpoints();
   }
 
@@ -35,7 +42,7 @@ export class KnownCheckpoints {
     if (text === START) return undefined;
     const found = this.of(store)
       ?.all()
-      .findLast(({ name }) => text.length >= 4 && toHex(name).startsWith(text.toLowerCase()));
+      .findLast(({ name }) => text.length >= NAME_DIGITS_MIN && toHex(name).startsWith(text.toLowerCase()));
     if (found !== undefined) return found;
     throw new LatticeError(
       "not-found",
@@ -43,7 +50,7 @@ export class KnownCheckpoints {
     );
   }
 
-  /** The one that the store's log begins at. Undefined if there is none, or if the root lacks it. */
+  /** The checkpoint that the store's log begins at. Undefined if there is none, or if the root lacks it. */
   own(store: Store): Checkpoint | undefined {
     return this.of(store)?.get(store.history.snapshot?.ref.name);
   }

@@ -1,4 +1,16 @@
-/** Keeps the history of stores with a window small, and erases it on request (docs/use/history.md, pruning.md). Service. */
+/**
+ * Keeps the history of stores with a window small, and erases it on request (docs/use/history.md, pruning.md).
+ * Service.
+ *
+ * An admin's node writes a *checkpoint* into the root: an op that names a snapshot of a child's old writes. Each
+ * node then *switches* the child to a log that begins at that snapshot, which opens it as a new `Store`. The old
+ * log stays for a while as an *archive*. This class is the entry, and gives the work on each store one turn at a
+ * time. Its parts do the rest:
+ *
+ *   KnownCheckpoints  reads the checkpoints          Disputes          finds those that hinder a revocation
+ *   Checkpointer      writes them                    GoingBack         returns to an earlier one
+ *   Switches          follows those of others        ArchiveRetention  keeps and deletes the archives
+ */
 import {
   advice,
   hlcToMs,
@@ -32,6 +44,7 @@ import { extendWithSnapshots } from "./snapshot-extensions.ts";
 import { Switches, type SnapshotProgress, type SwitchesOptions } from "./switches.ts";
 import { Turns } from "../../../turns.ts";
 
+/** The options of the parts that `Pruning` makes itself. */
 type Own = "known" | "turns" | "switches" | "disputes";
 export type PruningOptions = Omit<SwitchesOptions & ArchiveRetentionOptions & CheckpointerOptions, Own> & {
   readonly logged: Logged;
@@ -85,6 +98,7 @@ export class Pruning implements NodeFeature {
   readonly #sources: ArchiveSources;
   readonly #goingBack: GoingBack;
   readonly #turns = new Turns();
+  /** Has exactly the attached stores with a window. */
   readonly #cancelTimers = new Map<Store, () => void>();
 
   constructor(options: PruningOptions) {
@@ -94,7 +108,8 @@ export class Pruning implements NodeFeature {
     const archives = new ArchiveRetention({ ...options, known, disputes });
     const checkpointer = new Checkpointer({ ...options, known, switches, disputes });
     const parts = { ...options, known, switches, disputes, archives, checkpointer };
-    const sources = (this.#sources = new ArchiveSources(parts));
+    const sources = new ArchiveSources(parts);
+    this.#sources = sources;
     this.#options = options;
     this.#parts = parts;
     this.#goingBack = new GoingBack({ ...parts, sources, turns: this.#turns, open: (id) => this.#open(id) });
@@ -317,10 +332,12 @@ export class Pruning implements NodeFeature {
     this.#cancelTimers.set(store, this.#options.clock.after(delayMs, tend));
   }
 
+  /** The periodic work on a store: deletes old archives, and writes or follows a checkpoint. */
   async #tend(store: Store): Promise<void> {
     const { archives, checkpointer, switches } = this.#parts;
     await archives.deleteExpired(store);
     const mayWrite = async (): Promise<boolean> => store.isOpen && (await checkpointer.isDue(store));
+    // The sync may bring a checkpoint or a revocation, so this asks again after it.
     const isDue = (await mayWrite()) && (await checkpointer.syncFirst(store)) && (await mayWrite());
     if (isDue) await checkpointer.write(store, {});
     else switches.follow(store).catch(this.#options.logged("follow a checkpoint"));

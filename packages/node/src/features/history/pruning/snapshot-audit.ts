@@ -1,4 +1,7 @@
-/** Compares a store's snapshot with this node's archive (pruning.md §7). */
+/**
+ * Checks that the admin who has written a checkpoint did not forge its snapshot (pruning.md §7). It compares the
+ * snapshot with the old log, which this node keeps for a while as an archive. `Pruning.verify` calls it.
+ */
 import { advice, reason, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { archivesOf, auditSnapshot, withArchive } from "@lattice/kernel/internal/pruning";

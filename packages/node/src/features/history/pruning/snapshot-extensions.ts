@@ -1,3 +1,4 @@
+/** Adds the frames for snapshots to a session, and finds that extension again when a switch needs to fetch one. */
 import {
   SnapshotExtension,
   type ArchiveServer,

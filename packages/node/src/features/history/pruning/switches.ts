@@ -1,7 +1,9 @@
 /**
  * Moves each store to the best checkpoint that a connected member has (pruning.md §5). Service.
  *
- * It is level-triggered: after any event, `follow` looks at the sessions whose peer is on another checkpoint.
+ * Two nodes on different checkpoints are *apart*: their session exchanges no writes. The one on the worse
+ * checkpoint fetches the other's snapshot and *switches*: it replaces the store's files, and opens it as a new
+ * `Store`. This is level-triggered: after any event, `follow` looks at the sessions that are apart.
  */
 import {
   advice,
@@ -56,6 +58,7 @@ export interface FailedSwitch {
   readonly isRival: boolean;
   /** Only this peer is at fault, if it is set. */
   readonly peer: PubKey | undefined;
+  /** The earliest time of the next attempt, by the steady clock. */
   readonly retryMs: number;
 }
 
@@ -143,11 +146,13 @@ export class Switches {
 
   #best(store: Store): { session: SessionPort; checkpoint: Checkpoint } | undefined {
     const { connector, known, clock } = this.#options;
+    if (!this.#isReady(store)) return undefined;
     let best: { session: SessionPort; checkpoint: Checkpoint } | undefined;
-    for (const session of this.#isReady(store) ? connector.sessions(store) : []) {
+    for (const session of connector.sessions(store)) {
       const checkpoint =
         session.apart && !session.isClosed ? known.of(store)?.get(session.apart.checkpoint) : undefined;
       if (!this.isWanted(store, checkpoint) || (best && !isBetter(checkpoint, best.checkpoint))) continue;
+      // A failure concerns either the checkpoint from any peer, or only from this one.
       const failures = [undefined, session.peer].map((peer) =>
         this.#failures.get(store)?.get(keyOf(checkpoint, peer)),
       );
@@ -165,11 +170,14 @@ export class Switches {
     let roomBytes = this.#options.keeping?.snapshotBytesMax(store) ?? Infinity;
     const take = async (index: number, signal: AbortSignal): Promise<Uint8Array> => {
       const part = await fetchPart(session, index, { clock, signal });
-      if ((roomBytes -= part.length) >= 0) return part;
+      roomBytes -= part.length;
+      if (roomBytes >= 0) return part;
       throw new LatticeError("resource-exhausted", "the snapshot does not fit into the quota");
     };
     const progress = { done: 0, total: 1 };
-    const onStep = (): void => void (progress.done = Math.min(progress.done + 1, progress.total));
+    const onStep = (): void => {
+      progress.done = Math.min(progress.done + 1, progress.total);
+    };
     const onPut = (partCount: number): void => {
       progress.total = 2 * partCount;
       onStep();

@@ -45,7 +45,7 @@ export class RebuildHolds implements NodeFeature {
   async end(store: Store): Promise<void> {
     const { catalog, stores, membership } = this.#options;
     if (!this.isHeld(store)) return;
-    // Whoever has waited for this comparison may write at once. After a crash, the store only waits once more.
+    // A caller that has waited for this comparison may write at once. After a crash, the store only waits once more.
     store.ownChain.dropClaim("rebuild");
     await stores.putRow(store, { ...catalog.entryOf(store)!.row, isRecovering: false });
     await membership.remember(store);

@@ -101,6 +101,7 @@ export class Rebuilds {
     const { row, store } = catalog.get(id)!;
     // The keys of an encrypted root are in its own state, so that is projected when it opens.
     const ofChild = row.parentHash && store?.type;
+    // Set once the build has closed the open store. It lets the waiting calls continue.
     let endSwitch: (() => void) | undefined;
     const close = async (open: Store): Promise<void> => {
       endSwitch = repairs.beginSwitch(id);
@@ -145,7 +146,7 @@ export class Rebuilds {
     if (lost.length > 0 && others.length > 0) await this.#change(id, { isRecovering: true });
   }
 
-  /** For a store that is closed. Resolves when the row is durable. */
+  /** Changes the row of a store that is closed. Resolves when the row is durable. */
   async #change(id: StoreId, changes: Partial<StoreRow>): Promise<void> {
     const { catalog, inventory } = this.#options;
     const entry = catalog.get(id)!;

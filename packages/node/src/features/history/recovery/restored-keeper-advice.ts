@@ -1,3 +1,4 @@
+/** Advice that both the doctor and the findings about keepers give. */
 import { advice, reason, type Reason } from "@lattice/model";
 
 /** A keeper that was restored from a backup lacks newer teams and members. This is for when renewals and appeals have failed. */

@@ -32,8 +32,11 @@ export class Restores implements NodeFeature {
   readonly #batchMs = new WeakMap<Store, number>();
   /** For each root, when each member first connected. */
   readonly #metMs = new WeakMap<Store, Map<string, number>>();
+  /** The stores that this node has created since it started. They have no earlier writes. */
   readonly #created = new WeakSet<Store>();
+  /** The stores that were in sync with a member since they opened. */
   readonly #synced = new WeakSet<Store>();
+  /** The sessions whose peer is being asked to confirm a restored store. */
   readonly #asking = new WeakSet<SyncSession>();
 
   constructor(options: RestoresOptions) {
@@ -63,7 +66,10 @@ export class Restores implements NodeFeature {
     if (root === undefined || row === undefined) return;
     this.#batchMs.set(root, steadyNow(clock));
     const isRestoring = row.restore !== undefined && row.restore.endMs === undefined;
-    if (isRestoring || (!hasOwnWrites && root.history.local.summary().count > 1)) return;
+    if (isRestoring) return;
+    // An import is a restore if it brings back writes of this node, or if the root has only its genesis.
+    const beginsRestore = hasOwnWrites || root.history.local.summary().count <= 1;
+    if (!beginsRestore) return;
     await stores.putRow(root, { ...row, restore: { serial: (row.restore?.serial ?? 0) + 1 } });
   }
 

@@ -83,7 +83,10 @@ export class Returns implements NodeFeature {
     const root = catalog.rootOf(store)?.store;
     // A child waits for its root, because only the root lists the members whose receipts count.
     if (root === undefined || (root !== store && !this.#isHeard(root))) return;
-    if (!this.#isHeard(store) && (await this.#fetchAndCheck(store, peer, signal))) this.#heard.add(store);
+    if (!this.#isHeard(store)) {
+      const hasSentAll = await this.#fetchAndCheck(store, peer, signal);
+      if (hasSentAll) this.#heard.add(store);
+    }
     if (!this.#isHeard(store)) return;
     await this.noteRestored(store);
     await adoption.adoptChildren(store);
@@ -144,12 +147,9 @@ export class Returns implements NodeFeature {
       return reason`${prefix}${blockReason(block)}`;
     });
     const away = membership.peersOf(root).filter((peer) => connector.session(root, peer) === undefined);
-    if (
-      paused.length > 0 ||
-      away.length === 0 ||
-      stores.every(({ history }) => history.local.ownTip().seq === 0)
-    )
-      return paused;
+    if (paused.length > 0 || away.length === 0) return paused;
+    const hasNeverWritten = stores.every(({ history }) => history.local.ownTip().seq === 0);
+    if (hasNeverWritten) return [];
     return [
       `not connected: ${listNames(this.#names(root, away))}; if your last writes went only there, wait until they are online before you write, or your log forks`,
     ];
@@ -160,8 +160,10 @@ export class Returns implements NodeFeature {
     const { catalog, receipts, membership, connector, clock } = this.#options;
     // Otherwise two returning nodes would answer each comparison with another one.
     const wasSame = connector.session(store, peer)?.isSame === true;
-    if (!wasSame && (await syncWithPeer(store, peer, { clock, connector, signal })).kind === "failed")
-      return false;
+    if (!wasSame) {
+      const outcome = await syncWithPeer(store, peer, { clock, connector, signal });
+      if (outcome.kind === "failed") return false;
+    }
     await store.state?.rebuilt();
     await store.reconsider();
     const session = connector.session(store, peer);
@@ -173,13 +175,14 @@ export class Returns implements NodeFeature {
     if (contact !== undefined && connector.session(store, contact)?.isLive === false) return false;
     const exchange = receipts.exchangeOf(store);
     // The digest follows a frame of receipts, but they may need several frames.
-    for (let count = -1; count < exchange.book.others.size;) {
-      count = exchange.book.others.size;
+    let knownBefore: number;
+    do {
+      knownBefore = exchange.book.others.size;
       exchange.collect(peer);
       // If the peer does not answer, the store goes on waiting.
       const digest = await askDigest(session, clock).catch(() => undefined);
       if (digest === undefined || digest.isReturning === true || (wasSame && !digest.sameSet)) return false;
-    }
+    } while (exchange.book.others.size > knownBefore);
     return true;
   }
 
