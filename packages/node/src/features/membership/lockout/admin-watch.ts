@@ -1,5 +1,8 @@
 /**
- * Warns if a shared team could lose its last admin, or seems to have lost them. Service.
+ * Warns if a team could lose its last admin, or seems to have lost all of them. Service.
+ *
+ * Only admins can invite and remove members, and no server can appoint a new one. So an admin is warned while its device has the
+ * only admin's key, and other members are warned when no admin has been seen for `ADMIN_ABSENT_DAYS`.
  *
  * An admin who finds nothing new signs no new receipt. So silence counts only from the first write that no admin has confirmed.
  */
@@ -47,21 +50,23 @@ export class AdminWatch implements NodeFeature {
 
   findings(root: Store): Reason[] {
     if (!this.#isTeam(root)) return [];
-    return root.roster.can(root.author, "admin")
-      ? [...this.#ofAdmin(root), ...devicelessPeople(root, this.#ports.clock.now())]
-      : this.#ofMember(root);
+    if (!root.roster.can(root.author, "admin")) return this.#absentAdminsWarning(root);
+    return [...this.#onlyAdminWarning(root), ...devicelessPeople(root, this.#ports.clock.now())];
   }
 
-  /** Later writes replace the tips, so the start of a silence is saved. */
+  /** Saves when the admins' silence began. That time comes from each author's latest write, which later writes replace. */
   onSessionSame({ store: root }: SyncSession): Promise<void> | undefined {
     const { inventory } = this.#ports;
     if (!this.#isTeam(root) || root.roster.can(root.author, "admin")) return undefined;
     const sinceMs = this.#silentSinceMs(root);
-    if (sinceMs === Infinity || inventory.setting(settingOf(root)) === String(sinceMs)) return undefined;
+    if (sinceMs === undefined || inventory.setting(settingOf(root)) === String(sinceMs)) return undefined;
     return inventory.putSetting(settingOf(root), String(sinceMs));
   }
 
-  /** Other stores often link the machines of one operator, who backs up their identities. */
+  /**
+   * Whether this is a usable team that this node is a member of: an encrypted root with a child for its data. Other stores get no
+   * warning, because they often link the machines of one operator, who backs up their identities.
+   */
   #isTeam(root: Store): boolean {
     const { catalog } = this.#ports;
     const entry = root.parent === undefined && root.isOpen ? catalog.entryOf(root) : undefined;
@@ -69,44 +74,55 @@ export class AdminWatch implements NodeFeature {
     return !root.gate.check("use") && dataChildOf(catalog, entry) !== undefined;
   }
 
-  #ofAdmin(root: Store): Reason[] {
+  /** Warns an admin if the loss of this device would leave other people in a team that nobody can administer. */
+  #onlyAdminWarning(root: Store): Reason[] {
     const { soleKeys } = this.#ports;
     const { system, author } = root;
-    if (system.memberKeys().length === system.devicesOf(author).length) return [];
-    if (soleKeys.outlastsDevice(root, adminsAmong(root, [...system.memberKeys(), ...system.recoveryKeys()])))
-      return [];
-    const phrase =
+    const hasOtherPeople = system.memberKeys().length !== system.devicesOf(author).length;
+    if (!hasOtherPeople) return [];
+    const adminKeys = adminsAmong(root, [...system.memberKeys(), ...system.recoveryKeys()]);
+    if (soleKeys.outlastsDevice(root, adminKeys)) return [];
+
+    const remedy =
       soleKeys.unsavedKeys(root).length > 0
         ? reason`the phrase is only here, so ${advice("confirm-phrase", "write it down and type it back")}`
         : advice("create-phrase", "set a recovery phrase");
-    const text = reason`without this device, nobody could invite or remove members: ${phrase}, or choose a member as a second admin and ${advice("change-role", "change its role")}`;
+    const text = reason`without this device, nobody could invite or remove members: ${remedy}, or choose a member as a second admin and ${advice("change-role", "change its role")}`;
     return [coded("only-admin", { team: teamName(root) }, text)];
   }
 
-  #ofMember(root: Store): Reason[] {
+  /** Warns a member that is not an admin if all admins have been silent for long. */
+  #absentAdminsWarning(root: Store): Reason[] {
     const { clock, connector } = this.#ports;
     // A device that has not synced knows nothing about the others.
     if (!connector.sessions(root).some(({ isSame }) => isSame)) return [];
-    const days = Math.floor((clock.now() - this.#silentSinceMs(root)) / DAY_MS);
+    const nowMs = clock.now();
+    const sinceMs = this.#silentSinceMs(root);
+    if (sinceMs === undefined) return [];
+    const days = Math.floor((nowMs - sinceMs) / DAY_MS);
     if (days < ADMIN_ABSENT_DAYS) return [];
     const text = reason`no admin was seen for ${days} days, and only admins can invite or remove members: ${askAdmin("an admin to go online")}`;
     return [coded("admins-absent", { team: teamName(root), days }, text)];
   }
 
-  /** The time of the first known write after the last sign of an admin. Infinity if there is none, or if that sign is recent. */
-  #silentSinceMs(root: Store): number {
+  /** The time of the first known write after the last sign of an admin. Undefined if there is none, or if that sign is less than a day old. */
+  #silentSinceMs(root: Store): number | undefined {
     const { catalog, clock, holdings, inventory } = this.#ports;
     const stores = [root, ...catalog.below(root)];
     let activeMs = 0;
     for (const admin of adminsAmong(root, root.system.memberKeys()))
       for (const store of stores) {
         activeMs = Math.max(activeMs, holdings.activeMs(store, admin));
-        if (clock.now() - activeMs < DAY_MS) return Infinity;
+        if (clock.now() - activeMs < DAY_MS) return undefined;
       }
-    const written = stores.flatMap(({ history }) => history.tips().map(({ id }) => hlcToMs(idTimestamp(id))));
-    return [Number(inventory.setting(settingOf(root))), ...written]
-      .filter((ms) => ms > activeMs)
-      .reduce((first, ms) => Math.min(first, ms), Infinity);
+
+    const writeTimes = stores.flatMap(({ history }) =>
+      history.tips().map(({ id }) => hlcToMs(idTimestamp(id))),
+    );
+    const savedMs = inventory.setting(settingOf(root));
+    if (savedMs !== undefined) writeTimes.push(Number(savedMs));
+    const unconfirmed = writeTimes.filter((ms) => ms > activeMs);
+    return unconfirmed.length === 0 ? undefined : unconfirmed.reduce((first, ms) => Math.min(first, ms));
   }
 }
 
@@ -114,6 +130,7 @@ function adminsAmong({ roster }: Store, keys: readonly PubKey[]): PubKey[] {
   return keys.filter((key) => roster.can(key, "admin"));
 }
 
+/** The name of the setting with the time at which the admins' silence began. */
 function settingOf({ id }: Store): string {
   return `admins-silent/${idText(id)}`;
 }

@@ -1,21 +1,35 @@
+/**
+ * Tells an admin about people whose last device has just left a team, but whose recovery phrase is still in it.
+ *
+ * Such a person may only have signed out, and will return with the phrase. Or they have left for good, but had lost the phrase and
+ * so could not remove it. The log shows both alike, so an admin must decide whether to remove them.
+ */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { CUT_WARNING_MS } from "../../../limits.ts";
 
-/** Somebody who has left without their phrase looks like somebody who has signed out, so an admin must decide. */
-export function devicelessPeople({ system, history }: Store, nowMs: number): Reason[] {
-  const hasJustGone = (key: PubKey): boolean => {
-    const change = system.isFormerMember(key) ? system.lastChangeOf(key) : undefined;
-    const isStepDown = change !== undefined && system.op(change.id)?.op?.op.oneofKind === "stepDown";
-    return isStepDown && nowMs - (history.local.get(change.id)?.wallMs ?? 0) < CUT_WARNING_MS;
-  };
-  return system.recoveryKeys().flatMap((key) => {
-    if (system.devicesOf(key).length > 0 || !equalBytes(system.recoveryKeyOf(key)!, key)) return [];
-    const device = system.keysOf(key).findLast(hasJustGone);
-    const member = system.personName(key);
+/** Returns one warning for each such person. */
+export function devicelessPeople(root: Store, nowMs: number): Reason[] {
+  const { system } = root;
+  return system.recoveryKeys().flatMap((recoveryKey) => {
+    if (system.devicesOf(recoveryKey).length > 0) return [];
+    // A person may have several phrases, and only the oldest gives the warning.
+    const isOldest = equalBytes(system.recoveryKeyOf(recoveryKey)!, recoveryKey);
+    if (!isOldest) return [];
+    const device = system.keysOf(recoveryKey).findLast((key) => hasJustSteppedDown(root, key, nowMs));
     if (device === undefined) return [];
+
+    const member = system.personName(recoveryKey);
     const text = reason`${member || "a member"} has no device here any more, but can return with a phrase: if they have left for good, ${advice("revoke", "remove them", shortForm(device))}`;
     return coded("member-without-device", { member }, text);
   });
+}
+
+/** Whether a former member has left by its own will, and this node has heard of that within `CUT_WARNING_MS`. */
+function hasJustSteppedDown({ system, history }: Store, key: PubKey, nowMs: number): boolean {
+  const change = system.isFormerMember(key) ? system.lastChangeOf(key) : undefined;
+  if (change === undefined || system.op(change.id)?.op?.op.oneofKind !== "stepDown") return false;
+  const arrivedMs = history.local.get(change.id)?.wallMs ?? 0;
+  return nowMs - arrivedMs < CUT_WARNING_MS;
 }

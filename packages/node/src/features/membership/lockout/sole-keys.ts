@@ -1,4 +1,9 @@
-/** Knows the teams in which nothing could replace this device's key. Service. */
+/**
+ * Knows the teams in which this device has its person's only key. Service.
+ *
+ * A person stays in a team through their devices and their recovery phrase. Without a second device or a saved phrase, giving up
+ * this device's key locks them out. An app's sign-out asks here before it does that, and `AdminWatch` asks the same about admins.
+ */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, idText, toHex, type PubKey } from "@lattice/model";
 import type { Logged } from "../../../error-log.ts";
@@ -25,6 +30,7 @@ interface SoleKeysPorts {
 
 export class SoleKeys implements NodeFeature {
   readonly #ports: SoleKeysPorts;
+  /** The setting behind `forgotten`. Its name has this node's key, so that a new identity starts with an empty list. */
   readonly #setting: string;
 
   constructor(ports: SoleKeysPorts) {
@@ -32,7 +38,7 @@ export class SoleKeys implements NodeFeature {
     this.#setting = `forgotten/${toHex(ports.self)}`;
   }
 
-  /** Whether the person is in the team, and would be out without this device. */
+  /** Whether the person is in the team, and would be locked out without this device. An account is not a team. */
   isOnlyKey(root: Entry): boolean {
     const { self, account, lifecycle, departures } = this.#ports;
     const { store } = root;
@@ -44,7 +50,10 @@ export class SoleKeys implements NodeFeature {
     ]);
   }
 
-  /** Whether one of these keys would work after the loss of this device. A device that has deleted its copy may have signed out. */
+  /**
+   * Whether one of these keys would work after the loss of this device. Another device that has deleted its copy does not count,
+   * because it may have signed out and given up its key.
+   */
   outlastsDevice(root: Store, keys: readonly PubKey[]): boolean {
     const { self, receipts } = this.#ports;
     const lost = [self, ...this.unsavedKeys(root)];
@@ -53,14 +62,17 @@ export class SoleKeys implements NodeFeature {
     );
   }
 
-  /** The recovery keys of a phrase that is only on this device. */
+  /** The recovery keys of a phrase that the user has not saved yet, and that would be lost with this device. */
   unsavedKeys(root: Store): readonly PubKey[] {
     const { account, people } = this.#ports;
     const phraseKey = account.unsavedPhrase === undefined ? undefined : people.newcomer.phraseKey;
     return phraseKey === undefined ? [] : recoveryKeysFor(root, phraseKey);
   }
 
-  /** The ids of the teams whose copies were deleted while this device had the only key. Their names go with the copies. */
+  /**
+   * The teams whose copies were deleted while this device had the only key. It can still join those again, but not after a sign-out.
+   * They are given by id, because their names were deleted with the copies.
+   */
   forgotten(): string[] {
     return (this.#ports.inventory.setting(this.#setting) ?? "").split(" ").filter(Boolean);
   }
@@ -69,10 +81,11 @@ export class SoleKeys implements NodeFeature {
     return this.#save([...this.forgotten(), idText(row.id)]);
   }
 
+  /** A team that opens again is no longer forgotten. */
   attach(store: Store): void {
     const ids = new Set(this.forgotten());
-    if (ids.delete(idText(store.id)))
-      this.#save([...ids]).catch(this.#ports.logged("note that a team is back"));
+    const wasForgotten = ids.delete(idText(store.id));
+    if (wasForgotten) this.#save([...ids]).catch(this.#ports.logged("note that a team is back"));
   }
 
   async #save(ids: readonly string[]): Promise<void> {

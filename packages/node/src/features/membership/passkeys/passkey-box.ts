@@ -1,13 +1,19 @@
-/** Seals a phrase for the secret that a passkey computes (accounts.md). Pure. */
+/**
+ * Encrypts a recovery phrase for a passkey, so that the passkey can stand in for the words (accounts.md). Pure.
+ *
+ * A passkey computes a secret, and two values follow from it: the key pair that opens the *box* with the phrase, and a *claim*.
+ * Boxes are stored in the account's root, where keepers can read them. A device that signs in shows its claim to a keeper, and gets
+ * the box whose *mark*, a hash of its content and the claim, fits.
+ */
 import { deriveKeyPair, open, seal, type KeyPair } from "@lattice/keyring/hpke";
 import { equalBytes, SEED_BYTES, sha256Parts, utf8, type Hash, type Random } from "@lattice/model";
 import type { account } from "@lattice/proto";
 import { entropyOfPhrase, phraseOf } from "../people/phrase/phrase.ts";
 
 export interface Passkey {
-  /** That of the account, from the passkey's user handle. */
+  /** The genesis hash of the account, which the passkey stores in its user handle. */
   readonly genesisHash: Hash;
-  /** The output of its PRF. */
+  /** The output of the passkey's pseudo-random function, which is WebAuthn's extension `prf`. */
   readonly secret: Uint8Array;
 }
 
@@ -15,24 +21,25 @@ const KEY_CONTEXT = utf8("lattice/passkey-key/1");
 const CLAIM_CONTEXT = utf8("lattice/passkey-claim/1");
 const BOX_CONTEXT = utf8("lattice/passkey-box/1");
 
+/** A box has the phrase's entropy, which is shorter than its words and always of the same length. */
 export function sealForPasskey(phrase: string, passkey: Passkey, random: Random): account.PasskeyBox {
   const options = { info: BOX_CONTEXT, entropy: random.bytes(SEED_BYTES) };
   const sealed = seal(keysOf(passkey).publicKey, entropyOfPhrase(phrase), options);
   return { sealed, mark: markOf(sealed, claimOf(passkey)) };
 }
 
-/** Undefined if the box belongs to another passkey. */
+/** Returns the phrase. Undefined if the box belongs to another passkey. */
 export function openWithPasskey(sealed: Uint8Array, passkey: Passkey): string | undefined {
   const entropy = open(keysOf(passkey), sealed, { info: BOX_CONTEXT });
   return entropy && phraseOf(entropy);
 }
 
-/** It finds the box, but does not open it. */
+/** A keeper finds the box with the claim, but cannot open it. */
 export function claimOf({ genesisHash, secret }: Passkey): Uint8Array {
   return sha256Parts(CLAIM_CONTEXT, genesisHash, secret);
 }
 
-/** A stolen device does not know the claim, so it cannot hide the box behind false ones. */
+/** Whether the box was made for this claim. A stolen device does not know the claim, so it cannot hide the box behind false ones. */
 export function isClaimed({ sealed, mark }: account.PasskeyBox, claim: Uint8Array): boolean {
   return equalBytes(mark, markOf(sealed, claim));
 }

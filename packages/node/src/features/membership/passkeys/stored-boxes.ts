@@ -1,4 +1,10 @@
-/** The boxes of passkeys in the root of an account. Cut ones count too, or a stolen device could lock its person out. */
+/**
+ * Writes and finds the *boxes* in the root of an account. A box is a copy of the recovery phrase that one passkey opens (accounts.md).
+ *
+ * It is a system op of a kind that the table of members does not know. Unlike the account's notes, the op is not encrypted, because
+ * a keeper must find it for a device that signs in. A box counts even beyond the cut of its author's removal. Otherwise a stolen
+ * device could remove that author, and lock its person out.
+ */
 import type { Store } from "@lattice/kernel";
 import { HASH_BYTES } from "@lattice/model";
 import { account, weaver } from "@lattice/proto";
@@ -6,17 +12,19 @@ import type { SystemState } from "@lattice/systemstore";
 import { ACCOUNT_TIMESTAMP } from "../people/account-timestamp.ts";
 import { isClaimed } from "./passkey-box.ts";
 
-/** HPKE's key, the entropy and the tag. */
+/** A sealed phrase consists of HPKE's ephemeral public key, the phrase's entropy, and the authentication tag. */
 const SEALED_BYTES = 32 + 16 + 16;
 
-/** Anybody can ask, so only the first request after a change may search the ops. */
-const found = new WeakMap<SystemState, { version: number | undefined; boxes: account.PasskeyBox[] }>();
+/** Anybody can ask a keeper for a box, so only the first request after a change searches the ops. */
+const cache = new WeakMap<SystemState, { version: number | undefined; boxes: account.PasskeyBox[] }>();
 
 export async function writeBox(root: Store, passkeyBox: account.PasskeyBox): Promise<void> {
   const bytes = account.AccountOp.toBinary(account.AccountOp.create({ passkeyBox }));
+  // Read as a `SystemOp`, the box is an unknown field, which protobuf keeps.
   await root.submitNote({ ...weaver.SystemOp.fromBinary(bytes), schema: 1 });
 }
 
+/** Returns the sealed phrase of each box that was made for this claim. The claim may come from a stranger. */
 export function claimedBoxes(root: Store, claim: Uint8Array): Uint8Array[] {
   if (claim.length !== HASH_BYTES) return [];
   return passkeyBoxes(root)
@@ -24,12 +32,18 @@ export function claimedBoxes(root: Store, claim: Uint8Array): Uint8Array[] {
     .map(({ sealed }) => sealed);
 }
 
+/** All boxes in a store. Only the root of an account has any. */
 export function passkeyBoxes({ system, history }: Store): readonly account.PasskeyBox[] {
-  if (history.genesis.intention.timestamp !== ACCOUNT_TIMESTAMP) return [];
+  const isAccount = history.genesis.intention.timestamp === ACCOUNT_TIMESTAMP;
+  if (!isAccount) return [];
+
+  // The version is undefined if the storage cannot tell whether the ops have changed.
   const version = system.opsVersion();
-  if (version === undefined || found.get(system)?.version !== version)
-    found.set(system, { version, boxes: [...system.ops()].flatMap(({ op }) => boxIn(op) ?? []) });
-  return found.get(system)!.boxes;
+  const cached = cache.get(system);
+  if (version !== undefined && cached?.version === version) return cached.boxes;
+  const boxes = [...system.ops()].flatMap(({ op }) => boxIn(op) ?? []);
+  cache.set(system, { version, boxes });
+  return boxes;
 }
 
 function boxIn(op: weaver.SystemOp): account.PasskeyBox | undefined {
@@ -38,7 +52,7 @@ function boxIn(op: weaver.SystemOp): account.PasskeyBox | undefined {
     const { passkeyBox } = account.AccountOp.fromBinary(weaver.SystemOp.toBinary(op));
     return passkeyBox?.sealed.length === SEALED_BYTES ? passkeyBox : undefined;
   } catch {
-    // It is an op of another kind, or malformed.
+    // The op is malformed, or of another unknown kind.
     return undefined;
   }
 }
