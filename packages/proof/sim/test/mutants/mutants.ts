@@ -42,15 +42,15 @@ export const MUTANTS: readonly Mutant[] = [
   {
     world: "accounts",
     about: "a removed device stays in the teams of its account",
-    file: "packages/node/src/features/membership/account/device-removal.ts",
-    find: "if (isDone || isPlanned || !isOwn) continue;",
+    file: "packages/node/src/features/membership/account/removal/remove-from-team.ts",
+    find: "if (hasGoneAlong || !isRevocationDue(own, root, { device, plan })) continue;",
     replace: "continue;",
   },
   {
     world: "accounts",
     about: "an account counts as saved although a team is not",
     file: "packages/node/src/features/membership/account/account-status.ts",
-    find: 'isSaved || state === "ended"',
+    find: "liveTeams.every(({ isSaved }) => isSaved)",
     replace: "true",
   },
   {

@@ -1,4 +1,9 @@
-/** The genesis of an account follows from its phrase, so a recovery needs no link (accounts.md). Pure. */
+/**
+ * Derives the genesis of an account's root store from the recovery phrase (accounts.md). Pure.
+ *
+ * An ordinary genesis has a random nonce and the present time. Here the signer, the nonce and the time are all fixed by the phrase.
+ * So a recovery needs no link to know which store to ask for, and two devices that create the account separately get the same store.
+ */
 import { createGenesis, parseGenesis, type Offered, type Store } from "@lattice/kernel";
 import { equalBytes, sha256Parts, signerFromSeed, utf8, type Hash } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
@@ -7,16 +12,17 @@ import { keysOfPhrase, secretOfPhrase } from "../people/phrase/phrase.ts";
 
 const SEED_CONTEXT = utf8("lattice/account-key/1");
 const NONCE_CONTEXT = utf8("lattice/account-nonce/1");
+const NONCE_BYTES_MIN = 16;
 
-/** Every node has this type. The root holds no values, because its ledger is in system ops. */
+/** Every node has this store type. The root holds no values, because the account's notes are system ops. */
 export const ACCOUNT_TYPE = "core:kvstore";
 
-/** That of the account's recovery key, which signs the genesis. */
+/** The seed of the account's recovery key, which signs the genesis. */
 export function accountSeed(phrase: string): Uint8Array {
   return sha256Parts(SEED_CONTEXT, secretOfPhrase(phrase));
 }
 
-/** `type` is the encrypted one. Nothing in the result may depend on the release. */
+/** `type` is the encrypted form of `ACCOUNT_TYPE`. Every release must compute the same bytes, or a phrase would lose its account. */
 export function accountGenesis(phrase: string, type: StoreType): Offered & { hash: Hash } {
   return createGenesis({
     type,
@@ -28,10 +34,13 @@ export function accountGenesis(phrase: string, type: StoreType): Offered & { has
   });
 }
 
-/** A thief cannot name another public key, whose phrase would then get into all future teams. */
+/**
+ * Whether this is the public key of the account's phrase. The genesis has a hash of that key as its nonce. So a thief cannot write
+ * a note with another key, whose phrase would then get into all future teams.
+ */
 export function isPhraseKeyOf({ history }: Store, phraseKey: Uint8Array): boolean {
   const { nonce } = parseGenesis(history.genesis.intention);
-  return nonce.length >= 16 && equalBytes(nonce, nonceOf(phraseKey, nonce.length));
+  return nonce.length >= NONCE_BYTES_MIN && equalBytes(nonce, nonceOf(phraseKey, nonce.length));
 }
 
 function nonceOf(phraseKey: Uint8Array, byteCount: number): Uint8Array {

@@ -1,7 +1,10 @@
 /**
- * Reads and writes the notes in the root of an account (accounts.md). Notes are only added, so a thief can hide no team.
+ * Reads and writes the notes of an account: the encrypted records in its root that list the person's teams, and that let
+ * their devices admit each other to those teams (accounts.md).
  *
- * A revocation can cut honest notes too. So a cut listing still leads to its team, and a former phrase still opens, but nothing else follows from a cut note.
+ * A note is a system op of a kind that the table of members does not know. Notes are only added, so a thief with a stolen
+ * device can hide no team. A note is *cut* if its author was removed as of an earlier time. Such a cut can take honest notes
+ * too. So a cut listing still leads to its team, and a cut former phrase still opens, but other cut notes have no effect.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf, keySourceOf, type KeySource, type Origin } from "@lattice/kernel/internal";
@@ -13,44 +16,56 @@ import { isPhraseKeyOf } from "./account-genesis.ts";
 
 export type Note = account.AccountNote["note"];
 
-export interface Listing extends Omit<account.Listing, "link"> {
-  readonly link: StoreLink & { readonly genesisHash: Hash };
-  readonly author: PubKey;
-  readonly isCut: boolean;
+/** What all notes of an account say together. */
+export interface Notes {
+  /** The public key of the account's recovery phrase. */
+  readonly phraseKey: Uint8Array | undefined;
+  /** The signatures with which devices let each other admit them to teams. Read them with `consentIn`. */
+  readonly consents: ReadonlyMap<string, Uint8Array>;
+  /** By the `bytesKey` of a genesis hash. */
+  readonly teams: ReadonlyMap<string, ListedTeam>;
+  /** The `bytesKey` of each keeper that holds the account under a token of its own, and not as the guest of a team. */
+  readonly ownKeepers: ReadonlySet<string>;
+  /** The phrases of earlier accounts. Cut notes count too, because only such a phrase can remove the device that has noted it. */
+  readonly formerPhrases: readonly account.FormerPhrase[];
 }
 
 export interface ListedTeam {
   readonly genesisHash: Hash;
-  /** Those that count come first, and among them the latest change. */
+  /** The team's name in the first of `listings`. */
+  readonly name: string;
+  /** At least one, and the best first: uncut ones before cut ones, and then those that know the team's latest change. */
   readonly listings: readonly Listing[];
-  /** The person has left or destroyed it. */
+  /** The person has left or destroyed the team. */
   readonly isGone: boolean;
 }
 
-export interface Notes {
-  readonly phraseKey: Uint8Array | undefined;
-  /** By the `bytesKey` of the consenting device, followed by that of the other. */
-  readonly consents: ReadonlyMap<string, Uint8Array>;
-  /** By the `bytesKey` of a genesis hash. */
-  readonly teams: ReadonlyMap<string, ListedTeam>;
-  readonly ownKeepers: ReadonlySet<string>;
-  /** Cut ones count too, because only such a phrase can remove the device that has noted it. */
-  readonly formerPhrases: readonly account.FormerPhrase[];
+/** A note with a link to a team. One that names `devices` adds the team to the account; the others only renew the link. */
+interface Listing extends Omit<account.Listing, "link"> {
+  readonly link: TeamLink;
+  readonly author: PubKey;
+  readonly isCut: boolean;
 }
 
-interface Opened {
+type TeamLink = StoreLink & { readonly genesisHash: Hash };
+
+interface Decrypted {
   readonly note: Note;
-  readonly link?: Listing["link"] | undefined;
+  /** The decoded link, if the note is a listing. */
+  readonly link?: TeamLink | undefined;
 }
 
-const INVALID: Opened = { note: { oneofKind: undefined } };
+type WrittenNote = Decrypted & Pick<Listing, "author" | "isCut">;
+
+const NOT_A_NOTE: Decrypted = { note: { oneofKind: undefined } };
 
 export class AccountNotes {
   readonly #root: Store;
   readonly #source: KeySource;
-  /** By the id of each op of an unknown kind, unless it is locked. */
-  readonly #opened = new Map<string, Opened>();
-  #read: { version: number; notes: Notes } | undefined;
+  /** By `bytesKey`. An op whose key this node lacks is left out, so that the next read tries it again. */
+  readonly #decryptedByOpId = new Map<string, Decrypted>();
+  /** The last result, which holds until the version of the system ops changes. */
+  #cached: { version: number; notes: Notes } | undefined;
 
   constructor(root: Store) {
     this.#root = root;
@@ -61,83 +76,58 @@ export class AccountNotes {
     const root = this.#root;
     const plain = account.AccountNote.toBinary({ note });
     const sealedNote = await cipherOf(root)!.sealWhenReady(plain, this.#originOf(root.author));
-    await root.submitNote({
-      ...weaver.SystemOp.fromBinary(account.AccountOp.toBinary({ sealedNote })),
-      schema: 1,
-    });
+    // Read as a `SystemOp`, the note is an unknown field, which protobuf keeps.
+    const op = weaver.SystemOp.fromBinary(account.AccountOp.toBinary({ sealedNote }));
+    await root.submitNote({ ...op, schema: 1 });
   }
 
   read(): Notes {
     const version = this.#source.version();
-    if (version !== undefined && version === this.#read?.version) return this.#read.notes;
-    const ops = [...this.#root.system.ops()].filter(({ op }) => op.op.oneofKind === undefined);
-    const opened = ops.flatMap((at) => {
-      const found = this.#open(at);
-      return found ? { ...found, author: at.author.slice() as PubKey, isCut: !this.#counts(at) } : [];
+    if (version !== undefined && version === this.#cached?.version) return this.#cached.notes;
+
+    const unknownOps = [...this.#root.system.ops()].filter(({ op }) => op.op.oneofKind === undefined);
+    const written = unknownOps.flatMap((at) => {
+      const decrypted = this.#decryptOnce(at);
+      return decrypted ? { ...decrypted, author: at.author.slice() as PubKey, isCut: !this.#counts(at) } : [];
     });
-    const notes = this.#fold(opened);
-    // The key of a locked note may come without a new op.
-    if (version !== undefined && opened.length === ops.length) this.#read = { version, notes };
+    const notes = foldNotes(this.#root, written);
+
+    // A missing key may arrive without a new op, so an incomplete result is not cached.
+    const isComplete = written.length === unknownOps.length;
+    if (version !== undefined && isComplete) this.#cached = { version, notes };
     return notes;
   }
 
-  #fold(all: readonly (Opened & Pick<Listing, "author" | "isCut">)[]): Notes {
-    const consents = new Map<string, Uint8Array>();
-    const ownKeepers = new Set<string>();
-    const listings = [] as Listing[];
-    const gone = new Set<string>();
-    let phraseKey: Uint8Array | undefined;
-    for (const { note, link, author, isCut } of all) {
-      if (note.oneofKind === "phraseKey" && isPhraseKeyOf(this.#root, note.phraseKey)) ({ phraseKey } = note);
-      if (note.oneofKind === "listing") listings.push({ ...note.listing, link: link!, author, isCut });
-      if (isCut) continue;
-      if (note.oneofKind === "listing" && note.listing.devices.length > 0)
-        gone.delete(bytesKey(link!.genesisHash));
-      if (note.oneofKind === "parting") gone.add(bytesKey(note.parting));
-      if (note.oneofKind === "ownKeeper") ownKeepers.add(bytesKey(note.ownKeeper));
-      if (note.oneofKind === "consent")
-        consents.set(bytesKey(author) + bytesKey(note.consent.device), note.consent.signature);
-    }
-    const teams = [...Map.groupBy(listings, ({ link }) => bytesKey(link.genesisHash))]
-      .map(([key, own]) => [key, teamOf(own, gone.has(key))] as const)
-      .sort(([, a], [, b]) => weightOf(a) - weightOf(b));
-    const formerPhrases = all.flatMap(({ note }) =>
-      note.oneofKind === "formerPhrase" ? note.formerPhrase : [],
-    );
-    return {
-      phraseKey,
-      formerPhrases,
-      consents,
-      ownKeepers,
-      teams: new Map(teams.slice(0, ACCOUNT_TEAMS_MAX)),
-    };
-  }
-
-  /** A thief can admit another person, who is no part of the account. */
+  /** A thief can admit another person to the root. That person's notes are treated like cut ones. */
   #counts(at: SystemOpAt): boolean {
     const { system, history } = this.#root;
-    return (
-      this.#source.isUncut(at) && equalBytes(system.personOf(at.author), history.genesis.intention.author)
-    );
+    const accountPerson = history.genesis.intention.author;
+    return this.#source.isUncut(at) && equalBytes(system.personOf(at.author), accountPerson);
   }
 
-  /** Undefined while it is locked. */
-  #open({ id, author, op }: SystemOpAt): Opened | undefined {
-    const known = this.#opened.get(bytesKey(id));
+  #decryptOnce(at: SystemOpAt): Decrypted | undefined {
+    const id = bytesKey(at.id);
+    const known = this.#decryptedByOpId.get(id);
     if (known !== undefined) return known;
+    const decrypted = this.#decrypt(at);
+    if (decrypted !== undefined) this.#decryptedByOpId.set(id, decrypted);
+    return decrypted;
+  }
+
+  /** Undefined while this node lacks the key. */
+  #decrypt({ author, op }: SystemOpAt): Decrypted | undefined {
     const cipher = cipherOf(this.#root)!;
-    let opened = INVALID;
     try {
       const { sealedNote } = account.AccountOp.fromBinary(weaver.SystemOp.toBinary(op));
       if (cipher.isLocked(sealedNote)) return undefined;
       const { note } = account.AccountNote.fromBinary(cipher.open(sealedNote, this.#originOf(author))!);
-      const link = note.oneofKind === "listing" ? decodeStoreLink(note.listing.link) : undefined;
-      if (note.oneofKind !== "listing" || link !== undefined) opened = { note, link };
+      if (note.oneofKind !== "listing") return { note };
+      const link = decodeStoreLink(note.listing.link);
+      return link === undefined ? NOT_A_NOTE : { note, link };
     } catch {
-      // It is an op of another kind, or malformed.
+      // The op is malformed, or of another unknown kind, such as a key or a keeper.
+      return NOT_A_NOTE;
     }
-    this.#opened.set(bytesKey(id), opened);
-    return opened;
   }
 
   #originOf(author: PubKey): Origin {
@@ -145,27 +135,81 @@ export class AccountNotes {
   }
 }
 
-/** The best link of each author, because any one of them may be a thief's. */
-export function linksTo({ listings }: ListedTeam): Listing["link"][] {
+function foldNotes(root: Store, written: readonly WrittenNote[]): Notes {
+  let phraseKey: Uint8Array | undefined;
+  const formerPhrases: account.FormerPhrase[] = [];
+  const consents = new Map<string, Uint8Array>();
+  const ownKeepers = new Set<string>();
+  for (const { note, author, isCut } of written) {
+    // The genesis proves the phrase key, so its author does not matter.
+    if (note.oneofKind === "phraseKey" && isPhraseKeyOf(root, note.phraseKey)) phraseKey = note.phraseKey;
+    if (note.oneofKind === "formerPhrase") formerPhrases.push(note.formerPhrase);
+    if (isCut) continue;
+    if (note.oneofKind === "ownKeeper") ownKeepers.add(bytesKey(note.ownKeeper));
+    if (note.oneofKind === "consent")
+      consents.set(consentKey(author, note.consent.device), note.consent.signature);
+  }
+  return { phraseKey, formerPhrases, consents, ownKeepers, teams: foldTeams(written) };
+}
+
+function foldTeams(written: readonly WrittenNote[]): Notes["teams"] {
+  const listings: Listing[] = [];
+  const gone = new Set<string>();
+  for (const { note, link, author, isCut } of written) {
+    if (note.oneofKind === "listing") {
+      const listing = { ...note.listing, link: link!, author, isCut };
+      listings.push(listing);
+      if (addsTeam(listing)) gone.delete(bytesKey(listing.link.genesisHash));
+    }
+    // The note `parting` says that the person has left or destroyed a team.
+    if (note.oneofKind === "parting" && !isCut) gone.add(bytesKey(note.parting));
+  }
+
+  const listingsByTeam = Map.groupBy(listings, ({ link }) => bytesKey(link.genesisHash));
+  const followed = [...listingsByTeam]
+    .map(([key, ofTeam]) => teamOf(ofTeam, gone.has(key)))
+    .sort(compareByImportance)
+    .slice(0, ACCOUNT_TEAMS_MAX);
+  return new Map(followed.map((team) => [bytesKey(team.genesisHash), team]));
+}
+
+function teamOf(oldestFirst: readonly Listing[], isGone: boolean): ListedTeam {
+  // The sort is stable, so the newest of equally good listings comes first.
+  const listings = oldestFirst
+    .toReversed()
+    .sort((a, b) => Number(a.isCut) - Number(b.isCut) || compareBytes(b.change, a.change));
+  const { link, name } = listings[0]!;
+  return { genesisHash: link.genesisHash, name, listings, isGone };
+}
+
+/** A thief can list any number of teams. So those of removed devices come last, after even the teams that are gone. */
+function compareByImportance(a: ListedTeam, b: ListedTeam): number {
+  const isASuspect = isAddedByRemovedDevice(a);
+  const isBSuspect = isAddedByRemovedDevice(b);
+  if (isASuspect || isBSuspect) return Number(isASuspect) - Number(isBSuspect);
+  return Number(a.isGone) - Number(b.isGone);
+}
+
+/** Whether all listings that have added the team are cut, so that it may be a thief's. */
+export function isAddedByRemovedDevice({ listings }: ListedTeam): boolean {
+  return !listings.some(addsTeam);
+}
+
+function addsTeam({ isCut, devices }: Listing): boolean {
+  return !isCut && devices.length > 0;
+}
+
+/** The links worth trying: each author's best uncut and best cut one, because any one author may be a thief. */
+export function linksTo({ listings }: ListedTeam): TeamLink[] {
   const byAuthor = Map.groupBy(listings, ({ author, isCut }) => bytesKey(author) + String(isCut));
   return [...byAuthor.values()].slice(0, ACCOUNT_LINKS_MAX).map(([best]) => best!.link);
 }
 
-/** Whether only a removed device has listed the team, and after the time of its removal. */
-export function isAddedByRemovedDevice({ listings }: ListedTeam): boolean {
-  return !listings.some(({ isCut, devices }) => !isCut && devices.length > 0);
+/** The signature with which the device `from` agrees to join any person that has the device `to`. */
+export function consentIn(notes: Notes, { from, to }: Record<"from" | "to", PubKey>): Uint8Array | undefined {
+  return notes.consents.get(consentKey(from, to));
 }
 
-function teamOf(listings: readonly Listing[], isGone: boolean): ListedTeam {
-  return {
-    genesisHash: listings[0]!.link.genesisHash,
-    listings: listings
-      .toReversed()
-      .sort((a, b) => Number(a.isCut) - Number(b.isCut) || compareBytes(b.change, a.change)),
-    isGone,
-  };
-}
-
-function weightOf(team: ListedTeam): number {
-  return isAddedByRemovedDevice(team) ? 2 : Number(team.isGone);
+function consentKey(from: Uint8Array, to: Uint8Array): string {
+  return bytesKey(from) + bytesKey(to);
 }

@@ -1,32 +1,26 @@
-/** Says what an account has, and whether the phrase and a keeper would bring all of it back. */
+/**
+ * Says which teams and devices an account has, and whether it is *saved*: whether the recovery phrase and a keeper would bring all
+ * of it back after the loss of every device. Commands and apps show this status, and a sign-out relies on it (accounts.md).
+ */
 import type { Store } from "@lattice/kernel";
-import {
-  advice,
-  adviceIn,
-  coded,
-  counted,
-  equalBytes,
-  hlcToMs,
-  idTimestamp,
-  reason,
-  type Hash,
-  type PubKey,
-  type Reason,
-} from "@lattice/model";
+import { equalBytes, hlcToMs, idTimestamp, type Hash, type PubKey, type Reason } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
-import { teamName } from "../../../stores/store-name.ts";
-import { hasAllWrites } from "../../copies/custody/standing.ts";
 import { passkeyBoxes } from "../passkeys/stored-boxes.ts";
 import { freePlaces } from "../people/grants.ts";
 import { isCovered } from "../people/phrases.ts";
-import { accountFindings, copyOf, teamFindings, type AccountParts } from "./account-findings.ts";
 import type { ListedTeam } from "./account-notes.ts";
+import type { AccountParts } from "./account-parts.ts";
 import type { OwnAccount } from "./own-account.ts";
-import { devicesWithAll, hasSecondDevice, isOnKeeper, silentKeepers } from "./sources/holders.ts";
+import { devicesWithAll, isOnKeeper } from "./sources/holders.ts";
 import { writtenAddress } from "./sources/written-address.ts";
-import { entering, isListedAsItIs } from "./team-listing.ts";
-
-const ADD_KEEPER = reason`an admin can ${advice("add-keeper", "add a keeper")}`;
+import {
+  absentFileWarnings,
+  cutCheckpointWarnings,
+  isAboutToBeListed,
+  statusWarnings,
+} from "./status-warnings.ts";
+import { usableCopyOf } from "./teams/team-copies.ts";
+import { isListingCurrent } from "./teams/team-listing.ts";
 
 export interface AccountTeam {
   readonly genesisHash: Hash;
@@ -44,7 +38,7 @@ export interface AccountDevice {
   readonly key: PubKey;
   readonly name: string;
   readonly isSelf: boolean;
-  /** When it came into the account, by the clock of the device that wrote that. */
+  /** When the device came into the account, by the clock of the device that wrote its admission. */
   readonly addedMs: number | undefined;
   /** Whether it is another device, and has confirmed all teams and the private tables, with their files. */
   readonly hasEverything: boolean;
@@ -67,156 +61,90 @@ export interface AccountStatus {
 
 export async function accountStatus(parts: AccountParts): Promise<AccountStatus> {
   const { own } = parts;
-  const { people, self, retirements, clock } = own.ports;
   const listed = [...own.notes.teams.values()].filter(({ isGone }) => !isGone);
-  const listsAll = !own.otherRoots().some((team) => isAboutToBeListed(own, team));
-  const teams = await Promise.all(listed.map((team) => teamOf(own, team)));
+  // A team that is being created or joined is not in `listed` yet, so nothing here would show that it is unsaved.
+  const listsAllTeams = !own.otherRoots().some((root) => isAboutToBeListed(own, root));
+
+  const teams = await Promise.all(listed.map((team) => teamStatus(own, team)));
   const isKept = await isAccountKept(parts);
-  const unsaved = own
-    .teams()
-    .filter((team) =>
-      teams.some(({ genesisHash, isSaved }) => !isSaved && equalBytes(genesisHash, team.genesisHash)),
-    );
-  const absentFiles = await Promise.all(unsaved.map((team) => absentFilesOf(own, team)));
-  const copies = [
-    own.root && listsAll && !own.ending ? await devicesWithAll(own, own.root) : [],
-    ...teams.filter(({ state }) => state !== "ended").map((team) => team.copies),
-  ];
-  const { root, ending, unsavedPhrase, entry } = own;
+  const fileWarnings = await Promise.all(
+    unsavedRoots(own, teams).map((root) => absentFileWarnings(own, root)),
+  );
+  const accountCopies = own.root && listsAllTeams && !own.whyEnded ? await devicesWithAll(own, own.root) : [];
+
+  // The account may have changed during the waits, so its state is read only now.
+  const { root, whyEnded, unsavedPhrase } = own;
   const isPhraseSaved = root !== undefined && unsavedPhrase === undefined;
+  // A recovery adds a device, so the person needs a free place for one.
+  const isRecoverable = isPhraseSaved && !whyEnded && isKept && freePlaces(root) > 0;
+  const liveTeams = teams.filter(({ state }) => state !== "ended");
+  const areTeamsSaved = listsAllTeams && !own.isMoving && liveTeams.every(({ isSaved }) => isSaved);
+  const copiesOfEachRoot = [accountCopies, ...liveTeams.map(({ copies }) => copies)];
   return {
-    state: root === undefined ? "none" : ending === undefined ? "active" : "ended",
-    name: people.name,
+    state: stateOf(own),
+    name: own.ports.people.name,
     isPhraseSaved,
     passkeyCount: root ? passkeyBoxes(root).length : 0,
-    isSaved:
-      isPhraseSaved &&
-      !ending &&
-      isKept &&
-      freePlaces(root) > 0 &&
-      listsAll &&
-      !own.isMoving &&
-      teams.every(({ state, isSaved }) => isSaved || state === "ended"),
+    isSaved: isRecoverable && areTeamsSaved,
     teams: teams.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name))),
     devices: own.devices.map((key) => ({
       key,
       name: own.nameOf(key),
-      isSelf: equalBytes(key, self),
+      isSelf: equalBytes(key, own.ports.self),
       addedMs: root && addedMsOf(root, key),
-      hasEverything: copies.every((holders) => holders.some((each) => equalBytes(each, key))),
+      hasEverything: copiesOfEachRoot.every((copies) => copies.some((each) => equalBytes(each, key))),
     })),
     keepers: root ? own.encryption.keepers.listOf(root).present.map(writtenAddress) : [],
-    warnings: [
-      ...(entry !== undefined && entry.store === undefined
-        ? [reason`the account is not open: ${entry.problem}`]
-        : []),
-      ...accountFindings(parts),
-      ...(root === undefined || ending !== undefined
-        ? []
-        : [
-            ...own.encryption.keepers.findings(root),
-            ...retirements.crowding(root),
-            ...silenceOfAccount(own, root),
-          ]),
-      ...(root && clock.now() < parts.entry.notices.untilMs ? parts.entry.notices.lines : []),
-      ...own
-        .otherRoots()
-        .flatMap((team) => warningsOfTeam(own, team).map((each) => reason`${teamName(team)}: ${each}`)),
-      ...absentFiles.flat(),
-    ],
+    warnings: [...statusWarnings(parts), ...fileWarnings.flat()],
   };
 }
 
-/** A keeper that has none of its teams deletes it after 30 days. */
+/** Whether a keeper has all of the account. One that has none of its teams does not count, because it deletes it after 30 days. */
 export async function isAccountKept({ own, keepers }: AccountParts): Promise<boolean> {
   const { root } = own;
-  return root !== undefined && (await isOnKeeper(own, root, (each) => keepers.isWanted(each)));
+  return root !== undefined && (await isOnKeeper(own, root, (keeper) => keepers.isWanted(keeper)));
 }
 
-function warningsOfTeam(own: OwnAccount, root: Store): Reason[] {
-  const team = teamName(root);
-  if (own.ending !== undefined || isAboutToBeListed(own, root)) return [];
-  if (own.listed(root)?.isGone !== false) {
-    const text = reason`it is not in the account, so a recovery needs its link: ${advice("save-account", "save the account")}`;
-    return [...teamFindings(own, root), coded("team-not-in-account", { team }, text)];
-  }
-  return [
-    ...teamFindings(own, root),
-    ...disputesIn(own, root),
-    ...own.encryption.keepers.losses(root),
-    ...own.ports.retirements.crowding(root),
-    ...lackOfCopies(own, root),
-  ];
+function stateOf({ root, whyEnded }: OwnAccount): AccountStatus["state"] {
+  if (root === undefined) return "none";
+  return whyEnded === undefined ? "active" : "ended";
 }
 
-function lackOfCopies(own: OwnAccount, root: Store): Reason[] {
-  if (own.ports.membership.keepersOf(root).length > 0) return silentKeepers(own, root, ADD_KEEPER);
-  if (hasSecondDevice(own, root)) return [];
-  const link = advice("link-device", "link one");
-  const remedy = own.devices.length > 1 ? reason`start another device of yours, or ${link}` : link;
-  const ofDevice =
-    own.ports.transport.isPage === true ? "" : reason`; for a copy on a second device, ${remedy}`;
-  const text = reason`it has no keeper, so the phrase alone does not bring it back: ${ADD_KEEPER}${ofDevice}`;
-  return [coded("team-not-kept", { team: teamName(root) }, text)];
-}
-
-/** The account follows a team to its next keeper, so the warning of that team is enough. */
-function silenceOfAccount(own: OwnAccount, root: Store): Reason[] {
-  if (own.teams().some((team) => own.ports.membership.keepersOf(team).length > 0)) return [];
-  return silentKeepers(own, root, advice("keep-account", "give the account a token of its own"));
-}
-
-/** Waiting does not help if their only holder is gone, so the team would never be saved, and nothing would say why. */
-async function absentFilesOf({ ports }: OwnAccount, root: Store): Promise<Reason[]> {
-  const team = teamName(root);
-  const { standings, parts, onlyHereFileCount } = await ports.custody.report(root);
-  const keepers = standings.filter((each) => each.isKeeper && each.isOnline && hasAllWrites(each));
-  const count = Math.min(...keepers.map(({ lackedFileCount }) => lackedFileCount)) - onlyHereFileCount;
-  if (keepers.length === 0 || count <= 0 || parts.every(({ absentFileCount }) => absentFileCount === 0))
-    return [];
-  const text = reason`${team}: neither a keeper nor this device has ${counted(count, "file")}: start a device that has it, or delete it; see ${advice("list-files", "the list of files")}`;
-  return [coded("files-not-kept", { team, count }, text)];
-}
-
-/** Whether this node is creating or joining the team, and will add it to the account by itself. */
-function isAboutToBeListed(own: OwnAccount, root: Store): boolean {
-  const isEntering = entering(own).some((each) => equalBytes(each, root.genesisHash));
-  return isEntering && own.listed(root)?.isGone !== false && own.writable !== undefined;
-}
-
-async function teamOf(own: OwnAccount, { genesisHash, listings }: ListedTeam): Promise<AccountTeam> {
-  const root = copyOf(own, { genesisHash });
+async function teamStatus(own: OwnAccount, listed: ListedTeam): Promise<AccountTeam> {
+  const root = usableCopyOf(own, listed);
   const base = {
-    genesisHash,
-    name: root?.system.name() || listings[0]!.name,
+    genesisHash: listed.genesisHash,
+    name: root?.system.name() || listed.name,
     role: Role.UNSPECIFIED,
     isSaved: false,
     copies: [],
   };
   if (root === undefined) return { ...base, state: "missing" };
   if (!own.isActive(root)) return { ...base, state: "ended" };
-  const { phraseKey } = own.notes;
-  const leadsThere = phraseKey !== undefined && isCovered(root, phraseKey) && isListedAsItIs(own, root);
+
   const role = root.roster.roleOf();
-  return {
-    ...base,
-    state: "member",
-    role,
-    isSaved:
-      leadsThere &&
-      freePlaces(root) > 0 &&
-      disputesIn(own, root).length === 0 &&
-      (await isOnKeeper(own, root)),
-    copies: await devicesWithAll(own, root),
-  };
+  const isSaved = couldRecoveryEnter(own, root) && (await isOnKeeper(own, root));
+  const copies = await devicesWithAll(own, root);
+  return { ...base, state: "member", role, isSaved, copies };
 }
 
-/** A new device takes no checkpoint that a revocation has cut, so it would lack all that this covers. */
-function disputesIn({ ports }: OwnAccount, root: Store): Reason[] {
-  return ports.catalog
-    .below(root)
-    .flatMap((child) => ports.pruning.findings(child))
-    .filter((each) => adviceIn(each).some(({ kind }) => kind === "prune"));
+/** Whether a new device could find the team through the account, admit itself with the phrase, and then get all data. */
+function couldRecoveryEnter(own: OwnAccount, root: Store): boolean {
+  const { phraseKey } = own.notes;
+  return (
+    phraseKey !== undefined &&
+    isCovered(root, phraseKey) &&
+    isListingCurrent(own, root) &&
+    freePlaces(root) > 0 &&
+    cutCheckpointWarnings(own, root).length === 0
+  );
+}
+
+function unsavedRoots(own: OwnAccount, teams: readonly AccountTeam[]): Store[] {
+  const unsaved = teams.filter(({ isSaved }) => !isSaved);
+  return own
+    .teams()
+    .filter((root) => unsaved.some(({ genesisHash }) => equalBytes(genesisHash, root.genesisHash)));
 }
 
 function addedMsOf({ system }: Store, device: PubKey): number | undefined {

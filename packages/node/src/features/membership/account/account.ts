@@ -1,24 +1,22 @@
 /**
- * One person's account: an encrypted root that lists their teams, so that one phrase, one link and one removal serve all of
- * them (accounts.md). Service.
+ * One person's account: an encrypted root store that lists their teams and devices. With it, one recovery phrase brings back all
+ * teams, one link adds a device to all of them, and one removal takes a stolen device out of all of them (accounts.md). Service.
  *
- *   OwnAccount      which root it is, its ledger and its phrase
- *   AutomaticWrites   writes consents, listings and admissions
- *   AccountKeepers  keeps it on the keepers of its teams
- *   TeamEntry       brings the listed teams to this device
- *   AccountTasks          runs the last three in the background
+ * This class is what the rest of the node and the API call. Most operations have a file of their own, and work on these parts:
+ *
+ *   OwnAccount      which root the account is, its notes and its phrase
+ *   AccountKeepers  keeps the account on the keepers of its teams
+ *   TeamJoiner      brings the listed teams to this device
+ *   AccountTasks    runs the last two, and the account's automatic writes, in the background
  *   Move            takes this device into another account
  *   Passkeys        gives passkeys a copy of the phrase
  */
 import type { Store } from "@lattice/kernel";
 import {
-  advice,
   bytesKey,
-  coded,
   codeIn,
   equalBytes,
   LatticeError,
-  reason,
   reasonOf,
   toHex,
   type Hash,
@@ -28,43 +26,49 @@ import {
 import { decodeInviteToken, decodeStoreLink } from "@lattice/systemstore";
 import type { NodeFeature } from "../../../feature.ts";
 import { TEAM_WINDOW_MS } from "../../../limits.ts";
-import { checkStoreName, teamName } from "../../../stores/store-name.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
-import type { MadeInvite } from "../people/invite-types.ts";
-import { startJoin, type JoinChoices, type JoinStep } from "../joining/joining.ts";
-import { addressOf, type KeeperChoice } from "../../secrecy/keepers/ask-keeper.ts";
+import { checkStoreName } from "../../../stores/store-name.ts";
+import type { KeeperChoice } from "../../secrecy/keepers/ask-keeper.ts";
 import type { NewTeam } from "../../secrecy/keepers/team-founder.ts";
-import { Passkeys } from "./passkeys.ts";
-import { keysOfPhrase } from "../people/phrase/phrase.ts";
-import { isCovered } from "../people/phrases.ts";
-import { accountFindings, PHRASE_UNSAVED, teamFindings, type AccountParts } from "./account-findings.ts";
-import { AccountKeepers } from "./background/account-keepers.ts";
 import { assertNoAccountLink, linkOfTicket, ticketOfLink } from "../joining/account-link.ts";
+import { startJoin, type JoinChoices, type JoinStep } from "../joining/joining.ts";
+import type { MadeInvite } from "../people/invite-types.ts";
+import { accountFindings, teamFindings } from "./account-findings.ts";
+import type { AccountParts } from "./account-parts.ts";
 import type { AccountPorts } from "./account-ports.ts";
+import { accountHexIn } from "./account-settings.ts";
 import { accountStatus, type AccountStatus } from "./account-status.ts";
-import { dataChildName } from "./data-store.ts";
-import { removeDevice, type Removal, type RemovalRequest } from "./device-removal.ts";
-import { isAddedByRemovedDevice } from "./account-notes.ts";
-import { awaitLinked, joinByLink } from "./linking.ts";
-import { lostPhrases, seniorPhrase } from "./move/former-phrases.ts";
-import { Move, type MoveRequest } from "./move/move.ts";
-import { pendingMove } from "./move/pending-move.ts";
-import { needsPhrase, OwnAccount, phraseNeeded } from "./own-account.ts";
-import { deleteAccount, destroyTeam, leaveTeam, type LeaveRequest } from "./leaving/leave-team.ts";
-import { recover, type RecoveryRequest } from "./recovery.ts";
-import { signOut } from "./leaving/sign-out.ts";
-import { TeamEntry, type TeamFailure } from "./team-entry.ts";
-import { keepInvite, listTeam, setAbsence, setEntering } from "./team-listing.ts";
+import { AccountKeepers } from "./background/account-keepers.ts";
 import { AccountTasks } from "./background/account-tasks.ts";
+import { dataChildName } from "./data-store.ts";
+import { removeDevice } from "./device-removal.ts";
+import { ensureAccount, prepareForNewTeam } from "./ensure-account.ts";
+import { deleteAccount } from "./leaving/delete-account.ts";
+import type { LeaveRequest } from "./leaving/leave-request.ts";
+import { destroyTeam, leaveTeam } from "./leaving/leave-team.ts";
+import { signOut } from "./leaving/sign-out.ts";
+import { awaitLinked, joinByLink } from "./linking.ts";
+import { lostRecoveryKeys, seniorPhrase } from "./move/former-phrases.ts";
+import type { MoveRequest } from "./move/move-request.ts";
+import { Move } from "./move/move.ts";
+import { pendingMove } from "./move/pending-move.ts";
+import { OwnAccount } from "./own-account.ts";
+import { Passkeys } from "./passkeys.ts";
+import { needsPhrase, PHRASE_UNSAVED, wrongPhrase } from "./phrase-errors.ts";
+import { recover, type RecoveryRequest } from "./recovery.ts";
+import type { Removal, RemovalRequest } from "./removal/removal-plan.ts";
+import { saveAccount, type SaveRequest } from "./save-account.ts";
+import { TeamJoiner, type TeamFailure } from "./teams/team-joiner.ts";
+import { setAbsence, setEntering, setKeptInvite } from "./teams/team-settings.ts";
 
 export interface NewAccountTeam extends Pick<NewTeam, "fill"> {
   readonly name: string;
-  /** Default: the node's first. */
+  /** Default: the node's first store type. */
   readonly type?: string | undefined;
-  /** Default: 30 days. */
+  /** How long the team's data keeps its history. Default: 30 days. */
   readonly windowMs?: number | undefined;
   readonly keeper?: KeeperChoice | undefined;
-  /** That of a person who has one, but no account yet. */
+  /** The recovery phrase of a person who has one, but no account yet. */
   readonly phrase?: string | undefined;
 }
 
@@ -73,7 +77,7 @@ export class Account {
   readonly #parts: AccountParts;
   readonly #tasks: AccountTasks;
   readonly #move: Move;
-  /** What a join has left to the background. Never rejects. */
+  /** The work that a page's join has left to the background; see `#settleAfterJoin`. Never rejects. */
   #settling: Promise<void> | undefined;
   readonly feature: NodeFeature;
   readonly passkeys: Passkeys;
@@ -81,40 +85,46 @@ export class Account {
   constructor(ports: AccountPorts) {
     const own = new OwnAccount(ports);
     this.#own = own;
-    this.#parts = { own, keepers: new AccountKeepers(own), entry: new TeamEntry(own) };
+    this.#parts = { own, keepers: new AccountKeepers(own), joiner: new TeamJoiner(own) };
     this.#tasks = new AccountTasks(this.#parts);
-    const findings = (store: Store): Reason[] =>
-      store.parent || !ports.startup.isDone
-        ? []
-        : store === own.root
-          ? accountFindings(this.#parts)
-          : teamFindings(own, store);
     this.#move = new Move(this.#tasks);
     this.passkeys = new Passkeys(this.#tasks);
-    const ofTasks = this.#tasks.feature();
-    const onStarted: NodeFeature["onStarted"] = () =>
-      own.isMoving ? this.#move.goBack().then(ofTasks.onStarted) : ofTasks.onStarted?.();
-    this.feature = { ...ofTasks, findings, onStarted };
+
+    const handlers = this.#tasks.feature();
+    this.feature = {
+      ...handlers,
+      findings: (store) => this.#findings(store),
+      // A crash may have left this device between two accounts, which is resolved before any task runs.
+      onStarted: () => (own.isMoving ? this.#move.goBack().then(handlers.onStarted) : handlers.onStarted?.()),
+    };
   }
 
-  /** Also while its root is not open. */
+  #findings(store: Store): Reason[] {
+    const own = this.#own;
+    // During the start, teams that have not opened yet would seem to be missing.
+    if (store.parent || !own.ports.startup.isDone) return [];
+    return store === own.root ? accountFindings(this.#parts) : teamFindings(own, store);
+  }
+
+  /** Whether this node has an account, even one whose root is not open. */
   get exists(): boolean {
-    return !!this.#own.ports.inventory.setting("account");
+    return accountHexIn(this.#own.ports.inventory) !== undefined;
   }
 
+  /** Whether this is the root of the account, or of the one that this device is moving out of. */
   isRoot({ genesisHash }: { readonly genesisHash: Uint8Array }): boolean {
     const { inventory } = this.#own.ports;
-    return [inventory.setting("account"), pendingMove(inventory)?.account].includes(toHex(genesisHash));
+    return [accountHexIn(inventory), pendingMove(inventory)?.accountHex].includes(toHex(genesisHash));
   }
 
-  /** Whether this is the account's root, and has no token of its own for that keeper. */
+  /** Whether this is the account's root, and that keeper holds it only for the sake of a team, without a token of its own. */
   isGuest(root: Store, keeper: PubKey): boolean {
     return this.isRoot(root) && !this.#own.notes.ownKeepers.has(bytesKey(keeper));
   }
 
   /** Whether this is the account's root, or a team that it lists. */
   includes(root: Store): boolean {
-    return this.isRoot(root) || this.#own.listed(root)?.isGone === false;
+    return this.isRoot(root) || this.#own.hasTeam(root);
   }
 
   /** Undefined if this node has no account. */
@@ -124,10 +134,10 @@ export class Account {
 
   /** Returns the account's root. Throws `failed-precondition` if there is none. */
   open(): Store {
-    return this.#own.open();
+    return this.#own.rootOrThrow();
   }
 
-  /** Undefined once the user has typed it back. */
+  /** The phrase that this device has drawn. Undefined once the user has typed it back. */
   get unsavedPhrase(): string | undefined {
     return this.#own.unsavedPhrase;
   }
@@ -142,21 +152,25 @@ export class Account {
     const own = this.#own;
     const roots = isFresh && own.root ? [own.root, ...own.teams()] : [];
     await Promise.all(roots.map((root) => own.encryption.keepers.status(root)));
-    if (roots.length > 0) await this.settle().then(() => own.root && own.ports.custody.refresh(own.root));
+    if (roots.length > 0) {
+      // Settling may write to the account, so its keepers confirm once more.
+      await this.settle();
+      if (own.root) await own.ports.custody.refresh(own.root);
+    }
     return await accountStatus(this.#parts);
   }
 
-  /** See `OwnAccount.privateStore`. */
+  /** Returns the child of the account that holds the person's private data of this type, and creates it if necessary. */
   privateStore(type: string): Promise<Entry> {
     return this.#own.privateStore(type);
   }
 
-  /** See the function `lostPhrases`. */
+  /** The recovery keys in a root that belong to phrases of earlier accounts, and with which the user can no longer act. */
   lostPhrases(root: Store): PubKey[] {
-    return lostPhrases(this.#own.notes, root);
+    return lostRecoveryKeys(this.#own.notes, root);
   }
 
-  /** See the function `seniorPhrase`. */
+  /** Returns the phrase with the highest rank in a root: the given one, or that of an earlier account, which it opens. */
   seniorPhrase(root: Store, phrase: string): string {
     return seniorPhrase(this.#own.notes, root, phrase);
   }
@@ -168,147 +182,103 @@ export class Account {
 
   /** Returns the account's root, and creates it if there is none. */
   ensure(phrase?: string): Promise<Store> {
-    const own = this.#own;
-    return own.inTurn(async () => {
-      const isKnown = own
-        .otherRoots()
-        .some(({ system, author }) => system.recoveryKeyOf(author) !== undefined);
-      if (phrase === undefined && own.root === undefined && own.unsavedPhrase === undefined && isKnown)
-        throw phraseNeeded();
-      return await own.ensure(phrase).finally(() => this.#tasks.noteChange());
-    });
+    return ensureAccount(this.#tasks, phrase);
   }
 
+  /** Deletes the phrase from this device, because the user has typed it back. Throws unless it is the account's. */
   async confirmPhrase(phrase: string): Promise<void> {
     await this.#settling;
     await this.#own.confirmPhrase(phrase);
     this.#tasks.noteChange();
   }
 
-  /** Creates an encrypted team with a window for all devices. If the keeper refuses, there is no team. */
-  async createTeam({
-    name,
-    keeper,
-    phrase,
-    fill,
-    windowMs = TEAM_WINDOW_MS,
-    ...wanted
-  }: NewAccountTeam): Promise<Entry> {
+  /** Creates an encrypted team for all devices of the account. If the keeper refuses, there is no team. */
+  async createTeam(team: NewAccountTeam): Promise<Entry> {
     const own = this.#own;
-    const { type } = own.ports.stores.type(wanted.type ?? "");
+    const { name, keeper, phrase, fill, windowMs = TEAM_WINDOW_MS } = team;
+    // The arguments are checked first, so that a mistake creates no account. An empty name selects the default type.
+    const { type } = own.ports.stores.type(team.type ?? "");
     checkStoreName(name);
     if (keeper !== undefined) own.encryption.keepers.check(keeper);
-    await this.#prepare(phrase);
+    await prepareForNewTeam(this.#tasks, phrase);
+
     const child = { name: dataChildName(type), type, windowMs };
-    const onDrafted = ({ genesisHash }: Store): Promise<void> => setEntering(own, genesisHash, true);
+    const onDrafted = ({ genesisHash }: Store): Promise<void> =>
+      setEntering(own.ports.inventory, genesisHash, true);
     const entry = await own.encryption.founder.create({ name, type, child, fill, keeper, onDrafted });
     await this.settle(entry.store);
     return entry;
   }
 
-  /** Joins for all devices; `phrase` is as in `NewAccountTeam`. A link or an invite for a device serves that one team, without the account. */
+  /**
+   * Joins a team with an invite, for all devices of the account. `phrase` is that of a person who has one, but no account yet.
+   * A link to a team, or an invite for a device, serves only that one team, and leaves the account out.
+   */
   async *joinTeam(invite: string, { phrase, ...choices }: JoinChoices = {}): AsyncIterable<JoinStep> {
-    const own = this.#own;
+    const { ports } = this.#own;
     assertNoAccountLink(invite);
-    const token = decodeStoreLink(invite) ? undefined : decodeInviteToken(invite);
-    if (token === undefined || token.person?.length)
-      return yield* startJoin(invite, { ...choices, phrase: token ? undefined : phrase }, own.ports);
-    await this.#prepare(phrase);
-    // The person's other keys have gone already, so they can only return together.
-    const copy = own.ports.catalog.byGenesis(token.genesisHash)?.store;
-    if (copy && own.ports.departures.stateOf(copy)?.kind === "leaving")
-      await own.ports.departures.leave(copy, choices);
-    await setEntering(own, token.genesisHash, true);
+    if (decodeStoreLink(invite)) return yield* startJoin(invite, { ...choices, phrase }, ports);
+    const { genesisHash, person } = decodeInviteToken(invite);
+    const isForDevice = Boolean(person?.length);
+    if (isForDevice) return yield* startJoin(invite, choices, ports);
+
+    await prepareForNewTeam(this.#tasks, phrase);
+    // If this device is still leaving the team, it finishes that first. The person's other keys have gone already, and they can
+    // only return together.
+    const copy = this.#own.storeOf(genesisHash);
+    if (copy && ports.departures.stateOf(copy)?.kind === "leaving")
+      await ports.departures.leave(copy, choices);
+    await setEntering(ports.inventory, genesisHash, true);
     try {
-      for await (const step of startJoin(invite, { ...choices, ownPhrase: phrase }, own.ports)) {
-        if (step.stage === "done") await this.#settleJoin(step.entry?.store);
+      for await (const step of startJoin(invite, { ...choices, ownPhrase: phrase }, ports)) {
+        if (step.stage === "done") await this.#settleAfterJoin(step.entry?.store);
         yield step;
       }
     } catch (error) {
-      if (codeIn(reasonOf(error))?.code === "awaiting-admin") {
-        await setAbsence(own, token.genesisHash, "asked-back");
-        await keepInvite(own, token.genesisHash, invite);
-        void this.#tasks.fetches.runAfresh();
-      }
+      if (codeIn(reasonOf(error))?.code === "awaiting-admin") await this.#keepAskingBack(genesisHash, invite);
       throw error;
     }
+  }
+
+  /**
+   * Giving a new account to a keeper takes many round trips, and serves nobody until the phrase is saved. A page keeps running,
+   * so it shows the team first, and `confirmPhrase` waits for the keeper instead.
+   */
+  async #settleAfterJoin(team: Store | undefined): Promise<void> {
+    const { ports, unsavedPhrase } = this.#own;
+    const maySettleLater = ports.transport.isPage === true && unsavedPhrase !== undefined;
+    if (!maySettleLater) return await this.settle(team);
+    await this.#tasks.writes.run();
+    // The background tasks report and repeat what fails.
+    this.#settling = this.settle(team).catch(() => undefined);
+  }
+
+  /** A former member must wait for an admin's readmission. The background task repeats the join until then, also after a restart. */
+  async #keepAskingBack(team: Hash, invite: string): Promise<void> {
+    const { inventory } = this.#own.ports;
+    await setAbsence(inventory, team, "asked-back");
+    await setKeptInvite(inventory, team, invite);
+    void this.#tasks.fetches.runAfresh();
   }
 
   /** Puts a team that the person had left back on the list. A readmission alone does not, because the person may not want it. */
   async relist(root: Store): Promise<void> {
     if (this.#own.listed(root)?.isGone !== true) return;
-    await setEntering(this.#own, root.genesisHash, true);
+    await setEntering(this.#own.ports.inventory, root.genesisHash, true);
     await this.settle(root);
   }
 
-  /**
-   * Giving a new account to a keeper takes many round trips, and serves nobody until the phrase is saved. A page runs on, so it
-   * shows the team first, and `confirmPhrase` waits instead.
-   */
-  async #settleJoin(team: Store | undefined): Promise<void> {
-    const { ports, unsavedPhrase } = this.#own;
-    if (ports.transport.isPage !== true || unsavedPhrase === undefined) return await this.settle(team);
-    await this.#tasks.writes.run();
-    // The tasks report and repeat what fails.
-    this.#settling = this.settle(team).catch(() => undefined);
-  }
-
-  /** The new team gets the devices that the account has now, so this node first hears of those. */
-  async #prepare(phrase: string | undefined): Promise<void> {
-    await this.#own.encryption.keepers.tell(await this.ensure(phrase));
-    await this.#tasks.writes.run();
-    if (!this.#own.ports.people.hasPhrase)
-      throw new LatticeError(
-        "unavailable",
-        reason`this device lacks the keys of its account: ${advice("retry", "try again")} when it has synced`,
-      );
-  }
-
-  /** See `AccountTasks.settle`. */
+  /** Does the background work now, and sends the account and these teams to their keepers, because the process may end next. */
   settle(...teams: (Store | undefined)[]): Promise<void> {
     return this.#tasks.settle(...teams);
   }
 
-  /** Adds the root stores that this node has to the account, which it creates if necessary. With `force`, their own phrase is not needed. Returns warnings. */
-  async save({
-    phrase,
-    force,
-    keeper,
-  }: Pick<NewAccountTeam, "phrase" | "keeper"> & { force?: boolean }): Promise<Reason[]> {
-    const own = this.#own;
-    const { people } = own.ports;
-    const moved = own.isMoving ? await this.#finishMove(phrase ?? own.unsavedPhrase) : [];
-    if (own.root === undefined && phrase !== undefined) await this.#findAccount(phrase, force === true);
-    if (own.root === undefined && force === true && own.unsavedPhrase === undefined)
-      await people.usePhrase(undefined);
-    await (force === true ? own.inTurn(() => own.ensure(phrase)) : this.ensure(phrase));
-    await this.#prepare(undefined);
-    const { phraseKey } = people.newcomer;
-    const due = own.otherRoots().filter((root) => {
-      const listed = own.listed(root);
-      return listed?.isGone !== false || isAddedByRemovedDevice(listed) || !isCovered(root, phraseKey!);
-    });
-    const late: string[] = [];
-    for (const root of due) {
-      if (!isCovered(root, phraseKey!) && (await people.cover(root))) late.push(teamName(root));
-      await listTeam(own, root, own.devices);
-    }
-    if (keeper !== undefined) await this.#parts.keepers.add(keeper);
-    await this.settle(...own.teams());
-    const warning = `in ${late.join(", ")}, the phrase can remove only the devices that you add from now on`;
-    return late.length > 0
-      ? [...moved, coded("phrase-added-late", { teams: late.join(", ") }, warning)]
-      : moved;
+  /** Adds the root stores that this node has to the account, which it creates if necessary. Returns warnings. */
+  save(request: SaveRequest): Promise<Reason[]> {
+    return saveAccount(this.#tasks, this.#move, request);
   }
 
-  async #finishMove(phrase: string | undefined): Promise<Reason[]> {
-    if (phrase === undefined) throw needsPhrase("finishing the move needs the phrase of the new account");
-    this.#own.assertPhrase(phrase);
-    return (await this.move({ phrase, signal: new AbortController().signal }, async () => undefined))
-      .warnings;
-  }
-
-  /** See `Move.run`. */
+  /** Moves this device with its teams into the account of `request.phrase`. `enter` joins or recovers that account. */
   move<Result>(
     request: MoveRequest,
     enter: () => Promise<Result>,
@@ -316,50 +286,31 @@ export class Account {
     return this.#move.run(request, enter);
   }
 
-  /** Moves to a fresh account, whose phrase stays on this device until it is confirmed. Returns warnings. */
+  /** Replaces a lost phrase: moves to a new account, whose phrase stays on this device until it is confirmed. Returns warnings. */
   async renew(request: Pick<MoveRequest, "force" | "signal">): Promise<Reason[]> {
     const own = this.#own;
-    own.active();
-    // A phrase that is still here is not lost, and may be that of an earlier attempt.
+    own.activeRootOrThrow();
+    // A phrase that is still on this device is not lost, and may be that of an earlier attempt.
     const phrase = own.unsavedPhrase ?? (await own.ports.people.newPhrase());
-    return (await this.#move.run({ ...request, phrase, isFresh: true }, () => this.ensure())).warnings;
+    const { warnings } = await this.#move.run({ ...request, phrase, isRenewal: true }, () => this.ensure());
+    return warnings;
   }
 
-  /** Throws unless the link leads to the account of this phrase. Otherwise a stranger's link would get all teams. */
+  /** Returns the phrase, and throws unless the link leads to its account. Otherwise a move would give all teams to a stranger. */
   phraseOfLink(link: string, phrase: string | undefined): string {
     const { genesisHash } = decodeInviteToken(ticketOfLink(link));
     if (phrase === undefined)
       throw needsPhrase("the phrase of the link's account must show that it is yours");
     if (equalBytes(this.#own.genesisOf(phrase).hash, genesisHash)) return phrase;
-    const text =
-      "this is not the phrase of the account that has made the link: give that of the other device";
-    throw new LatticeError("permission-denied", coded("phrase-wrong", {}, text));
+    throw wrongPhrase(
+      "this is not the phrase of the account that has made the link: give that of the other device",
+    );
   }
 
-  /** Another device of the person may have made the account already. If no keeper says so, two copies are founded and merge later. */
-  async #findAccount(phrase: string, force: boolean): Promise<void> {
-    const own = this.#own;
-    const { publicKey } = keysOfPhrase(phrase);
-    const { phraseKey } = own.ports.people.newcomer;
-    const withPhrase = own.otherRoots().filter(({ system, author }) => system.recoveryKeyOf(author));
-    const isOwn =
-      withPhrase.some((root) => isCovered(root, publicKey)) ||
-      (equalBytes(phraseKey ?? publicKey, publicKey) && (phraseKey !== undefined || withPhrase.length === 0));
-    if (!isOwn && !force)
-      throw new LatticeError(
-        "permission-denied",
-        coded("phrase-wrong", {}, "this phrase covers none of this node's stores: check each word"),
-      );
-    await own.ports.people.usePhrase(publicKey);
-    const keepers = own
-      .otherRoots()
-      .flatMap((root) => own.encryption.keepers.listOf(root).present.map(addressOf));
-    // Most keepers do not have it, or there is none yet.
-    for (const keeper of new Set(keepers))
-      if (!own.root) await this.recover({ phrase, keeper }).catch(() => undefined);
-  }
-
-  /** Makes a link for another device, with `make`. Throws while the phrase is on this device, which would then outrank the others. */
+  /**
+   * Makes a link with which another device joins the account. `make` writes its ticket. Throws while the phrase is on this device,
+   * because with it this device would outrank the others.
+   */
   async link(
     make = (root: Store): Promise<MadeInvite> => this.#own.ports.people.addDevice(root),
   ): Promise<MadeInvite> {
@@ -370,45 +321,46 @@ export class Account {
     return { ...made, token: linkOfTicket(made.token) };
   }
 
-  /** See `awaitLinked`. */
+  /** Waits until a device has used this node's link, and returns its name. `isDone` says whether it is in all teams. */
   linked(link: string, signal: AbortSignal): Promise<{ name: string; isDone: boolean }> {
     return awaitLinked(this.#tasks, link, signal);
   }
 
-  /** See `joinByLink`. */
+  /** Joins the account of the device that has made the link. `isDone` says whether this device has all its teams. */
   join(link: string, choices?: Pick<JoinChoices, "name" | "signal">): Promise<{ isDone: boolean }> {
     return joinByLink(this.#tasks, link, choices);
   }
 
-  /** See the function `recover`. */
+  /** Enters the account and its teams with the phrase. Returns the teams that have failed. */
   recover(request: RecoveryRequest): Promise<TeamFailure[]> {
     return recover(this.#tasks, request);
   }
 
-  /** See the function `removeDevice`. */
+  /** Removes a device from the account and from all teams. */
   async removeDevice(request: RemovalRequest): Promise<Removal> {
     const removal = await removeDevice(this.#parts, request);
     if (request.isDryRun !== true) await this.settle();
     return removal;
   }
 
-  /** This and the next two return warnings. */
+  /** Takes all devices and the phrase out of a team. Returns warnings. */
   leaveTeam(genesisHash: Hash, request: LeaveRequest): Promise<Reason[]> {
     return leaveTeam(this.#parts, genesisHash, request);
   }
 
+  /** Destroys a team for all its members. Returns warnings. */
   destroyTeam(genesisHash: Hash): Promise<Reason[]> {
     return destroyTeam(this.#own, genesisHash);
   }
 
-  /** On a device whose account has ended, this only removes the copies. */
+  /** Leaves or destroys all teams, and destroys the account. If it has ended already, this only removes the copies. Returns warnings. */
   delete(request: LeaveRequest): Promise<Reason[]> {
     return this.#own
       .inTurn(() => deleteAccount(this.#parts, request))
       .finally(() => this.#tasks.noteChange());
   }
 
-  /** See the function `signOut`. */
+  /** Takes this device out of the account and its teams. Throws unless the phrase and a keeper would bring everything back. */
   async signOut(signal: AbortSignal): Promise<void> {
     await this.settle();
     await signOut(this.#parts, signal);

@@ -1,5 +1,6 @@
 /**
- * Removes a device from an account, and then from every team (accounts.md).
+ * Removes a lost or stolen device from an account, and then from every team (accounts.md). The account goes first, so that a thief
+ * learns of no further team. The devices that the removed one has added go with it, because they may be the thief's.
  *
  *   in-account → out-of-account → in-teams → untold → done
  *
@@ -17,89 +18,62 @@ import {
   LatticeError,
   reason,
   reasonOf,
-  say,
   type PubKey,
   type Reason,
 } from "@lattice/model";
-import { shortForm } from "@lattice/model/internal/short-form";
 import { KeyKind } from "@lattice/systemstore";
 import { teamName } from "../../../stores/store-name.ts";
 import { assertNoEviction } from "../members/cut-warnings.ts";
-import { revocationsIn } from "../members/revocations.ts";
 import { RoleChanges } from "../members/role-changes.ts";
-import type { RoleOutcome, RoleRequest } from "../members/role-steps.ts";
-import { isCovered, recoveryKeysFor } from "../people/phrases.ts";
-import { spareFounding } from "../people/spare-founding.ts";
-import { missingTeams, strangersIn, wasRemoved, type AccountParts } from "./account-findings.ts";
-import { keysAtHand } from "./move/former-phrases.ts";
-import { needsPhrase, type OwnAccount } from "./own-account.ts";
-import type { TeamFailure } from "./team-entry.ts";
-
-export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evictsAdmitted"> {
-  readonly device: PubKey;
-  /** Also cuts its writes from this time on. Default: the time of its earlier removal from the account, or now. */
-  readonly sinceMs?: number | undefined;
-  /** Devices that stay, although the removed one has added them. */
-  readonly keep?: readonly PubKey[] | undefined;
-  readonly phrase?: string | undefined;
-  /** Goes ahead even if only that device may hold something, or if other people lose their role. */
-  readonly force?: boolean | undefined;
-  readonly isDryRun?: boolean | undefined;
-  readonly signal: AbortSignal;
-}
-
-export interface Removal {
-  /** The names of those that the account loses, or has lost before. */
-  readonly devices: readonly string[];
-  readonly teams: readonly TeamRemoval[];
-  /** These teams may still have the device. */
-  readonly failures: readonly TeamFailure[];
-  readonly warnings: readonly Reason[];
-}
-
-interface TeamRemoval {
-  readonly team: string;
-  readonly root: Store;
-  readonly device: PubKey;
-  /** That of the device, and then of those that go with it. */
-  readonly names: readonly string[];
-  readonly outcome: RoleOutcome;
-}
-
-/** The devices that the account keeps, and the request with its time. */
-type Step = RemovalRequest & { readonly kept: readonly PubKey[] };
-
-/** The account decides this, and each team follows it. */
-interface Plan extends Step {
-  /** The device, and then those that it has added. */
-  readonly devices: readonly PubKey[];
-  readonly nameOf: (device: PubKey) => string;
-  readonly warnings: readonly Reason[];
-}
+import type { AccountParts } from "./account-parts.ts";
+import type { OwnAccount } from "./own-account.ts";
+import { needsPhrase } from "./phrase-errors.ts";
+import {
+  devicesAddedBy,
+  earliestCutMs,
+  hasAnyGrant,
+  hasBelongedToOwnPerson,
+  isCutSince,
+  strangersIn,
+  wasRemoved,
+} from "./removal/device-history.ts";
+import type { Removal, RemovalPlan, RemovalRequest } from "./removal/removal-plan.ts";
+import { removeFromTeam } from "./removal/remove-from-team.ts";
+import { revokeDevice } from "./removal/revoke-device.ts";
+import { missingTeams } from "./teams/team-copies.ts";
+import type { TeamFailure } from "./teams/team-joiner.ts";
 
 type RemovalState =
   | { kind: "in-account"; request: RemovalRequest }
-  /** The account may still have strangers, and teams that are not on this device. */
-  | { kind: "out-of-account"; plan: Plan }
-  | { kind: "in-teams"; plan: Plan; failures: TeamFailure[] }
+  /** The account may still have members of another person, and teams that are not on this device. */
+  | { kind: "out-of-account"; plan: RemovalPlan }
+  /** The device is still in the teams. `failures` are those that this node could not enter. */
+  | { kind: "in-teams"; plan: RemovalPlan; failures: TeamFailure[] }
   /** All is written, but keepers serve the device until they hear of it. */
   | { kind: "untold"; removal: Removal }
   | { kind: "done"; removal: Removal };
 
 type In<Kind> = Extract<RemovalState, { kind: Kind }>;
+/** `account` is the root of the account. */
 type Parts = AccountParts & { readonly account: Store };
 
-export async function removeDevice(given: AccountParts, request: RemovalRequest): Promise<Removal> {
-  const parts = { ...given, account: given.own.open() };
-  const { sinceMs, isDryRun, force, keepsAdmitted, evictsAdmitted } = request;
-  // A team must refuse before the account has changed, or the caller could no longer choose another time.
-  if (sinceMs !== undefined && ![isDryRun, force, keepsAdmitted, evictsAdmitted].includes(true)) {
-    const { teams } = await removeDevice(given, { ...request, isDryRun: true });
+export async function removeDevice(accountParts: AccountParts, request: RemovalRequest): Promise<Removal> {
+  const parts = { ...accountParts, account: accountParts.own.rootOrThrow() };
+  // A team must refuse before the account has changed, or the user could no longer choose another time.
+  if (mayEvictUnasked(request)) {
+    const { teams } = await removeDevice(accountParts, { ...request, isDryRun: true });
     assertNoEviction(teams.flatMap(({ outcome }) => outcome.warnings ?? []));
   }
+
   let state: RemovalState = { kind: "in-account", request };
   while (state.kind !== "done") state = await advance(state, parts);
   return state.removal;
+}
+
+/** A cut in the past also undoes the device's admissions since then. The user must choose what happens to those people. */
+function mayEvictUnasked(request: RemovalRequest): boolean {
+  const hasChosen = request.force || request.keepsAdmitted || request.evictsAdmitted;
+  return request.sinceMs !== undefined && !request.isDryRun && !hasChosen;
 }
 
 function advance(state: Exclude<RemovalState, In<"done">>, parts: Parts): Promise<RemovalState> {
@@ -113,55 +87,83 @@ async function removeFromAccount({ request }: In<"in-account">, parts: Parts): P
   const { own, account } = parts;
   const { device, phrase, keep = [] } = request;
   if (phrase !== undefined) own.assertPhrase(phrase);
-  // A device from before the account is only in its teams.
-  const home = account.system.admissionOf(device)
-    ? account
-    : own.teams().find((team) => hasBelongedTo(team, device));
-  if (home?.system.kindOf(device) !== KeyKind.UNSPECIFIED)
-    throw new LatticeError("not-found", "the account has never had this device");
-  // Only what the thief has written can be undone, so this node should have all of it.
+  const home = rootThatKnows(device, parts);
+  // Only those of a thief's writes that this node has can be undone, so it first syncs with the keepers.
   await own.encryption.keepers.tell(account);
-  // A cut can take a name away.
-  const names = new Map(own.devices.map((key) => [bytesKey(key), own.nameOf(key)]));
-  const nameOf = (key: PubKey): string =>
-    names.get(bytesKey(key)) ?? (home.system.deviceName(key) || own.nameOf(key));
-  const earlier = earlierSince(account, device);
-  const step = { ...request, sinceMs: request.sinceMs ?? earlier, kept: keep };
-  const isDone = home !== account || (isOut(account, device) && isCutSince(account, device, step.sinceMs));
-  const outcome = isDone ? undefined : await removeFrom(own, account, step);
-  const kept = own.devices.filter((key) => !outcome?.devices.some((each) => equalBytes(each, key)));
-  const devices = [device, ...addedBy(account, device, kept)];
-  const plan = { ...step, kept: [...kept, ...keep], devices, nameOf, warnings: outcome?.warnings ?? [] };
+
+  const nameOf = rememberNames(own, home);
+  const sinceMs = request.sinceMs ?? earliestCutMs(account, device);
+  const isDue = home === account && !isRemovedSince(account, device, sinceMs);
+  const outcome = isDue ? await revokeDevice(own, account, { ...request, sinceMs }) : undefined;
+
+  // After a dry run, the account still has the devices that would go.
+  const staying = own.devices.filter((key) => !outcome?.devices.some((each) => equalBytes(each, key)));
+  const plan = {
+    ...request,
+    sinceMs,
+    keep: [...staying, ...keep],
+    devices: [device, ...devicesAddedBy(account, device, staying)],
+    nameOf,
+    warnings: outcome?.warnings ?? [],
+  };
   return plan.isDryRun ? { kind: "in-teams", plan, failures: [] } : { kind: "out-of-account", plan };
 }
 
-async function prepareTeams({ plan }: In<"out-of-account">, { own, entry }: Parts): Promise<RemovalState> {
+/** Returns the account, or a team for a device from before the account. Throws unless the key is a device there. */
+function rootThatKnows(device: PubKey, { own, account }: Parts): Store {
+  const root = account.system.admissionOf(device)
+    ? account
+    : own.teams().find((team) => hasBelongedToOwnPerson(team, device));
+  // A device is a key of no special kind, unlike an invite or a recovery key.
+  if (root?.system.kindOf(device) === KeyKind.UNSPECIFIED) return root;
+  throw new LatticeError("not-found", "the account has never had this device");
+}
+
+/** The names are read before the removal, because its cut can take a name away. */
+function rememberNames(own: OwnAccount, home: Store): RemovalPlan["nameOf"] {
+  const nameByKey = new Map(own.devices.map((key) => [bytesKey(key), own.nameOf(key)]));
+  return (key) => nameByKey.get(bytesKey(key)) ?? (home.system.deviceName(key) || own.nameOf(key));
+}
+
+/** A device that has only signed out still needs its removal, which takes along those that it has linked. */
+function isRemovedSince(account: Store, device: PubKey, sinceMs: number | undefined): boolean {
+  const isOut = !hasAnyGrant(account, device) || wasRemoved(account, device);
+  return isOut && isCutSince(account, device, sinceMs);
+}
+
+/** With the phrase, this node enters the teams that it lacks or that a thief has removed it from, so that it can act there. */
+async function prepareTeams({ plan }: In<"out-of-account">, { own, joiner }: Parts): Promise<RemovalState> {
   const { phrase, signal, isDryRun } = plan;
   assert(isDryRun !== true, "a dry run removes no stranger and enters no team");
   await removeStrangers(own, plan);
-  const all = phrase === undefined ? [] : await entry.enterAll({ phrase, signal });
-  // No repetition enters a team that the person is out of.
-  const ended = all.filter(({ error }) => codeIn(reasonOf(error))?.code === "awaiting-admin");
-  const notes = ended.map(({ team }) =>
-    coded(
-      "team-missing",
-      { team },
-      `your phrase is no longer in "${team}", so only its admins can remove the device there`,
-    ),
-  );
-  return {
-    kind: "in-teams",
-    plan: { ...plan, warnings: [...plan.warnings, ...notes] },
-    failures: all.filter((each) => !ended.includes(each)),
-  };
+  const notEntered = phrase === undefined ? [] : await joiner.enterAll({ phrase, signal });
+
+  // No repetition enters a team that the person is out of, so such a team is a warning and not a failure.
+  const isPersonOut = ({ error }: TeamFailure): boolean => codeIn(reasonOf(error))?.code === "awaiting-admin";
+  const warnings = [...plan.warnings, ...notEntered.filter(isPersonOut).map(onlyAdminsCanRemove)];
+  const failures = notEntered.filter((each) => !isPersonOut(each));
+  return { kind: "in-teams", plan: { ...plan, warnings }, failures };
 }
 
+/** Removes the members of other persons that a thief has admitted to the account, as far as this node may. */
+async function removeStrangers(own: OwnAccount, { phrase, signal }: RemovalRequest): Promise<void> {
+  const account = own.rootOrThrow();
+  for (const member of strangersIn(account)) {
+    // It may have gone with the stranger before it.
+    if (!account.system.isMember(member)) continue;
+    const mayRemove = phrase !== undefined || account.roster.mayRevoke(account.author, member);
+    if (mayRemove) await new RoleChanges(own.ports).remove(account, { member, phrase, force: true, signal });
+  }
+}
+
+/** Covers all roots on this node, whether the account lists them or not. A failure in one does not stop the others. */
 async function removeFromTeams({ plan, failures }: In<"in-teams">, parts: Parts): Promise<RemovalState> {
   const { own, account } = parts;
+  const accounts = [account, own.formerEntry?.store];
   const roots = own.ports.catalog
     .open()
-    .filter((root) => root.parent === undefined && root !== account && root !== own.former);
-  const removals = roots.map((root) => {
+    .filter((root) => root.parent === undefined && !accounts.includes(root));
+  const attempts = roots.map((root) => {
     const team = teamName(root);
     return removeFromTeam(own, root, plan).catch((error: unknown) => {
       plan.signal.throwIfAborted();
@@ -169,146 +171,36 @@ async function removeFromTeams({ plan, failures }: In<"in-teams">, parts: Parts)
       return [];
     });
   });
-  const teams = (await Promise.all(removals)).flat().sort((a, b) => (a.team < b.team ? -1 : 1));
+  const teams = (await Promise.all(attempts)).flat().sort((a, b) => (a.team < b.team ? -1 : 1));
+
+  // With the phrase, `prepareTeams` has reported the missing teams already, unless this is a dry run.
   const warnings = [...plan.warnings];
-  for (const team of missingTeams(own).map(({ listings }) => listings[0]!.name))
+  for (const { name: team } of missingTeams(own)) {
     if (plan.phrase === undefined) failures.push({ team, error: needsPhrase("it is not on this device") });
     else if (plan.isDryRun && plan.sinceMs !== undefined) warnings.push(notPreviewed(team));
+  }
   const removal = { devices: plan.devices.map(plan.nameOf), teams, failures, warnings };
   return { kind: plan.isDryRun ? "done" : "untold", removal };
 }
 
 async function tellKeepers({ removal }: In<"untold">, { own, account }: Parts): Promise<RemovalState> {
   const roots = [...new Set([account, ...own.teams(), ...removal.teams.map(({ root }) => root)])];
-  const told = await Promise.all(roots.map((root) => own.encryption.keepers.tell(root)));
-  const untold = roots.flatMap((root, at) => {
-    const text = `a keeper of "${teamName(root)}" has not heard of the removal yet, and serves the device until this one reaches it`;
-    return told[at] ? [] : coded("keeper-unreachable", {}, text);
-  });
+  const areTold = await Promise.all(roots.map((root) => own.encryption.keepers.tell(root)));
+  const untold = roots.filter((_, index) => !areTold[index]).map(keeperNotTold);
   return { kind: "done", removal: { ...removal, warnings: [...removal.warnings, ...untold] } };
 }
 
-async function removeFromTeam(own: OwnAccount, root: Store, step: Plan): Promise<TeamRemoval[]> {
-  assert(step.devices[0] === step.device, "a device is removed before those that it has added");
-  const { system, author } = root;
-  const { people, departures } = own.ports;
-  const { phraseKey } = own.notes;
-  // The person has left, unless the thief has removed this device.
-  if (
-    system.admissionOf(author) === undefined ||
-    (departures.isOutside(root) && system.recoveryKeyOf(author) === undefined)
-  )
-    return [];
-  const isCurrent = await own.encryption.keepers.tell(root);
-  if (!isCurrent && own.isActive(root) && system.admissionOf(step.device) === undefined) {
-    const text = reason`a keeper is unreachable, and may know of the device's admission: ${advice("retry", "try again")} later`;
-    throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
-  }
-  const wasCovered = phraseKey !== undefined && isCovered(root, phraseKey);
-  // The account's phrase is added again below, so a warning that it goes would be wrong.
-  const phraseIds = (wasCovered ? recoveryKeysFor(root, phraseKey) : []).map((key) => shortForm(key));
-  const isTrue = (said: Reason): boolean => !phraseIds.some((id) => say(said).includes(`phrase ${id}`));
-  const done: TeamRemoval[] = [];
-  for (const device of step.devices) {
-    const isCutEnough = isCutSince(root, device, step.sinceMs);
-    const isPlanned = done.some(({ outcome }) => outcome.devices.some((key) => equalBytes(key, device)));
-    const isDone = isOut(root, device) && (isCutEnough || !system.standingOf(device)?.terms.length);
-    // A thief can write the key of another person into the account, but cannot make it a device of this one.
-    const isOwn =
-      hasBelongedTo(root, device) || (device === step.device && hasBelongedTo(own.open(), device));
-    if (isDone || isPlanned || !isOwn) continue;
-    const names = new Map(system.memberKeys().map((key) => [bytesKey(key), system.deviceName(key)]));
-    const removed = await removeFrom(own, root, { ...step, device });
-    const outcome = { ...removed, warnings: removed.warnings?.filter(isTrue) ?? [] };
-    const others = outcome.devices
-      .filter((key) => !equalBytes(key, device))
-      .map((key) => names.get(bytesKey(key)) || step.nameOf(key));
-    done.push({ team: teamName(root), root, device, names: [step.nameOf(device), ...others], outcome });
-  }
-  if (step.isDryRun !== true && step.sinceMs !== undefined) await undoCheckpoints(own, root, step.signal);
-  // The device may have added the account's phrase, which has gone with it.
-  if (wasCovered && !isCovered(root, phraseKey)) await people.cover(root);
-  return done;
-}
-
-/** While a thief's destruction counts, no child is fetched. So its checkpoints may show only after the removal. */
-async function undoCheckpoints({ ports }: OwnAccount, root: Store, signal: AbortSignal): Promise<void> {
-  if (!root.roster.can(root.author, "admin")) return;
-  await ports.adoption.adoptChildren(root);
-  await ports.custody.catchUp(root, signal);
-  for (const child of ports.catalog.below(root).filter(({ history }) => history.windowMs !== undefined))
-    await ports.pruning.undo(child, signal);
-}
-
-/** Ranks differ between teams, so each uses the phrase only if that outranks the device. */
-async function removeFrom(own: OwnAccount, root: Store, step: Step): Promise<RoleOutcome> {
-  const { roster, author } = root;
-  const { device, sinceMs, kept, isDryRun = false, force = false, signal } = step;
-  const phraseHelps = keysAtHand(own.notes, root).some((key) => roster.mayRevoke(key, device));
-  const phrase = phraseHelps ? step.phrase : undefined;
-  if (phraseHelps && phrase === undefined && !equalBytes(device, author) && !roster.mayRevoke(author, device))
-    throw needsPhrase(`${own.nameOf(device)} is older than this device`);
-  const request = { member: device, device: { keep: kept }, sinceMs, phrase, isDryRun, force, signal };
-  // No other person belongs in an account.
-  const keepsAdmitted = root !== own.root && step.keepsAdmitted;
-  const evictsAdmitted =
-    (root === own.root && !isDryRun && strangersIn(root).length > 0) || step.evictsAdmitted;
-  return await new RoleChanges(own.ports).remove(root, { ...request, keepsAdmitted, evictsAdmitted });
-}
-
-async function removeStrangers(own: OwnAccount, { phrase, signal }: RemovalRequest): Promise<void> {
-  const account = own.open();
-  for (const member of strangersIn(account))
-    if (
-      account.system.isMember(member) &&
-      (phrase !== undefined || account.roster.mayRevoke(account.author, member))
-    )
-      await new RoleChanges(own.ports).remove(account, { member, phrase, force: true, signal });
-}
-
-/** The devices that one has added in turn, also beyond its cut. An honest device may have admitted those to a team. */
-function addedBy({ system }: Store, device: PubKey, kept: readonly PubKey[]): PubKey[] {
-  const found = new Map([[bytesKey(device), device]]);
-  const spared = new Set(kept.map(bytesKey));
-  for (const { author, op } of system.ops()) {
-    const member = op.op.oneofKind === "admit" ? (op.op.admit.member.slice() as PubKey) : undefined;
-    const isDevice = op.op.oneofKind === "admit" && op.op.admit.consent?.kind !== KeyKind.RECOVERY;
-    if (member && isDevice && found.has(bytesKey(author)) && !spared.has(bytesKey(member)))
-      found.set(bytesKey(member), member);
-  }
-  const invites = new Set(
-    [...system.ops()].flatMap(({ op: { op } }) =>
-      op.oneofKind === "admit" && op.admit.consent?.kind === KeyKind.INVITE ? bytesKey(op.admit.member) : [],
-    ),
-  );
-  return [...found].slice(1).flatMap(([name, key]) => (invites.has(name) ? [] : [key]));
-}
-
-/** Whether a key has had a grant as one of this node's person. A thief can make its key show in another. */
-function hasBelongedTo({ system, author }: Store, key: PubKey): boolean {
-  const own = system.personOf(author);
-  return system.standingOf(key)?.terms.some(({ person = key }) => equalBytes(person, own)) === true;
-}
-
-/** A device that has only signed out still needs its removal, which takes along those that it has linked. */
-function isOut(root: Store, device: PubKey): boolean {
-  return !root.system.standingOf(device)?.terms.length || wasRemoved(root, device);
-}
-
-function isCutSince(root: Store, device: PubKey, sinceMs: number | undefined): boolean {
-  return (spareFounding(root, [device], sinceMs) ?? Infinity) >= (earlierSince(root, device) ?? Infinity);
-}
-
-/** The earliest time that a removal of the device has named. */
-function earlierSince({ system }: Store, device: PubKey): number | undefined {
-  const times = [...revocationsIn(system).values()].flatMap(({ id, member }) => {
-    const op = equalBytes(member, device) ? system.op(id)?.op?.op : undefined;
-    return op?.oneofKind === "revoke" && op.revoke.sinceMs > 0n ? Number(op.revoke.sinceMs) : [];
-  });
-  return times.length > 0 ? Math.min(...times) : undefined;
+function onlyAdminsCanRemove({ team }: TeamFailure): Reason {
+  const text = `your phrase is no longer in "${team}", so only its admins can remove the device there`;
+  return coded("team-missing", { team }, text);
 }
 
 function notPreviewed(team: string): Reason {
   const text = reason`"${team}" is not on this device, and may lose people and writes too: to see which, first ${advice("recover-account", "enter with the phrase")}`;
   return coded("team-missing", { team }, text);
+}
+
+function keeperNotTold(root: Store): Reason {
+  const text = `a keeper of "${teamName(root)}" has not heard of the removal yet, and serves the device until this one reaches it`;
+  return coded("keeper-unreachable", {}, text);
 }

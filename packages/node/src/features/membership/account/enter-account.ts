@@ -1,9 +1,13 @@
+/** Makes this device a member of an account that exists elsewhere. Linking a device and a recovery both begin with this step. */
 import type { Hash } from "@lattice/model";
 import { startJoin, type JoinChoices } from "../joining/joining.ts";
-import { lastOf } from "./team-entry.ts";
 import type { AccountTasks } from "./background/account-tasks.ts";
+import { lastStepOf } from "./last-step.ts";
 
-/** Makes this root the node's account, and joins it with a ticket or a link. A failed join leaves no account. */
+/**
+ * Chooses the root as this node's account, and joins it. `token` is another device's ticket, or a link to the root if `choices`
+ * has the phrase. A join that fails before the node has a copy leaves no account.
+ */
 export async function enterAccount(
   tasks: AccountTasks,
   { genesisHash, token }: { readonly genesisHash: Hash; readonly token: string },
@@ -14,10 +18,12 @@ export async function enterAccount(
     await own.choose(genesisHash);
     try {
       if (choices.name !== undefined) await own.ports.name.set(choices.name);
-      await lastOf(startJoin(token, { ...choices, sparesDevices: true }, own.ports));
+      // A recovery makes room for this device afterwards, in the account and all its teams together.
+      await lastStepOf(startJoin(token, { ...choices, sparesDevices: true }, own.ports));
     } finally {
       if (own.entry === undefined) await own.discard();
     }
   });
+  // The other devices need this one's consents before they can admit it to the teams.
   await tasks.writes.run();
 }

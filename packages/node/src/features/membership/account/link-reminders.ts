@@ -1,4 +1,9 @@
-/** Tells a user without an account that a recovery needs a link too, and when the saved one is out of date. */
+/**
+ * Reminds a user to keep a link to each store that is not in an account.
+ *
+ * A recovery phrase alone does not say which store to recover, or where its keepers are. An account lists that for its teams. For
+ * any other store the user must keep a link, and must make a new one when the store has replaced all keepers that the link names.
+ */
 import type { Store } from "@lattice/kernel";
 import { advice, reason, toHex, type Reason } from "@lattice/model";
 import { keeperKey, type Inventory } from "../../../stores/inventory.ts";
@@ -20,32 +25,39 @@ export class LinkReminders {
     this.#options = options;
   }
 
-  /** To be called when a user gets a link. */
+  /** To be called when a user gets a link. It saves which keepers that link leads to. */
   async noteLink(root: Store): Promise<void> {
     const keepers = this.#keepersOf(root).join();
-    if (this.#saved(root) !== keepers) await this.#options.inventory.putSetting(settingOf(root), keepers);
+    if (this.#keepersInLastLink(root) !== keepers)
+      await this.#options.inventory.putSetting(settingOf(root), keepers);
   }
 
-  /** Undefined if all is well. Without a keeper, any member that can let the user in can make a link too. */
+  /** Returns the reminder for a root, if one is due. `isOutdated` says that the user has a link, which leads only to former keepers. */
   of(root: Store): { readonly isOutdated: boolean; readonly text: Reason } | undefined {
     const { account } = this.#options;
     const keepers = this.#keepersOf(root);
-    const saved = this.#saved(root);
-    if (keepers.length === 0 || root.system.recoveryKeyOf(root.author) === undefined) return undefined;
+    const linked = this.#keepersInLastLink(root);
+    const hasPhrase = root.system.recoveryKeyOf(root.author) !== undefined;
+    // Without a keeper, a recovery needs a member that is online, and that member can make a link then.
+    if (keepers.length === 0 || !hasPhrase) return undefined;
+    // An account needs no link, and has the links to its teams.
     if (account.isRoot(root) || account.teams().includes(root)) return undefined;
-    if (keepers.some((keeper) => saved?.includes(keeper))) return undefined;
+    if (keepers.some((keeper) => linked?.includes(keeper))) return undefined;
+
     const text =
-      saved === undefined
+      linked === undefined
         ? reason`a recovery needs a link besides the phrase: ${advice("make-link", "make a link")} and keep it, ${OR_SAVE}`
         : reason`the last link from this node leads to none of the present keepers: ${advice("make-link", "make a link")} again, ${OR_SAVE}`;
-    return { isOutdated: saved !== undefined, text };
+    return { isOutdated: linked !== undefined, text };
   }
 
+  /** The keys of the present keepers, in hex. */
   #keepersOf(root: Store): string[] {
     return this.#options.membership.keepersOf(root).map((key) => toHex(key));
   }
 
-  #saved(root: Store): string | undefined {
+  /** Their keys in hex, separated by commas. Undefined if this node has never given its user a link. */
+  #keepersInLastLink(root: Store): string | undefined {
     return this.#options.inventory.setting(settingOf(root));
   }
 }

@@ -1,49 +1,63 @@
-/** The two ends of a link, by which a device joins an account (accounts.md). */
-import { advice, bytesKey, coded, codeIn, LatticeError, reason, reasonOf, type PubKey } from "@lattice/model";
+/**
+ * The two ends of a *link*: a token with which a new device joins the account of the device that has made it (accounts.md).
+ *
+ * The link only admits the new device to the account. The new device then writes its consent there, the old one admits it to
+ * each team, and the new one fetches those teams. Background tasks do all that. The functions here wait for them, so that a
+ * command can tell its user when the device is ready.
+ */
 import type { Store } from "@lattice/kernel";
-import { decodeInviteToken, inviteId } from "@lattice/systemstore";
+import { advice, coded, codeIn, LatticeError, reason, reasonOf, type PubKey } from "@lattice/model";
+import { decodeInviteToken, inviteId, type InviteToken } from "@lattice/systemstore";
 import { LINK_WAIT_MS } from "../../../limits.ts";
-import type { JoinChoices } from "../joining/joining.ts";
-import { missingTeams } from "./account-findings.ts";
 import { ticketOfLink } from "../joining/account-link.ts";
+import type { JoinChoices } from "../joining/joining.ts";
+import { consentIn } from "./account-notes.ts";
+import type { AccountTasks } from "./background/account-tasks.ts";
 import { enterAccount } from "./enter-account.ts";
 import { awaitReceipts } from "./sources/holders.ts";
-import type { AccountTasks } from "./background/account-tasks.ts";
+import { missingTeams } from "./teams/team-copies.ts";
 
-/** Waits for a device to use a link. `isDone` says whether all teams have admitted it, and their keepers know that. */
+/**
+ * Runs on the device that has made the link, and waits until another one has used it. Returns that device's name. `isDone` says
+ * whether all teams have admitted it, and their keepers know that.
+ */
 export async function awaitLinked(
   tasks: AccountTasks,
   link: string,
   signal: AbortSignal,
 ): Promise<{ name: string; isDone: boolean }> {
   const { own } = tasks.parts;
+  const { clock, self } = own.ports;
   const token = decodeInviteToken(ticketOfLink(link));
-  const userOf = (): PubKey | undefined =>
-    own
-      .open()
-      .system.invite(inviteId(token))
-      ?.users.find((key) => own.open().system.isMember(key as PubKey)) as PubKey | undefined;
-  const isUsed = await tasks.until(() => userOf() !== undefined, {
-    timeoutMs: token.expiresMs - own.ports.clock.now(),
-    signal,
-  });
+  const findUser = (): PubKey | undefined => userOf(own.rootOrThrow(), token);
+
+  const untilExpiry = { timeoutMs: token.expiresMs - clock.now(), signal };
+  const isUsed = await tasks.until(() => findUser() !== undefined, untilExpiry);
   if (!isUsed)
     throw new LatticeError("invite-expired", "no device has used the link in ten minutes: make a new one");
-  const device = userOf()!;
-  const isAdmitted = (team: Store): boolean =>
-    team.system.admissionOf(device) !== undefined || !team.system.hasTickets();
-  const isThere = async (): Promise<boolean> =>
-    own.notes.consents.has(bytesKey(device) + bytesKey(own.ports.self)) &&
-    own.teams().every(isAdmitted) &&
+  const device = findUser()!;
+
+  // A team below level 4 has no tickets, and admits further devices only with the phrase. Waiting for it would not help.
+  const awaitsAdmission = ({ system }: Store): boolean =>
+    system.admissionOf(device) === undefined && system.hasTickets();
+  const isSettled = async (): Promise<boolean> =>
+    consentIn(own.notes, { from: device, to: self }) !== undefined &&
+    !own.teams().some(awaitsAdmission) &&
     (await tasks.tellAllKeepers());
-  const isDone = await tasks.until(isThere, { timeoutMs: LINK_WAIT_MS, signal });
+  const hasSettled = await tasks.until(isSettled, { timeoutMs: LINK_WAIT_MS, signal });
   return {
     name: own.nameOf(device),
-    isDone: isDone && own.teams().every((team) => team.system.isMember(device)),
+    isDone: hasSettled && own.teams().every((team) => team.system.isMember(device)),
   };
 }
 
-/** Makes this device one of the account that has made the link. `isDone` says whether it has all teams, and their keepers know it. */
+/** The member of the account that has come in with this ticket. */
+function userOf({ system }: Store, ticket: InviteToken): PubKey | undefined {
+  const users = (system.invite(inviteId(ticket))?.users ?? []) as PubKey[];
+  return users.find((key) => system.isMember(key));
+}
+
+/** Runs on the new device, and joins the link's account. `isDone` says whether the device has all teams, and their keepers know it. */
 export async function joinByLink(
   tasks: AccountTasks,
   link: string,
@@ -52,21 +66,26 @@ export async function joinByLink(
   const { own } = tasks.parts;
   const ticket = ticketOfLink(link);
   const { genesisHash, person } = decodeInviteToken(ticket);
+  // A ticket for a device names the person that the device joins.
   if (!person?.length) throw new LatticeError("invite-invalid", "the link is damaged: ask for a new one");
   await enterAccount(tasks, { genesisHash, token: ticket }, { name, signal }).catch(explainForLink);
-  const isThere = async (): Promise<boolean> => {
+
+  const hasAllTeams = async (): Promise<boolean> => {
+    // The phrase key is the first note of every account. Without it, an empty list of teams only means unreadable notes.
     if (own.notes.phraseKey === undefined) return false;
     await tasks.fetches.runAfresh();
     return missingTeams(own).length === 0 && (await tasks.tellAllKeepers());
   };
-  const isDone = await tasks.until(isThere, { timeoutMs: LINK_WAIT_MS, signal });
-  const over = signal ?? new AbortController().signal;
-  await Promise.all([own.open(), ...own.teams()].map((root) => own.ports.custody.catchUp(root, over)));
+  const isDone = await tasks.until(hasAllTeams, { timeoutMs: LINK_WAIT_MS, signal });
+
+  const roots = [own.rootOrThrow(), ...own.teams()];
+  const syncSignal = signal ?? new AbortController().signal;
+  await Promise.all(roots.map((root) => own.ports.custody.catchUp(root, syncSignal)));
   await awaitReceipts(own);
   return { isDone };
 }
 
-/** The other device words its refusal for an invite to a team. */
+/** The other device words its refusal as if the link were an invite to a team. This rethrows it with advice that fits a link. */
 function explainForLink(cause: unknown): never {
   const { code, details } = LatticeError.from(cause);
   if (code === "invite-used" || code === "invite-expired") {

@@ -1,4 +1,13 @@
-/** This node's copy of its account: which root that is, its ledger, and the phrase until the user has saved it. Service. */
+/**
+ * This node's copy of its account. Service.
+ *
+ * An account is an encrypted root store whose members are the devices of one person. Its notes list that person's teams, and
+ * its children hold their private tables. This class knows which root that is and what state it is in, and it creates and
+ * discards the copy. All operations of the account build on it.
+ *
+ * The account's genesis follows from its recovery phrase. A phrase that this device has drawn is *unsaved*: it stays in the
+ * settings until the user has typed it back. After that, the device has only the phrase's public key, the *phrase key*.
+ */
 import type { Store } from "@lattice/kernel";
 import {
   advice,
@@ -25,12 +34,16 @@ import { foundingSteps } from "../people/enrolment.ts";
 import { keysOfPhrase, newRecoveryKey } from "../people/phrase/phrase.ts";
 import { isCovered } from "../people/phrases.ts";
 import { ACCOUNT_TYPE, accountGenesis, accountSeed, isPhraseKeyOf } from "./account-genesis.ts";
-import type { AccountPorts } from "./account-ports.ts";
-import { dataChildName, hasNoData } from "./data-store.ts";
 import { AccountNotes, type ListedTeam, type Note, type Notes } from "./account-notes.ts";
+import type { AccountPorts } from "./account-ports.ts";
+import { accountHexIn, setAccountHex, setUnsavedPhrase, unsavedPhraseIn } from "./account-settings.ts";
+import { dataChildName, hasNoData } from "./data-store.ts";
 import { pendingMove } from "./move/pending-move.ts";
+import { needsExistingPhrase, wrongPhrase } from "./phrase-errors.ts";
+import { clearEntering } from "./teams/team-settings.ts";
 
 const STORE_NAME = "my-account";
+const OTHER_PHRASE = "this is another recovery phrase than that of this device: check each word";
 const NO_NOTES: Notes = {
   phraseKey: undefined,
   consents: new Map(),
@@ -50,48 +63,54 @@ export class OwnAccount {
     this.encryption = ports.encryption;
   }
 
+  /** The catalog's entry for the account's root, whether that store is open or not. */
   get entry(): Entry | undefined {
-    const hex = this.ports.inventory.setting("account");
-    return hex ? this.ports.catalog.byGenesis(fromHex(hex) as Hash) : undefined;
+    return this.#entryOf(accountHexIn(this.ports.inventory));
   }
 
-  /** Undefined while it is not open, or does not show that this node was admitted. */
+  /** Undefined while the store is not open, or its log does not show that this node was admitted. */
   get root(): Store | undefined {
     const store = this.entry?.store;
     return store?.isOpen === true && store.roster.wasAdmitted(store.author) ? store : undefined;
   }
 
-  get notes(): Notes {
-    return this.notesOf(this.root);
-  }
-
-  get isMoving(): boolean {
-    return pendingMove(this.ports.inventory) !== undefined;
-  }
-
-  /** The account that this device is moving out of. */
-  get former(): Store | undefined {
-    const hex = pendingMove(this.ports.inventory)?.account;
-    return hex ? this.ports.catalog.byGenesis(fromHex(hex) as Hash)?.store : undefined;
-  }
-
-  notesOf(root: Store | undefined): Notes {
-    return root === undefined ? NO_NOTES : this.#notesIn(root).read();
-  }
-
-  /** The present devices of the account's person. */
-  get devices(): readonly PubKey[] {
+  /** The root, if this node may write to it without a user's request. */
+  get writableRoot(): Store | undefined {
     const { root } = this;
-    return root?.system.devicesOf(root.history.genesis.intention.author) ?? [];
+    return root && mayWriteUnasked(root) && this.whyEnded === undefined ? root : undefined;
   }
 
-  /** Undefined once the user has typed it back. */
-  get unsavedPhrase(): string | undefined {
-    return this.ports.inventory.setting("account-phrase") || undefined;
+  /** Like `root`, but throws `failed-precondition` if there is none. */
+  rootOrThrow(): Store {
+    const { root } = this;
+    if (root !== undefined) return root;
+    throw new LatticeError("failed-precondition", this.whyClosed ?? this.#noAccountText());
   }
 
-  /** Why this device can no longer use the account; undefined if it can. */
-  get ending(): Reason | undefined {
+  /** Like `rootOrThrow`, but also throws if the account has ended for this device. */
+  activeRootOrThrow(): Store {
+    const root = this.rootOrThrow();
+    const { whyEnded } = this;
+    if (whyEnded !== undefined) throw new LatticeError("failed-precondition", whyEnded);
+    return root;
+  }
+
+  #noAccountText(): Reason {
+    const recover = advice("recover-account", "recover with a phrase");
+    return this.otherRoots().length > 0
+      ? reason`this device has stores, but no account: ${advice("save-account", "save them in one")}, or ${recover}`
+      : reason`this device has no account: create or join a team, or ${recover}`;
+  }
+
+  /** Set if this node has a copy of the account that is not open, such as a damaged one. */
+  get whyClosed(): Reason | undefined {
+    const { entry } = this;
+    if (entry === undefined || entry.store !== undefined) return undefined;
+    return reason`the account is not open: ${entry.problem}`;
+  }
+
+  /** Set if the account was deleted, or has removed this device. */
+  get whyEnded(): Reason | undefined {
     const { entry, root, ports } = this;
     if (root === undefined) return undefined;
     const otherwise = reason`otherwise ${advice("delete-account", "delete it here too")}`;
@@ -109,73 +128,97 @@ export class OwnAccount {
     );
   }
 
-  /** The root, if this node may write to it without a user's request. */
-  get writable(): Store | undefined {
-    const { root } = this;
-    return root && mayWriteUnasked(root) && this.ending === undefined ? root : undefined;
-  }
-
-  /** Whether nothing would be lost with it, as after a first join that has failed. */
+  /**
+   * Whether nothing would be lost with the account, so that another one may replace it. A first join that fails leaves such
+   * an account behind. Also true if there is none.
+   */
   get isUnused(): boolean {
     const { catalog, people } = this.ports;
-    const { root, unsavedPhrase } = this;
+    const { root } = this;
+    // A copy that is not open may hold anything.
+    if (root === undefined) return this.whyClosed === undefined;
+    if (this.unsavedPhrase === undefined || this.isMoving || this.notes.teams.size > 0) return false;
+
+    const children = catalog.below(root);
+    const hasAllChildren = root.system.children().length === children.length;
     const { phraseKey } = people.newcomer;
-    if (root === undefined) return this.entry === undefined || this.entry.store !== undefined;
-    return (
-      unsavedPhrase !== undefined &&
-      !this.isMoving &&
-      this.notes.teams.size === 0 &&
-      root.system.children().length === catalog.below(root).length &&
-      catalog.below(root).every(hasNoData) &&
-      !people.roots().some((each) => each !== root && phraseKey && isCovered(each, phraseKey))
-    );
+    const reliesOnPhrase = (other: Store): boolean =>
+      other !== root && phraseKey !== undefined && isCovered(other, phraseKey);
+    return hasAllChildren && children.every(hasNoData) && !people.roots().some(reliesOnPhrase);
   }
 
-  /** Throws `failed-precondition` if there is none. */
-  open(): Store {
-    const { root, entry } = this;
-    if (root !== undefined) return root;
-    throw new LatticeError(
-      "failed-precondition",
-      entry !== undefined && entry.store === undefined
-        ? reason`the account is not open: ${entry.problem}`
-        : this.otherRoots().length > 0
-          ? reason`this device has stores, but no account: ${advice("save-account", "save them in one")}, or ${advice("recover-account", "recover with a phrase")}`
-          : reason`this device has no account: create or join a team, or ${advice("recover-account", "recover with a phrase")}`,
-    );
+  /** Whether this device is on its way from another account into this one; see `Move`. */
+  get isMoving(): boolean {
+    return pendingMove(this.ports.inventory) !== undefined;
   }
 
-  /** Like `open`, but also throws if the account has ended. */
-  active(): Store {
-    const root = this.open();
-    const { ending } = this;
-    if (ending !== undefined) throw new LatticeError("failed-precondition", ending);
-    return root;
+  /** The catalog's entry for the account that this device is moving out of. */
+  get formerEntry(): Entry | undefined {
+    return this.#entryOf(pendingMove(this.ports.inventory)?.accountHex);
   }
 
-  /** Returns the child of the account with this type, and creates it if necessary. */
-  async privateStore(type: string): Promise<Entry> {
-    const { factory, features } = this.ports;
-    const wanted = { parent: this.active(), name: dataChildName(type), type, windowMs: TEAM_WINDOW_MS };
-    const entry = await factory.ensureChild(wanted);
-    if (entry.store !== undefined) await features.emit("onCreated", entry.store);
-    return entry;
+  #entryOf(genesisHex: string | undefined): Entry | undefined {
+    return genesisHex === undefined ? undefined : this.ports.catalog.byGenesis(fromHex(genesisHex) as Hash);
+  }
+
+  /** Undefined once the user has typed it back. */
+  get unsavedPhrase(): string | undefined {
+    return unsavedPhraseIn(this.ports.inventory);
+  }
+
+  /** The present devices of the account's person, whose first key has signed the genesis. */
+  get devices(): readonly PubKey[] {
+    const { root } = this;
+    return root?.system.devicesOf(root.history.genesis.intention.author) ?? [];
+  }
+
+  /** The name of a device in the account, without the name of its person. */
+  nameOf(device: PubKey): string {
+    return this.rootOrThrow().system.deviceName(device) || shortForm(device);
+  }
+
+  /** What the account's notes say. They are empty while there is no root. */
+  get notes(): Notes {
+    return this.notesOf(this.root);
+  }
+
+  notesOf(root: Store | undefined): Notes {
+    return root === undefined ? NO_NOTES : this.#notesIn(root).read();
   }
 
   write(note: Note): Promise<void> {
-    return this.#notesIn(this.open()).write(note);
+    return this.#notesIn(this.rootOrThrow()).write(note);
   }
 
+  #notesIn(root: Store): AccountNotes {
+    if (!this.#notesByRoot.has(root)) this.#notesByRoot.set(root, new AccountNotes(root));
+    return this.#notesByRoot.get(root)!;
+  }
+
+  /** What the notes say about a team, even one that the person has left. Undefined if the account has never listed it. */
   listed({ genesisHash }: { readonly genesisHash: Hash }): ListedTeam | undefined {
     return this.notes.teams.get(bytesKey(genesisHash));
   }
 
-  /** That of a device alone, without its person's. */
-  nameOf(device: PubKey): string {
-    return this.open().system.deviceName(device) || shortForm(device);
+  /** Whether the account lists the team, and the person has neither left nor destroyed it. */
+  hasTeam(team: { readonly genesisHash: Hash }): boolean {
+    return this.listed(team)?.isGone === false;
   }
 
-  /** Whether a root is in use, and this node is one of its members. */
+  /** The active roots that the account lists. */
+  teams(): Store[] {
+    return this.otherRoots().filter((root) => this.hasTeam(root));
+  }
+
+  /** The active roots other than the account, whether it lists them or not. */
+  otherRoots(): Store[] {
+    const accounts = [this.entry?.store, this.formerEntry?.store];
+    return this.ports.catalog
+      .open()
+      .filter((each) => !each.parent && !accounts.includes(each) && this.isActive(each));
+  }
+
+  /** Whether a root is open and not destroyed, and this node is a member that is neither leaving nor removed. */
   isActive(root: Store): boolean {
     const { catalog, lifecycle, departures } = this.ports;
     const entry = catalog.entryOf(root);
@@ -188,64 +231,82 @@ export class OwnAccount {
     );
   }
 
-  /** The active roots other than the account, whether it lists them or not. */
-  otherRoots(): Store[] {
-    const own = [this.entry?.store, this.former];
-    return this.ports.catalog
-      .open()
-      .filter((each) => !each.parent && !own.includes(each) && this.isActive(each));
+  /** This node's copy of any store. Undefined if it has none that is open. */
+  storeOf(genesisHash: Hash): Store | undefined {
+    return this.ports.catalog.byGenesis(genesisHash)?.store;
   }
 
-  /** The active roots that the account lists. */
-  teams(): Store[] {
-    return this.otherRoots().filter((root) => this.listed(root)?.isGone === false);
+  /** Returns the child of the account with this type, and creates it if necessary. */
+  async privateStore(type: string): Promise<Entry> {
+    const { factory, features } = this.ports;
+    const parent = this.activeRootOrThrow();
+    const wanted = { parent, name: dataChildName(type), type, windowMs: TEAM_WINDOW_MS };
+    const entry = await factory.ensureChild(wanted);
+    if (entry.store !== undefined) await features.emit("onCreated", entry.store);
+    return entry;
   }
 
-  /** Changes of which account this node has take turns. */
-  inTurn<T>(work: () => Promise<T>): Promise<T> {
-    return this.#turns.take("", work);
-  }
-
-  /** Creates the account unless there is one. Without a phrase, it draws one. Must be called in turn. */
-  async ensure(given?: string): Promise<Store> {
-    const { people } = this.ports;
-    if (this.root !== undefined || !this.isUnused) {
-      if (given !== undefined) this.assertPhrase(given);
-      return this.active();
-    }
-    const phrase = given ?? this.unsavedPhrase ?? (await people.newPhrase());
-    const keys = keysOfPhrase(phrase);
-    const { phraseKey = keys.publicKey } = people.newcomer;
-    if (!equalBytes(phraseKey, keys.publicKey)) throw given === undefined ? phraseNeeded() : wrongPhrase();
-    const genesis = this.genesisOf(phrase);
-    await this.choose(genesis.hash, given === undefined ? phrase : undefined);
-    await people.usePhrase(phraseKey);
-    return await this.#found(phrase);
-  }
-
+  /** The genesis of the account that belongs to a phrase. */
   genesisOf(phrase: string): ReturnType<typeof accountGenesis> {
     return accountGenesis(phrase, this.encryption.typeOf(this.ports.stores.type(ACCOUNT_TYPE)));
   }
 
-  async #found(phrase: string): Promise<Store> {
+  /** Throws `permission-denied` unless the phrase is the account's. */
+  assertPhrase(phrase: string): void {
+    if (!isPhraseKeyOf(this.rootOrThrow(), keysOfPhrase(phrase).publicKey)) throw wrongPhrase(OTHER_PHRASE);
+  }
+
+  /** Deletes the phrase from this device, because the user has shown that they have it. Throws unless it is the account's. */
+  async confirmPhrase(phrase: string): Promise<void> {
+    this.assertPhrase(phrase);
+    if (this.unsavedPhrase !== undefined) await setUnsavedPhrase(this.ports.inventory, undefined);
+  }
+
+  /** Runs work that changes which account this node has, after all earlier work of that kind. */
+  inTurn<T>(work: () => Promise<T>): Promise<T> {
+    return this.#turns.take("account", work);
+  }
+
+  /** Creates the account unless there is one. Without a phrase, it draws one. The caller must be inside `inTurn`. */
+  async ensure(givenPhrase?: string): Promise<Store> {
+    const { people } = this.ports;
+    const exists = this.root !== undefined || this.whyClosed !== undefined;
+    if (exists) {
+      if (givenPhrase !== undefined) this.assertPhrase(givenPhrase);
+      return this.activeRootOrThrow();
+    }
+
+    // An unsaved phrase without a root remains from an attempt that has failed.
+    const phrase = givenPhrase ?? this.unsavedPhrase ?? (await people.newPhrase());
+    const { publicKey } = keysOfPhrase(phrase);
+    // A node that already uses a phrase for its stores must use the same one for its account.
+    const { phraseKey = publicKey } = people.newcomer;
+    if (!equalBytes(phraseKey, publicKey))
+      throw givenPhrase === undefined ? needsExistingPhrase() : wrongPhrase(OTHER_PHRASE);
+
+    // A user who has typed the phrase has it elsewhere, so the device does not keep it.
+    const unsavedPhrase = givenPhrase === undefined ? phrase : undefined;
+    await this.choose(this.genesisOf(phrase).hash, unsavedPhrase);
+    await people.usePhrase(phraseKey);
+    return await this.#createRoot(phrase);
+  }
+
+  async #createRoot(phrase: string): Promise<Store> {
     const { factory, features, people, random, clock } = this.ports;
-    const keys = keysOfPhrase(phrase);
+    const phraseKey = keysOfPhrase(phrase).publicKey;
     const genesis = this.genesisOf(phrase);
-    if (this.entry !== undefined) await this.#removeCopy();
-    const recovery = newRecoveryKey(keys.publicKey, random, accountSeed(phrase));
-    const founder = {
-      ...people.newcomer,
-      name: "",
-      personName: "",
-      phraseKey: keys.publicKey,
-      level: TICKET_LEVEL,
-    };
+    // An unfinished join may have left a copy that has never admitted this node.
+    if (this.entry !== undefined) await this.#remove(this.entry);
+
+    const recovery = newRecoveryKey(phraseKey, random, accountSeed(phrase));
+    // Keepers can read the founding ops, so the names follow later, encrypted.
+    const founder = { ...people.newcomer, name: "", personName: "", phraseKey, level: TICKET_LEVEL };
     const admit = (root: Store): Promise<unknown> =>
       keyActor(root, recovery.signer, clock).write(foundingSteps(genesis.hash, recovery, founder));
     const root = await factory.draft(async (create) => {
       const wanted = { name: STORE_NAME, type: ACCOUNT_TYPE, parent: undefined, isEncrypted: true };
       const made = (await create({ ...wanted, founding: { genesis, admit } })).store!;
-      await this.#notesIn(made).write({ oneofKind: "phraseKey", phraseKey: keys.publicKey });
+      await this.#notesIn(made).write({ oneofKind: "phraseKey", phraseKey });
       await features.emit("onCreated", made);
       return made;
     });
@@ -253,70 +314,49 @@ export class OwnAccount {
     return root;
   }
 
-  /** Makes a root this node's account, before it is here. Throws `already-exists` if another one is in use. */
+  /** Makes a root this node's account, even before the node has it. Throws `already-exists` if another account is in use. */
   async choose(genesisHash: Hash, unsavedPhrase?: string): Promise<void> {
     const { inventory } = this.ports;
-    if (inventory.setting("account") === toHex(genesisHash)) return;
+    if (accountHexIn(inventory) === toHex(genesisHash)) return;
     if (!this.isUnused) {
       const text = reason`this device has another account: if both are yours, ${advice("bring-teams", "bring its teams along")}, which gives them to all devices of the account that it enters`;
       throw new LatticeError("already-exists", coded("account-exists", {}, text));
     }
+
     await this.discard();
-    // The phrase comes first, because nobody could return to an account without it.
-    await inventory.putSetting("account-phrase", unsavedPhrase ?? "");
-    await inventory.putSetting("account", toHex(genesisHash));
+    // The phrase is saved first, because a crash must not leave an account whose phrase nobody has.
+    await setUnsavedPhrase(inventory, unsavedPhrase);
+    await setAccountHex(inventory, toHex(genesisHash));
   }
 
-  /** Removes the account from this node, and nothing else. */
+  /** Removes the account from this node. The teams stay, and other nodes hear nothing. */
   async discard(): Promise<void> {
     const { inventory, people } = this.ports;
-    if (!inventory.setting("account")) return;
-    const { phraseKey } = people.newcomer;
+    if (accountHexIn(inventory) === undefined) return;
+    // The node stops using the account's phrase, or a phrase that nobody has any more would seem to cover new stores.
+    if (this.#usesPhraseOfAccount()) await people.usePhrase(undefined);
+    await this.#remove(this.entry);
+    await setAccountHex(inventory, undefined);
+    await setUnsavedPhrase(inventory, undefined);
+    await clearEntering(inventory);
+  }
+
+  /** Whether the phrase key that this node gives to new stores came with the account. */
+  #usesPhraseOfAccount(): boolean {
+    const { phraseKey } = this.ports.people.newcomer;
     const store = this.entry?.store;
-    const phrase = this.unsavedPhrase;
-    // Otherwise a phrase that nobody has any more would seem to cover new stores.
-    if (phraseKey && (phrase !== undefined || (store && isPhraseKeyOf(store, phraseKey))))
-      await people.usePhrase(undefined);
-    await this.#removeCopy();
-    for (const name of ["account", "account-phrase", "account-entering"])
-      await inventory.putSetting(name, "");
+    if (phraseKey === undefined) return false;
+    return this.unsavedPhrase !== undefined || (store !== undefined && isPhraseKeyOf(store, phraseKey));
   }
 
-  async #removeCopy(): Promise<void> {
+  /** Deletes this node's copy of any root and its children, even if no other node has all their writes. */
+  removeCopy(root: Store): Promise<void> {
+    return this.#remove(this.ports.catalog.entryOf(root));
+  }
+
+  async #remove(entry: Entry | undefined): Promise<void> {
     const { catalog, stores, copyGuard } = this.ports;
-    const { entry } = this;
-    if (entry !== undefined)
-      await copyGuard.release(entry, { force: true, letGo: () => stores.remove(catalog.subtree(entry)) });
+    if (entry === undefined) return;
+    await copyGuard.release(entry, { force: true, letGo: () => stores.remove(catalog.subtree(entry)) });
   }
-
-  /** Throws `permission-denied` unless it is the account's. */
-  assertPhrase(phrase: string): void {
-    if (!isPhraseKeyOf(this.open(), keysOfPhrase(phrase).publicKey)) throw wrongPhrase();
-  }
-
-  /** Deletes the phrase from this device. Throws unless it is the account's. */
-  async confirmPhrase(phrase: string): Promise<void> {
-    this.assertPhrase(phrase);
-    if (this.unsavedPhrase !== undefined) await this.ports.inventory.putSetting("account-phrase", "");
-  }
-
-  #notesIn(root: Store): AccountNotes {
-    if (!this.#notesByRoot.has(root)) this.#notesByRoot.set(root, new AccountNotes(root));
-    return this.#notesByRoot.get(root)!;
-  }
-}
-
-export function phraseNeeded(): LatticeError {
-  const text = reason`this device's person has a recovery phrase already: ${advice("save-account", "save the account")} with it first`;
-  return new LatticeError("failed-precondition", coded("phrase-needed", {}, text));
-}
-
-function wrongPhrase(): LatticeError {
-  const text = "this is another recovery phrase than that of this device: check each word";
-  return new LatticeError("permission-denied", coded("phrase-wrong", {}, text));
-}
-
-export function needsPhrase(why: string): LatticeError {
-  const text = reason`${why}: ${advice("give-phrase", "give the phrase")}`;
-  return new LatticeError("permission-denied", coded("phrase-needed", {}, text));
 }

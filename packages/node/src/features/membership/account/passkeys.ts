@@ -1,123 +1,143 @@
-/** Gives a passkey a copy of the account's phrase, and gets that back (accounts.md). Service. */
+/**
+ * Lets a user sign in with a passkey instead of the twelve words of their account's recovery phrase (accounts.md). Service.
+ *
+ * A passkey computes a secret, which a page passes in. The phrase is encrypted for that secret, and written to the account's root
+ * as a *box*. A new device has no copy of the account, so it shows a keeper a *claim*, which is a hash of the secret. The keeper
+ * answers with the box that fits, and the device then recovers with the phrase as usual.
+ */
+import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, equalBytes, LatticeError, reason, reasonOf, type Hash } from "@lattice/model";
 import type { Named } from "../../../reach/dialler.ts";
-import { needsPhrase } from "./own-account.ts";
-import { blameKeeper } from "./recovery.ts";
-import { sourcesOfAccount } from "./sources/whom-to-ask.ts";
-import type { AccountTasks } from "./background/account-tasks.ts";
 import { askAdmins } from "../joining/ask-admins.ts";
 import { otherMembers } from "../joining/follow-link.ts";
 import { claimOf, openWithPasskey, sealForPasskey, type Passkey } from "../passkeys/passkey-box.ts";
 import { claimedBoxes, writeBox } from "../passkeys/stored-boxes.ts";
+import type { AccountTasks } from "./background/account-tasks.ts";
+import type { OwnAccount } from "./own-account.ts";
+import { needsPhrase } from "./phrase-errors.ts";
+import { explainForRecovery } from "./recovery.ts";
+import { sourcesOfAccount } from "./sources/whom-to-ask.ts";
 
-interface Asking {
-  /** The one that a device without the account would ask. */
+interface KeeperRequest {
+  /** The address of the keeper that a device without the account would ask. */
   readonly keeper: string;
   readonly signal: AbortSignal;
 }
 
-interface Adding extends Asking {
+interface AddRequest extends KeeperRequest {
   /** Default: the one on this device. */
   readonly phrase?: string | undefined;
-  /** Whether the passkey outlasts its device. Only then is the phrase deleted here. */
+  /** Whether a password manager syncs the passkey, so that it outlasts this device. Only then is the phrase deleted here. */
   readonly isSynced: boolean;
 }
 
 export class Passkeys {
   readonly #tasks: AccountTasks;
+  readonly #own: OwnAccount;
 
   constructor(tasks: AccountTasks) {
     this.#tasks = tasks;
+    this.#own = tasks.parts.own;
   }
 
-  /** Returns what a new passkey needs. Throws if `add` would lack the phrase, so that no useless passkey is made. */
+  /** Returns what a page needs to create a passkey. Throws if `add` would lack the phrase, so that no useless passkey is made. */
   prepare(phrase: string | undefined): { genesisHash: Hash; personName: string } {
-    const { own } = this.#tasks.parts;
-    this.#phrase(phrase);
-    return { genesisHash: own.active().genesisHash, personName: own.ports.people.name };
+    const own = this.#own;
+    this.#phraseOrThrow(phrase);
+    return { genesisHash: own.activeRootOrThrow().genesisHash, personName: own.ports.people.name };
   }
 
-  /** Resolves once the keeper has given the phrase back, as at a sign-in. It can be repeated. */
-  async add(passkey: Passkey, adding: Adding): Promise<void> {
-    const { own, keepers } = this.#tasks.parts;
-    const root = own.active();
-    const phrase = this.#phrase(adding.phrase);
+  /** Writes the box, and rehearses a sign-in: it resolves only once the keeper has given the phrase back. It can be repeated. */
+  async add(passkey: Passkey, request: AddRequest): Promise<void> {
+    const own = this.#own;
+    const root = own.activeRootOrThrow();
+    const phrase = this.#phraseOrThrow(request.phrase);
     if (!equalBytes(root.genesisHash, passkey.genesisHash)) {
       const text = reason`the device has changed its account meanwhile: ${advice("retry", "try again")}`;
       throw new LatticeError("failed-precondition", text);
     }
-    if (this.openHere(passkey) === undefined)
-      await writeBox(root, sealForPasskey(phrase, passkey, own.ports.random));
+
+    const hasBox = this.openHere(passkey) !== undefined;
+    if (!hasBox) await writeBox(root, sealForPasskey(phrase, passkey, own.ports.random));
     await this.#tasks.settle(...own.teams());
-    const keeper = await this.#find(adding);
-    const untold = await own.encryption.keepers.untold(root);
-    const isKept =
-      own.ports.membership.isKeeper(root, keeper.peer) &&
-      keepers.isWanted(keeper.peer) &&
-      !untold.some((each) => equalBytes(each, keeper.peer));
-    if ((await this.#fetch(passkey, keeper, adding.signal)) === undefined || !isKept) {
+
+    const keeper = await this.#findKeeper(request);
+    const isKept = await this.#willKeepAccount(keeper, root);
+    const fetchedPhrase = await this.#fetchPhrase(passkey, keeper, request.signal);
+    if (fetchedPhrase === undefined || !isKept) {
       const text = reason`the keeper has not saved the passkey: ${advice("retry", "try again")} when you are in a team that it holds, or ${advice("confirm-phrase", "write the phrase down")}`;
       throw new LatticeError("unavailable", coded("passkey-not-kept", {}, text));
     }
-    if (adding.isSynced) await own.confirmPhrase(phrase);
+
+    if (request.isSynced) await own.confirmPhrase(phrase);
     this.#tasks.noteChange();
   }
 
-  /** Undefined unless this device has the box. */
+  /** Returns the phrase, if this device has a copy of the account with the passkey's box. */
   openHere(passkey: Passkey): string | undefined {
-    const copy = this.#tasks.parts.own.ports.catalog.byGenesis(passkey.genesisHash)?.store;
-    return (
-      copy &&
-      claimedBoxes(copy, claimOf(passkey))
-        .map((sealed) => this.#open(sealed, passkey))
-        .find(Boolean)
-    );
+    const copy = this.#own.storeOf(passkey.genesisHash);
+    if (copy === undefined) return undefined;
+    const boxes = claimedBoxes(copy, claimOf(passkey));
+    return boxes.map((sealed) => this.#openBox(sealed, passkey)).find(Boolean);
   }
 
-  async openAtKeeper(passkey: Passkey, asking: Asking): Promise<string> {
-    const phrase = await this.#fetch(passkey, await this.#find(asking), asking.signal);
+  /** Returns the phrase from the keeper's box. Throws `not-found` if the keeper has none for this passkey. */
+  async openAtKeeper(passkey: Passkey, request: KeeperRequest): Promise<string> {
+    const keeper = await this.#findKeeper(request);
+    const phrase = await this.#fetchPhrase(passkey, keeper, request.signal);
     if (phrase !== undefined) return phrase;
     const text = reason`the keeper has no account for this passkey: choose another passkey, or ${advice("give-phrase", "give the phrase")}`;
     throw new LatticeError("not-found", coded("passkey-unknown", {}, text));
   }
 
-  async #find(asking: Asking): Promise<Named> {
-    const { own } = this.#tasks.parts;
-    return otherMembers({ members: await sourcesOfAccount(own, undefined, asking) }, own.ports.self)[0];
+  async #findKeeper(request: KeeperRequest): Promise<Named> {
+    const own = this.#own;
+    const members = await sourcesOfAccount(own, undefined, request);
+    return otherMembers({ members }, own.ports.self)[0];
   }
 
-  async #fetch(
-    passkey: Passkey,
-    { peer: inviter, addresses }: Named,
-    signal: AbortSignal,
-  ): Promise<string | undefined> {
-    const { own } = this.#tasks.parts;
+  /** A keeper may hand out the box now, and still delete the account later because it holds none of the account's teams. */
+  async #willKeepAccount({ peer }: Named, root: Store): Promise<boolean> {
+    const { own, keepers } = this.#tasks.parts;
+    const lagging = await own.encryption.keepers.untold(root);
+    return (
+      own.ports.membership.isKeeper(root, peer) &&
+      keepers.isWanted(peer) &&
+      !lagging.some((each) => equalBytes(each, peer))
+    );
+  }
+
+  /** The claim travels in a request to join, which admits nobody. Undefined if the keeper has no box that the passkey opens. */
+  async #fetchPhrase(passkey: Passkey, keeper: Named, signal: AbortSignal): Promise<string | undefined> {
+    const { self, clock, reach } = this.#own.ports;
     const { genesisHash } = passkey;
-    const { self, clock, reach } = own.ports;
-    const shown = { secret: new Uint8Array(0), recoveryTag: genesisHash, passkeyClaim: claimOf(passkey) };
+    const contact = { genesisHash, inviter: keeper.peer, addresses: keeper.addresses };
+    // No phrase has this tag. So a keeper without the box refuses, as it would a recovery with an unknown phrase.
+    const credentials = {
+      secret: new Uint8Array(0),
+      recoveryTag: genesisHash,
+      passkeyClaim: claimOf(passkey),
+    };
     const asker = { self, clock, dialler: reach.dialler, nodeName: "", addresses: [], signal };
     try {
-      const { grant } = await askAdmins(
-        { genesisHash, inviter, addresses },
-        { ...asker, credentials: () => shown },
-      );
-      return this.#open(grant.passkeyBox, passkey);
+      const { grant } = await askAdmins(contact, { ...asker, credentials: () => credentials });
+      return this.#openBox(grant.passkeyBox, passkey);
     } catch (error) {
-      return codeIn(reasonOf(error))?.code === "invite-invalid" ? undefined : blameKeeper(error);
+      return codeIn(reasonOf(error))?.code === "invite-invalid" ? undefined : explainForRecovery(error);
     }
   }
 
-  #open(sealed: Uint8Array | undefined, passkey: Passkey): string | undefined {
+  /** A phrase counts only if it belongs to the account that the passkey was made for. */
+  #openBox(sealed: Uint8Array | undefined, passkey: Passkey): string | undefined {
     const phrase = sealed && openWithPasskey(sealed, passkey);
-    const { own } = this.#tasks.parts;
-    return phrase !== undefined && equalBytes(own.genesisOf(phrase).hash, passkey.genesisHash)
-      ? phrase
-      : undefined;
+    if (phrase === undefined) return undefined;
+    return equalBytes(this.#own.genesisOf(phrase).hash, passkey.genesisHash) ? phrase : undefined;
   }
 
-  #phrase(given: string | undefined): string {
-    const { own } = this.#tasks.parts;
-    own.active();
+  /** Returns the account's phrase: the given one, or else the one that is still on this device. */
+  #phraseOrThrow(given: string | undefined): string {
+    const own = this.#own;
+    own.activeRootOrThrow();
     const phrase = given ?? own.unsavedPhrase;
     if (phrase === undefined)
       throw needsPhrase("a passkey gets a copy of the phrase, which has left this device");

@@ -1,14 +1,20 @@
-/** Brings back an account and its teams with the phrase (accounts.md). */
+/**
+ * Brings an account and its teams to this device with the recovery phrase, as after the loss of all other devices (accounts.md).
+ *
+ * The phrase determines the account's genesis, so the user needs no link: only the address of a keeper or device that has the
+ * account. The account then lists the teams. Each step can be repeated.
+ */
+import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, LatticeError, reason, reasonOf, say, type Reason } from "@lattice/model";
 import { encodeStoreLink } from "@lattice/systemstore";
-import { RETIRED_NOTICE_MS } from "../../../limits.ts";
 import type { JoinChoices } from "../joining/joining.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
+import type { AccountTasks } from "./background/account-tasks.ts";
 import { enterAccount } from "./enter-account.ts";
+import type { OwnAccount } from "./own-account.ts";
 import { awaitReceipts } from "./sources/holders.ts";
 import { sourcesOfAccount } from "./sources/whom-to-ask.ts";
-import type { TeamFailure } from "./team-entry.ts";
-import type { AccountTasks } from "./background/account-tasks.ts";
+import type { TeamFailure } from "./teams/team-joiner.ts";
 
 export interface RecoveryRequest extends Pick<JoinChoices, "name" | "force" | "signal"> {
   readonly phrase: string;
@@ -16,50 +22,62 @@ export interface RecoveryRequest extends Pick<JoinChoices, "name" | "force" | "s
   readonly keeper?: string | undefined;
 }
 
-/** Enters the account with its phrase, and then each team that it has ever listed. Returns those that have failed. */
-export async function recover(
+/** Enters the account with its phrase, and then each team that it has ever listed. Returns the teams that have failed. */
+export function recover(tasks: AccountTasks, request: RecoveryRequest): Promise<TeamFailure[]> {
+  return tasks.parts.joiner.duringRecovery(() => runRecovery(tasks, request));
+}
+
+async function runRecovery(
   tasks: AccountTasks,
   { phrase, keeper, ...choices }: RecoveryRequest,
 ): Promise<TeamFailure[]> {
-  const { own, entry } = tasks.parts;
-  const { hash, body, signature } = own.genesisOf(phrase);
-  const losses = new Map<string, Reason>();
-  const onLoss = (warning: Reason): void => void losses.set(say(warning), warning);
-  entry.recoveryCount += 1;
-  try {
-    const copy = own.ports.catalog.byGenesis(hash)?.store;
-    // A join with the phrase may have entered it like any other store.
-    if (copy !== undefined && own.isActive(copy)) await own.inTurn(() => own.choose(hash));
-    if (copy === undefined || copy !== own.root || own.ending !== undefined || copy.gate.find("locked")) {
-      const members = await sourcesOfAccount(own, copy, { keeper, ...choices });
-      const token = encodeStoreLink({ genesis: { body, signature: signature! }, members });
-      await enterAccount(tasks, { genesisHash: hash, token }, { ...choices, phrase, onLoss }).catch(
-        blameKeeper,
-      );
-    }
-    await own.ports.people.usePhrase(keysOfPhrase(phrase).publicKey);
-    await own.confirmPhrase(phrase);
-    await own.ports.custody.catchUp(own.open(), choices.signal ?? new AbortController().signal);
-    const failures = await entry.enterAll({ ...choices, phrase, onLoss });
-    const roots = own.writable ? [own.writable, ...own.teams()] : [];
-    const lines = await own.ports.retirements.makeRoom(roots, { ...choices, phrase });
-    entry.notices = {
-      lines: [...losses.values(), ...lines],
-      untilMs: own.ports.clock.now() + RETIRED_NOTICE_MS,
-    };
-    await tasks.settle(...own.teams());
-    await awaitReceipts(own);
-    return failures;
-  } finally {
-    entry.recoveryCount -= 1;
+  const { own, joiner } = tasks.parts;
+  const { people, custody, retirements } = own.ports;
+  const { hash: genesisHash, body, signature } = own.genesisOf(phrase);
+  // A keeper that may have lost writes says so for each store, but the user should read it once.
+  const lossByText = new Map<string, Reason>();
+  const onLoss = (warning: Reason): void => {
+    lossByText.set(say(warning), warning);
+  };
+
+  const copy = own.storeOf(genesisHash);
+  // An earlier join with the phrase may have entered the root like any other store, without making it the account.
+  if (copy !== undefined && own.isActive(copy)) await own.inTurn(() => own.choose(genesisHash));
+  if (!isWorkingAccount(own, copy)) {
+    const members = await sourcesOfAccount(own, copy, { keeper, ...choices });
+    const token = encodeStoreLink({ genesis: { body, signature: signature! }, members });
+    await enterAccount(tasks, { genesisHash, token }, { ...choices, phrase, onLoss }).catch(
+      explainForRecovery,
+    );
   }
+  await people.usePhrase(keysOfPhrase(phrase).publicKey);
+  await own.confirmPhrase(phrase);
+
+  await custody.catchUp(own.rootOrThrow(), choices.signal ?? new AbortController().signal);
+  const failures = await joiner.enterAll({ ...choices, phrase, onLoss });
+
+  // Each recovery adds a device, and a person can have only so many. So long silent ones are removed in time.
+  const roots = own.writableRoot ? [own.writableRoot, ...own.teams()] : [];
+  const removals = await retirements.makeRoom(roots, { ...choices, phrase });
+  joiner.noteRecoveryWarnings([...lossByText.values(), ...removals]);
+
+  await tasks.settle(...own.teams());
+  await awaitReceipts(own);
+  return failures;
 }
 
-export function blameKeeper(cause: unknown): never {
-  if (codeIn(reasonOf(cause))?.code === "nobody-reachable")
+/** Whether the copy is already this node's account, has not ended, and can be read in full. */
+function isWorkingAccount(own: OwnAccount, copy: Store | undefined): boolean {
+  return copy !== undefined && copy === own.root && own.whyEnded === undefined && !copy.gate.find("locked");
+}
+
+/** A join words its errors for a user with an invite or a link. This rethrows them for one who has named a keeper. */
+export function explainForRecovery(cause: unknown): never {
+  const problem = codeIn(reasonOf(cause))?.code;
+  if (problem === "nobody-reachable")
     throw new LatticeError("unavailable", coded("keeper-unreachable", {}, reasonOf(cause)), { cause });
-  if (codeIn(reasonOf(cause))?.code === "keeper-restored")
-    throw new LatticeError("not-found", reasonOf(cause), { cause });
+  if (problem === "keeper-restored") throw new LatticeError("not-found", reasonOf(cause), { cause });
+  // A peer answers `invite-invalid` if it lacks the store, or if the store does not have the phrase.
   if (LatticeError.from(cause).code !== "invite-invalid") throw cause;
   const text = reason`the keeper or device has no account with this phrase: check the phrase, or try another device of yours or the keeper of another team; if a team has no keeper or another one, get its link from a member and ${advice("join-team", "join")} with it and the phrase, which brings back the team but no private tables, and then ${advice("save-account", "save the account")}`;
   throw new LatticeError("not-found", coded("account-not-found", {}, text), { cause });

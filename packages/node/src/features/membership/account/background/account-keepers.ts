@@ -1,4 +1,10 @@
-/** Keeps an account on the keepers of its teams, as their guest (accounts.md). Service. */
+/**
+ * Keeps an account on keepers, so that the phrase can bring it back after the loss of all devices (accounts.md). Service.
+ *
+ * A keeper is a server that stores encrypted copies, usually for those who show a token. A newcomer has no token, so a keeper
+ * also holds an account as the *guest* of a team that it holds. That team is the *host*. In the background, this class offers
+ * the account to the keepers of its teams, renews those requests, and takes it from keepers that have none of its teams.
+ */
 import type { Store } from "@lattice/kernel";
 import {
   bytesKey,
@@ -13,10 +19,11 @@ import {
 import { TICKET_LEVEL } from "@lattice/systemstore";
 import { GUEST_RENEWAL_MS, KEEPERS_MAX } from "../../../../limits.ts";
 import { keeperKey } from "../../../../stores/inventory.ts";
-import { addressOf, askKeeper, type KeeperChoice } from "../../../secrecy/keepers/ask-keeper.ts";
 import type { NamedKeeper } from "../../../../stores/keeper-list.ts";
+import { addressOf, askKeeper, type KeeperChoice } from "../../../secrecy/keepers/ask-keeper.ts";
 import type { OwnAccount } from "../own-account.ts";
 
+/** A team, and one keeper on which the account can be its guest. */
 interface Host {
   readonly team: Store;
   readonly keeper: NamedKeeper;
@@ -24,36 +31,48 @@ interface Host {
 
 export class AccountKeepers {
   readonly #own: OwnAccount;
-  /** By `bytesKey`. They may have an old copy or none, and seat the account only for a device that they know. */
+  /**
+   * The `bytesKey` of each keeper that has refused a session for the account. It may have an old copy or none. It takes the
+   * account as a guest only from a device that it knows, so it is asked again until it knows this one.
+   */
   readonly #refusing = new Set<string>();
-  /** Why the last request has failed; undefined if it has not. */
-  refusal: Reason | undefined;
+  #whyRequestFailed: Reason | undefined;
 
   constructor(own: OwnAccount) {
     this.#own = own;
   }
 
-  /** Resolves with whether all is done. */
-  async follow(signal: AbortSignal): Promise<boolean> {
-    const root = this.#own.writable;
-    if (root === undefined) return true;
-    const failures: Reason[] = [];
-    const attempt = (work: Promise<void>): Promise<void> =>
-      work.catch((error: unknown) => void failures.push(reasonOf(error)));
-    for (const host of this.#hosts())
-      if (this.#own.writable === root && this.#isDue(root, host))
-        await attempt(this.#ask(root, host, signal));
-    this.refusal = failures[0];
-    if (this.#own.writable === root) await attempt(this.#dropUnwanted(root, signal));
-    const isRefused = (host: Host): boolean =>
-      this.#refusing.has(bytesKey(host.keeper.identity)) && this.#isDue(root, host);
-    return failures.length === 0 && !this.#hosts().some(isRefused);
+  /** The first failure in the last round of requests; undefined if there was none. */
+  get whyRequestFailed(): Reason | undefined {
+    return this.#whyRequestFailed;
   }
 
-  /** Gives the account to a keeper with a token, so that it is no guest there. */
+  /** Makes the account's keepers follow those of its teams. Resolves with whether all is done. */
+  async follow(signal: AbortSignal): Promise<boolean> {
+    const root = this.#own.writableRoot;
+    if (root === undefined) return true;
+    // The account may end or be replaced during any request.
+    const isStillWritable = (): boolean => this.#own.writableRoot === root;
+    const failures: Reason[] = [];
+    const noteFailure = (error: unknown): void => {
+      failures.push(reasonOf(error));
+    };
+
+    for (const host of this.#hosts())
+      if (isStillWritable() && this.#isRequestDue(root, host))
+        await this.#request(root, host, signal).catch(noteFailure);
+    this.#whyRequestFailed = failures[0];
+    if (isStillWritable()) await this.#dropOneUnwanted(root, signal).catch(noteFailure);
+
+    const needsRetry = (host: Host): boolean =>
+      this.#refusing.has(bytesKey(host.keeper.identity)) && this.#isRequestDue(root, host);
+    return failures.length === 0 && !this.#hosts().some(needsRetry);
+  }
+
+  /** Gives the account to a keeper with a token, so that it needs no host there. */
   async add(choice: KeeperChoice): Promise<void> {
     const own = this.#own;
-    const ownKeeper = await own.encryption.keepers.add(own.active(), choice);
+    const ownKeeper = await own.encryption.keepers.add(own.activeRootOrThrow(), choice);
     if (!own.notes.ownKeepers.has(bytesKey(ownKeeper)))
       await own.write({ oneofKind: "ownKeeper", ownKeeper });
   }
@@ -62,21 +81,22 @@ export class AccountKeepers {
     this.#refusing.add(bytesKey(keeper));
   }
 
-  /** Whether it has a token for the account, or holds one of its teams. A team that is missing here counts too. */
+  /** Whether a keeper has a token for the account, or holds one of its teams. A team that this device lacks counts too. */
   isWanted(keeper: PubKey): boolean {
+    const isMissing = (copy: Store | undefined): boolean => copy === undefined;
     return (
       this.#own.notes.ownKeepers.has(bytesKey(keeper)) ||
       this.#hosts().some((host) => equalBytes(host.keeper.identity, keeper)) ||
-      this.#isListed(keeper, (copy) => copy === undefined)
+      this.#isInLinkOfTeam(keeper, isMissing)
     );
   }
 
-  /** Whether the link of a team names it, if the copy of that team here passes the test. */
-  #isListed(keeper: PubKey, test: (copy: Store | undefined) => boolean): boolean {
-    const { notes, ports } = this.#own;
-    return notes.teams
+  /** Whether the account's best link to a team names the keeper. Only teams whose copy on this device passes the test count. */
+  #isInLinkOfTeam(keeper: PubKey, test: (copy: Store | undefined) => boolean): boolean {
+    const own = this.#own;
+    return own.notes.teams
       .values()
-      .filter(({ isGone, genesisHash }) => !isGone && test(ports.catalog.byGenesis(genesisHash)?.store))
+      .filter(({ isGone, genesisHash }) => !isGone && test(own.storeOf(genesisHash)))
       .some(({ listings }) => listings[0]!.link.members.some(({ peer }) => equalBytes(peer, keeper)));
   }
 
@@ -87,64 +107,90 @@ export class AccountKeepers {
       .flatMap((team) => keepers.listOf(team).present.map((keeper) => ({ team, keeper })));
   }
 
-  #isDue(root: Store, host: Host): boolean {
+  #isRequestDue(root: Store, host: Host): boolean {
     const { inventory, clock, membership, connector } = this.#own.ports;
     const { identity } = host.keeper;
-    // The keeper must know this device as a member, and this node must know that the team still has that keeper.
+    // A live session of the team shows that the keeper knows this device as a member, and that the team still has that keeper.
     if (connector.session(host.team, identity)?.isLive !== true) return false;
     if (!membership.isKeeper(root, identity)) return membership.keepersOf(root).length < KEEPERS_MAX;
-    const askedMs = Number(inventory.setting(settingOf(root, host)) ?? -Infinity);
-    return this.#refusing.has(bytesKey(identity)) || Math.abs(clock.now() - askedMs) >= GUEST_RENEWAL_MS;
+
+    const requestedMs = inventory.setting(requestTimeSetting(root, host));
+    if (requestedMs === undefined || this.#refusing.has(bytesKey(identity))) return true;
+    // The clock may have been set back since the request.
+    return Math.abs(clock.now() - Number(requestedMs)) >= GUEST_RENEWAL_MS;
   }
 
-  async #ask(root: Store, host: Host, signal: AbortSignal): Promise<void> {
+  /** Asks a keeper to hold the account as the guest of a team. */
+  async #request(root: Store, host: Host, signal: AbortSignal): Promise<void> {
     const { ports, encryption } = this.#own;
-    const { identity, addresses } = host.keeper;
-    if (ports.upgrades.levelOf(identity, TICKET_LEVEL) === "waiting") {
-      const keeper = ports.membership.labelOf(host.team, identity);
-      const text = `${keeper} runs an older Lattice: its operator must update it`;
-      throw new LatticeError("failed-precondition", coded("keeper-outdated", { keeper }, text));
-    }
+    const { identity } = host.keeper;
+    this.#assertSupportsAccounts(host);
+
     const choice = { token: addressOf(host.keeper), host: host.team.genesisHash, signal };
-    const named = encryption.keepers.listOf(root).present.find((each) => equalBytes(each.identity, identity));
-    const isKnown = ports.connector.session(root, identity)?.isLive === true;
-    // Teams may know one keeper by different addresses, which must not make each request a write.
-    if (named?.addresses.includes(addresses[0] ?? "") === true) await askKeeper(root, choice, ports);
+    const knewThisDevice = ports.connector.session(root, identity)?.isLive === true;
+    // `name` also writes the keeper's addresses to the account. Teams may know one keeper by different addresses, which must
+    // not turn each request into a write.
+    if (this.#hasAddressOf(root, host.keeper)) await askKeeper(root, choice, ports);
     else await encryption.keepers.name(root, choice);
-    if (isKnown) this.#refusing.delete(bytesKey(identity));
-    await ports.inventory.putSetting(settingOf(root, host), String(Math.floor(ports.clock.now())));
+
+    if (knewThisDevice) this.#refusing.delete(bytesKey(identity));
+    await ports.inventory.putSetting(requestTimeSetting(root, host), String(Math.floor(ports.clock.now())));
     await encryption.keepers.tell(root);
   }
 
-  /** A keeper goes only when another one has everything. */
-  async #dropUnwanted(root: Store, signal: AbortSignal): Promise<void> {
+  #assertSupportsAccounts({ team, keeper: { identity } }: Host): void {
+    const { upgrades, membership } = this.#own.ports;
+    const isOutdated = upgrades.levelOf(identity, TICKET_LEVEL) === "waiting";
+    if (!isOutdated) return;
+    const keeper = membership.labelOf(team, identity);
+    const text = `${keeper} runs an older Lattice: its operator must update it`;
+    throw new LatticeError("failed-precondition", coded("keeper-outdated", { keeper }, text));
+  }
+
+  /** Whether the account already names this keeper, with the first address that the team has for it. */
+  #hasAddressOf(root: Store, { identity, addresses }: NamedKeeper): boolean {
+    const { present } = this.#own.encryption.keepers.listOf(root);
+    const named = present.find((each) => equalBytes(each.identity, identity));
+    return named?.addresses.includes(addresses[0] ?? "") === true;
+  }
+
+  /** Removes at most one keeper that has none of the teams, and only if another keeper has the whole account. */
+  async #dropOneUnwanted(root: Store, signal: AbortSignal): Promise<void> {
     const { ports, encryption } = this.#own;
     const all = ports.membership.keepersOf(root);
-    // Another device may still be in a team that this one is out of, and would add its keeper again.
-    const isOut = (copy: Store | undefined): boolean => copy !== undefined && !this.#own.isActive(copy);
-    const isRetained = (keeper: PubKey): boolean =>
-      this.#isListed(keeper, isOut) && !ports.receipts.isAbsent(root, keeper);
-    const unwanted = all.filter((keeper) => !this.isWanted(keeper) && !isRetained(keeper));
-    if (
-      unwanted.length === 0 ||
-      (unwanted.length === all.length && (all.length < KEEPERS_MAX || this.#hosts().length === 0))
-    )
-      return;
+    const unwanted = all.filter(
+      (keeper) => !this.isWanted(keeper) && !this.#mayServeOtherDevice(root, keeper),
+    );
+    if (unwanted.length === 0) return;
+
+    // Unwanted keepers are better than none. They stay, unless they fill all places while a team's keeper waits for one.
+    const isNoneWanted = unwanted.length === all.length;
+    const isPlaceNeeded = (): boolean => all.length >= KEEPERS_MAX && this.#hosts().length > 0;
+    if (isNoneWanted && !isPlaceNeeded()) return;
+
     for (const keeper of unwanted) {
       await ports.custody.refresh(root);
       const { standings } = await ports.custody.report(root);
-      const isSpare = standings.some(
-        ({ key, isKeeper, verdict }) =>
-          isKeeper &&
-          verdict === "complete" &&
-          !equalBytes(key, keeper) &&
-          (this.isWanted(key) || all.length === unwanted.length),
-      );
-      if (isSpare) return void (await encryption.keepers.remove(root, keeper, { signal }));
+      const hasReplacement = standings
+        .filter(
+          ({ key, isKeeper, verdict }) => isKeeper && verdict === "complete" && !equalBytes(key, keeper),
+        )
+        .some(({ key }) => this.isWanted(key) || isNoneWanted);
+      if (!hasReplacement) continue;
+      await encryption.keepers.remove(root, keeper, { signal });
+      return;
     }
+  }
+
+  /** Another device may still be in a team that this one is out of. It would add that team's keeper again after each removal. */
+  #mayServeOtherDevice(root: Store, keeper: PubKey): boolean {
+    const own = this.#own;
+    const isOutOfTeam = (copy: Store | undefined): boolean => copy !== undefined && !own.isActive(copy);
+    return this.#isInLinkOfTeam(keeper, isOutOfTeam) && !own.ports.receipts.isAbsent(root, keeper);
   }
 }
 
-function settingOf(root: Store, { team, keeper }: Host): string {
+/** The name of the setting with the time of the last request for this host. */
+function requestTimeSetting(root: Store, { team, keeper }: Host): string {
   return `${keeperKey(root.id)}host/${toHex(team.id)}/${toHex(keeper.identity)}`;
 }

@@ -8,8 +8,8 @@ import type { Store } from "@lattice/kernel";
 import { Broadcast, LatticeError, withTimeout } from "@lattice/model";
 import type { NodeFeature } from "../../../../feature.ts";
 import { ACCOUNT_RETRY_MS_MIN } from "../../../../limits.ts";
-import type { AccountParts } from "../account-findings.ts";
 import type { Notes } from "../account-notes.ts";
+import type { AccountParts } from "../account-parts.ts";
 import { AutomaticWrites } from "./automatic-writes.ts";
 import { RetryingTask } from "./retrying-task.ts";
 
@@ -27,7 +27,7 @@ export class AccountTasks {
   #seenNotes: Notes | undefined;
 
   constructor(parts: AccountParts) {
-    const { own, keepers, entry } = parts;
+    const { own, keepers, joiner } = parts;
     const task = (action: string, work: (signal: AbortSignal) => Promise<boolean>): RetryingTask =>
       new RetryingTask({
         clock: own.ports.clock,
@@ -41,7 +41,7 @@ export class AccountTasks {
       this.#automaticWrites.writeDue().then(() => true),
     );
     this.#keepers = task("give the account to a keeper", (signal) => keepers.follow(signal));
-    this.fetches = task("fetch the teams of the account", (signal) => entry.fetchAll(signal));
+    this.fetches = task("fetch the teams of the account", (signal) => joiner.fetchAll(signal));
   }
 
   /** Returns the handlers through which the node's events start the tasks. */
@@ -102,7 +102,7 @@ export class AccountTasks {
     const { own } = this.parts;
     await this.writes.run();
     const told = await Promise.all(
-      [own.open(), ...own.teams()].map((root) => own.encryption.keepers.tell(root)),
+      [own.rootOrThrow(), ...own.teams()].map((root) => own.encryption.keepers.tell(root)),
     );
     return !told.includes(false);
   }

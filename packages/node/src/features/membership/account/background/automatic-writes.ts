@@ -1,13 +1,22 @@
-/** What a device writes unasked: its consents, the listings of its teams, and the admissions that it owes. */
+/**
+ * What a device writes without a user's request, so that its account and its teams stay in step (accounts.md).
+ *
+ * It consents to being admitted by the person's other devices, lists its new teams in the account, renews their links there,
+ * and admits the other devices to those teams. `AccountTasks` calls it after every change, so each step first checks whether
+ * it is due.
+ */
 import type { Store } from "@lattice/kernel";
 import { equalBytes } from "@lattice/model";
 import { NODE_NAME_CHARS_MAX } from "../../../../limits.ts";
-import { admitDevices, writeConsents } from "./device-admission.ts";
 import type { OwnAccount } from "../own-account.ts";
-import { entering, isListedAsItIs, listTeam, setAbsence, setEntering } from "../team-listing.ts";
+import { lacksAllKeys } from "../teams/team-copies.ts";
+import { isListingCurrent, listTeam, renewListing } from "../teams/team-listing.ts";
+import { enteringTeams, setAbsence, setEntering } from "../teams/team-settings.ts";
+import { admitDevices, writeConsents } from "./device-admission.ts";
 
 export class AutomaticWrites {
   readonly #own: OwnAccount;
+  /** The person's name in the account at the last look. Only a change of it may replace the name that this node uses. */
   #personName: string | undefined;
 
   constructor(own: OwnAccount) {
@@ -16,56 +25,77 @@ export class AutomaticWrites {
 
   /** To be called when the stores have opened. */
   start(): void {
-    this.#personName = this.#own.root && nameIn(this.#own.root);
+    const { root } = this.#own;
+    this.#personName = root && personNameIn(root);
   }
 
+  /** Any store may close during an `await`, so the conditions are checked again for each team. */
   async writeDue(): Promise<void> {
     const own = this.#own;
-    const root = own.writable;
+    const { inventory } = own.ports;
+    const root = own.writableRoot;
     if (root === undefined) return;
-    await this.#followPerson(root);
-    // The device that has linked this one waits for its consent, and then shows its name.
+
+    await this.#adoptPhraseAndName(root);
+    // The name goes first, because the device that has linked this one shows it as soon as the consent arrives.
     await own.ports.name.publish(root);
     await writeConsents(own);
-    for (const genesisHash of entering(own)) {
-      const team = own.ports.catalog.byGenesis(genesisHash)?.store;
-      if (team === undefined || !own.isActive(team) || team.gate.find("locked")?.authors.length === 0)
-        continue;
-      // A crash would still remove it.
-      if (own.ports.catalog.isDraft(team.id)) continue;
+
+    for (const genesisHash of enteringTeams(inventory)) {
+      const team = own.storeOf(genesisHash);
+      if (team === undefined || !this.#isReadyToList(team)) continue;
       await listTeam(own, team, own.devices);
-      await setEntering(own, genesisHash, false);
+      await setEntering(inventory, genesisHash, false);
     }
+
     for (const team of own.teams()) {
-      if (this.#isCurrent(root)) await admitDevices(own, team);
-      if (own.writable && team.isOpen && team.history.unsent.isEmpty && !isListedAsItIs(own, team))
-        await listTeam(own, team, []);
-      if (own.isActive(team)) await setAbsence(own, team.genesisHash, "");
+      if (this.#knowsRemovals(root)) await admitDevices(own, team);
+      if (this.#isRenewalDue(team)) await renewListing(own, team);
+      if (own.isActive(team)) await setAbsence(inventory, team.genesisHash, undefined);
     }
   }
 
-  /** Takes the account's phrase for future teams, and the name if another device has changed it. */
-  async #followPerson(root: Store): Promise<void> {
+  /** Makes this node use the account's phrase for future teams, and the person's name if another device has changed it. */
+  async #adoptPhraseAndName(root: Store): Promise<void> {
     const { people } = this.#own.ports;
     const { phraseKey } = this.#own.notes;
-    const name = nameIn(root);
-    const before = this.#personName;
+    const name = personNameIn(root);
+    const isRenamed = name !== undefined && name !== this.#personName;
     this.#personName = name;
-    if (phraseKey && !equalBytes(people.newcomer.phraseKey ?? new Uint8Array(0), phraseKey))
-      await people.usePhrase(phraseKey);
-    if (name !== "" && name !== (before ?? "") && name !== people.name) await people.useName(name);
+
+    const usedKey = people.newcomer.phraseKey;
+    if (phraseKey && !(usedKey && equalBytes(usedKey, phraseKey))) await people.usePhrase(phraseKey);
+    if (isRenamed && name !== people.name) await people.useName(name);
   }
 
-  /** A device that was away must first hear whom the account has removed. A thief would not tell it. */
-  #isCurrent(root: Store): boolean {
+  /** A draft is not listed, because a crash would remove it, and the account would then miss that team permanently. */
+  #isReadyToList(team: Store): boolean {
+    const own = this.#own;
+    return own.isActive(team) && !lacksAllKeys(team) && !own.ports.catalog.isDraft(team.id);
+  }
+
+  /**
+   * A device that was offline must hear which devices the account has removed before it admits any. A thief's device would not
+   * tell it, so it needs a sync with a keeper if the account has one.
+   */
+  #knowsRemovals(root: Store): boolean {
     const { connector, membership } = this.#own.ports;
     const hasKeeper = membership.keepersOf(root).length > 0;
     return connector
       .sessions(root)
       .some(({ peer, isLive }) => isLive && (!hasKeeper || membership.isKeeper(root, peer)));
   }
+
+  /** A listing names the team's latest changes by id. So it waits while writes are unsent, because redating those changes their ids. */
+  #isRenewalDue(team: Store): boolean {
+    const own = this.#own;
+    const isShareable = team.isOpen && team.history.unsent.isEmpty;
+    return own.writableRoot !== undefined && isShareable && !isListingCurrent(own, team);
+  }
 }
 
-function nameIn({ system, author }: Store): string {
-  return system.isPersonNamed(author) ? system.personName(author).slice(0, NODE_NAME_CHARS_MAX) : "";
+/** Undefined if the person has no name of their own. */
+function personNameIn({ system, author }: Store): string | undefined {
+  if (!system.isPersonNamed(author)) return undefined;
+  return system.personName(author).slice(0, NODE_NAME_CHARS_MAX) || undefined;
 }

@@ -1,75 +1,89 @@
 /**
- * Admits the other devices of an account to its teams (accounts.md).
+ * Admits the other devices of an account to its teams, as a background task (accounts.md).
  *
- * A device admits only those that it has linked, and those that the account had when it entered the team. Otherwise it would admit
- * what a thief has linked, even where the thief was removed.
+ * A key joins a person only with its own consent. So each device writes a *standing consent* for each other device into the
+ * account: a signature that lets any person with that other device admit it. It can then be admitted while it is offline.
+ *
+ * A device admits only those that it has linked itself, and those that the account had when it entered the team. Otherwise it
+ * would admit what a thief has linked, even to a team that has removed the thief.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
 import type { RootCipher } from "@lattice/keyring";
-import { bytesKey, equalBytes, type PubKey } from "@lattice/model";
+import { equalBytes, type PubKey } from "@lattice/model";
+import type { weaver } from "@lattice/proto";
 import { KeyKind, signStandingConsent, verifyStandingConsent } from "@lattice/systemstore";
 import { mayWriteUnasked } from "../../../secrecy/encryption/key-duties.ts";
 import { isUnconfirmed } from "../../people/grants.ts";
+import { consentIn } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { otherDevices } from "../sources/holders.ts";
 
 /** Lets each other device of the account admit this one. */
 export async function writeConsents(own: OwnAccount): Promise<void> {
   const { self, signer } = own.ports;
-  const { consents } = own.notes;
-  const due = own.devices.filter(
-    (each) => !equalBytes(each, self) && !consents.has(bytesKey(self) + bytesKey(each)),
-  );
-  await Promise.all(
-    due.map((device) =>
-      own.write({
-        oneofKind: "consent",
-        consent: { device, signature: signStandingConsent(signer, device) },
-      }),
-    ),
-  );
+  const { notes } = own;
+  const due = otherDevices(own).filter((to) => consentIn(notes, { from: self, to }) === undefined);
+  const write = (device: PubKey): Promise<void> =>
+    own.write({ oneofKind: "consent", consent: { device, signature: signStandingConsent(signer, device) } });
+  await Promise.all(due.map(write));
 }
 
-/** The devices that this node should admit to a team, and that the team has never known. */
-function owedDevices(own: OwnAccount, team: Store): PubKey[] {
-  const { self } = own.ports;
-  if (!team.system.hasTickets()) return [];
-  const named = own
-    .listed(team)!
-    .listings.flatMap(({ author, isCut, devices }) => (equalBytes(author, self) && !isCut ? devices : []));
-  const isOwed = (device: PubKey): boolean =>
-    named.some((each) => equalBytes(each, device)) || hasLinked(own.open(), device);
-  return own.devices.filter((device) => team.system.admissionOf(device) === undefined && isOwed(device));
-}
-
+/** Admits one device at a time, because the consent of the next may name the one that has just been admitted. */
 export async function admitDevices(own: OwnAccount, team: Store): Promise<void> {
   const { system, author } = team;
-  // A consent names one device, which may be one that has just been admitted.
-  for (let admitted = 0; mayWriteUnasked(team); admitted++) {
-    const [next] = owedDevices(own, team).flatMap((member) =>
-      system.devicesOf(author).flatMap((device) => {
-        const signature = own.notes.consents.get(bytesKey(member) + bytesKey(device));
-        const consent = signature && {
-          person: system.personOf(author),
-          kind: KeyKind.UNSPECIFIED,
-          signature,
-          device,
-        };
-        return consent && verifyStandingConsent(member, consent) ? { member, consent } : [];
-      }),
-    );
+  let hasAdmitted = false;
+  while (mayWriteUnasked(team)) {
+    const next = nextAdmission(own, team);
     if (next === undefined) {
-      if (admitted > 0) await (cipherOf(team) as RootCipher | undefined)?.passKeysOn();
+      // The new devices can read the team only when they get its keys.
+      if (hasAdmitted) await (cipherOf(team) as RootCipher | undefined)?.passKeysOn();
       return;
     }
-    const name = own.open().system.deviceName(next.member);
+
+    const name = own.rootOrThrow().system.deviceName(next.member);
     const admit = { ...next, role: system.roleNow(author), secretHash: new Uint8Array(0), name };
     await team.submitSystem({ oneofKind: "admit", admit });
+    // An admission without effect would be repeated endlessly.
     if (system.admissionOf(next.member) === undefined) return;
+    hasAdmitted = true;
   }
 }
 
-/** Only the closing of the ticket shows which of its users is meant. */
+/** Finds a device that is due, and whose valid consent names a device that this node's person has in the team. */
+function nextAdmission(
+  own: OwnAccount,
+  team: Store,
+): { member: PubKey; consent: weaver.Consent } | undefined {
+  const { system, author } = team;
+  for (const member of dueDevices(own, team))
+    for (const device of system.devicesOf(author)) {
+      const signature = consentIn(own.notes, { from: member, to: device });
+      if (signature === undefined) continue;
+      // A device is a key of no special kind.
+      const consent = { person: system.personOf(author), kind: KeyKind.UNSPECIFIED, signature, device };
+      if (verifyStandingConsent(member, consent)) return { member, consent };
+    }
+  return undefined;
+}
+
+/** The devices that this node should admit. One that the team has ever known is left out, because it may have been removed. */
+function dueDevices(own: OwnAccount, team: Store): PubKey[] {
+  const { self } = own.ports;
+  // A team below level 4 admits further devices only with the phrase.
+  if (!team.system.hasTickets()) return [];
+  const devicesAtEntry = own
+    .listed(team)!
+    .listings.flatMap(({ author, isCut, devices }) => (equalBytes(author, self) && !isCut ? devices : []));
+  const isTrusted = (device: PubKey): boolean =>
+    devicesAtEntry.some((each) => equalBytes(each, device)) || hasLinked(own.rootOrThrow(), device);
+  return own.devices.filter((device) => team.system.admissionOf(device) === undefined && isTrusted(device));
+}
+
+/**
+ * Whether this node has made the link with which a device entered the account. A link is a ticket, which any holder can use.
+ * So the device counts only when the ticket's closing has confirmed it as the intended user.
+ */
 function hasLinked({ system, author }: Store, device: PubKey): boolean {
   const ticket = system.op(system.admissionOf(device)!)?.author as PubKey | undefined;
   const maker = ticket && system.inviteTermOf(ticket)?.by;

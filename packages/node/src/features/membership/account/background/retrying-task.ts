@@ -1,4 +1,9 @@
-/** Background work that many events ask for. Runs never overlap, and one that leaves something undone is repeated after a growing pause. */
+/**
+ * Background work of an account that many events ask for, such as fetching its teams.
+ *
+ * Runs never overlap, and all requests that arrive during one run share the next. A run that fails, or leaves something
+ * undone, is retried after a pause, which doubles each time. The task is *paused* while it waits for that retry.
+ */
 import type { Clock } from "@lattice/model";
 import { ACCOUNT_RETRY_MS_MAX, ACCOUNT_RETRY_MS_MIN } from "../../../../limits.ts";
 
@@ -12,29 +17,36 @@ interface RetryingTaskOptions {
 export class RetryingTask {
   readonly #options: RetryingTaskOptions;
   readonly #stopping = new AbortController();
-  #last: Promise<void> = Promise.resolve();
-  #next: Promise<void> | undefined;
+  /** The run that was asked for last. It may be queued, running or over. */
+  #latestRun: Promise<void> = Promise.resolve();
+  /** Whether `#latestRun` has yet to begin, so that further requests can share it. */
+  #isQueued = false;
   #pauseMs = ACCOUNT_RETRY_MS_MIN;
+  /** Set while the task is paused. */
   #cancelRetry: (() => void) | undefined;
 
   constructor(options: RetryingTaskOptions) {
     this.#options = options;
   }
 
-  /** Resolves at the end of a run that begins after this call. Never rejects. */
+  /** Ends a pause early. Resolves at the end of a run that begins after this call, and never rejects. */
   run(): Promise<void> {
-    return (this.#next ??= this.#last = this.#last.then(() => this.#attempt()));
+    if (!this.#isQueued) {
+      this.#isQueued = true;
+      this.#latestRun = this.#latestRun.then(() => this.#attempt());
+    }
+    return this.#latestRun;
   }
 
-  /** Like `run`, after something has happened that may let the work succeed. */
+  /** Like `run`, but also returns to the shortest pause. Call it after something has happened that may let the work succeed. */
   runAfresh(): Promise<void> {
     this.#pauseMs = ACCOUNT_RETRY_MS_MIN;
     return this.run();
   }
 
-  /** Like `run`, unless the last run has failed. That may be the current one, whose failure must not start the next. */
+  /** Like `run`, but does nothing during a pause. It first waits for the current run, which may fail and begin one. */
   async runUnlessPaused(): Promise<void> {
-    await this.#last;
+    await this.#latestRun;
     if (this.#cancelRetry === undefined) await this.run();
   }
 
@@ -44,16 +56,23 @@ export class RetryingTask {
   }
 
   async #attempt(): Promise<void> {
-    const { clock, work, onError } = this.#options;
+    const { work, onError } = this.#options;
     const { signal } = this.#stopping;
+    this.#isQueued = false;
     this.#cancelRetry?.();
-    this.#next = undefined;
     this.#cancelRetry = undefined;
     if (signal.aborted) return;
-    const isDone = await work(signal).catch((error: unknown) => void (signal.aborted || onError(error)));
-    if (isDone === true) this.#pauseMs = ACCOUNT_RETRY_MS_MIN;
-    if (isDone === true || signal.aborted) return;
-    this.#cancelRetry = clock.after(this.#pauseMs, () => void this.run());
+
+    const isDone = await work(signal).catch((error: unknown) => {
+      if (!signal.aborted) onError(error);
+      return false;
+    });
+    if (isDone) this.#pauseMs = ACCOUNT_RETRY_MS_MIN;
+    else if (!signal.aborted) this.#pause();
+  }
+
+  #pause(): void {
+    this.#cancelRetry = this.#options.clock.after(this.#pauseMs, () => void this.run());
     this.#pauseMs = Math.min(2 * this.#pauseMs, ACCOUNT_RETRY_MS_MAX);
   }
 }

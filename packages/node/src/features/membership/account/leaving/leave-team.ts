@@ -1,19 +1,20 @@
 /**
- * The ways out of a team and of an account (accounts.md). Leaving a team starts in any of these states:
+ * Takes a person out of a team with all their devices and phrases, or destroys the team, and notes in their account that the team
+ * is gone (accounts.md). Leaving starts in any of these states:
  *
- *   missing  --(enter with the phrase)--> member --(remove the other keys, then `Departures`)--> out
- *   shut-out --(only with force)--> out --(note that in the account)--> off the list
+ *   missing  --enterWithPhrase--> any of the others; it stays missing if the phrase is lost
+ *   member   --leaveAsPerson----> out
+ *   shut-out --only with force--> out
+ *
+ * Then `noteTeamGone` takes the team off the account's list, so that other devices and recoveries no longer expect it.
  */
 import type { Store } from "@lattice/kernel";
 import {
   advice,
-  assert,
   coded,
-  codeIn,
   equalBytes,
   LatticeError,
   reason,
-  reasonOf,
   type Hash,
   type PubKey,
   type Reason,
@@ -21,238 +22,149 @@ import {
 import { teamName } from "../../../../stores/store-name.ts";
 import { RoleChanges } from "../../members/role-changes.ts";
 import { presentKeys } from "../../people/grants.ts";
-import { copyOf, missingTeams, type AccountParts } from "../account-findings.ts";
 import type { ListedTeam } from "../account-notes.ts";
-import { keysAtHand } from "../move/former-phrases.ts";
-import { MOVE_UNFINISHED } from "../move/move-findings.ts";
+import type { AccountParts } from "../account-parts.ts";
+import { usableRecoveryKeys } from "../move/former-phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { otherDevices } from "../sources/holders.ts";
-import { setAbsence, setEntering } from "../team-listing.ts";
+import { usableCopyOf } from "../teams/team-copies.ts";
+import { setAbsence, setEntering } from "../teams/team-settings.ts";
+import { assertNotOnlyOwner, phraseFor, teamUnreachable, type LeaveRequest } from "./leave-request.ts";
 
-export interface LeaveRequest {
-  readonly phrase?: string | undefined;
-  /** Goes ahead even if only another device of the person may hold something, or if a team cannot be reached. */
-  readonly force?: boolean | undefined;
-  /** The phrase is lost, so this device does what it may. */
-  readonly withoutPhrase?: boolean | undefined;
-  readonly signal: AbortSignal;
-}
-
-type Seat =
+type TeamState =
   /** The account lists the team, but this device lacks it. */
   | { kind: "missing"; listed: ListedTeam }
   | { kind: "member"; root: Store }
   /** This device was removed, and cannot tell whether its person's other keys have gone too. */
   | { kind: "shut-out"; root: Store }
+  /** This device has nothing to remove: it has left or is leaving, or the team has ended. */
   | { kind: "out" };
 
-/** Takes all devices and the phrase out of a team. For a team that has ended, it only takes that off the list. */
+/** Returns warnings, such as about keys of the person that stay in the team. */
 export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveRequest): Promise<Reason[]> {
   const { own } = parts;
-  if (own.root !== undefined) own.active();
-  const listed = own.listed({ genesisHash: team });
-  const isMissing = listed?.isGone === false && copyOf(own, listed) === undefined;
-  let seat: Seat = isMissing ? { kind: "missing", listed } : seatInCopy(own, team);
-  if (seat.kind === "missing") seat = await enter(parts, seat.listed, request);
-  if (seat.kind === "shut-out" && request.force !== true) throw shutOut(seat.root);
-  const rest = seat.kind === "member" ? await leave(own, seat.root, request) : [];
-  if (seat.kind === "missing") rest.push(notEntered(seat.listed));
-  const root = own.ports.catalog.byGenesis(team)?.store;
-  // An older device that could not be removed still needs the team on the list.
-  const isInUse = rest.length > 0 && otherDevices(own).some((key) => root?.system.isMember(key));
+  // A node without an account can leave a team too.
+  if (own.root !== undefined) own.activeRootOrThrow();
+
+  let state = stateOf(own, team);
+  if (state.kind === "missing") state = await enterWithPhrase(parts, state.listed, request);
+  if (state.kind === "shut-out" && request.force !== true) throw shutOut(state.root);
+  let remaining: Reason[] = [];
+  if (state.kind === "member") remaining = await leaveAsPerson(own, state.root, request);
+  if (state.kind === "missing") remaining = [allKeysRemain(state.listed)];
+
+  const root = own.storeOf(team);
+  // An older device that this one could not remove still needs the team on the list.
+  const isInUse = remaining.length > 0 && otherDevices(own).some((key) => root?.system.isMember(key));
   if (!isInUse) await noteTeamGone(own, team);
-  const state = root && own.ports.departures.stateOf(root);
-  return state?.kind === "leaving" ? [coded("leaving", {}, state.text), ...rest] : rest;
+
+  // This device's own departure goes on in the background until a member has confirmed it.
+  const departure = root && own.ports.departures.stateOf(root);
+  return departure?.kind === "leaving" ? [coded("leaving", {}, departure.text), ...remaining] : remaining;
 }
 
-function seatInCopy(own: OwnAccount, genesisHash: Hash): Seat {
-  const root = own.ports.catalog.byGenesis(genesisHash)?.store;
+function stateOf(own: OwnAccount, genesisHash: Hash): TeamState {
+  const listed = own.listed({ genesisHash });
+  const isMissing = listed?.isGone === false && usableCopyOf(own, listed) === undefined;
+  return isMissing ? { kind: "missing", listed } : stateInCopy(own, genesisHash);
+}
+
+function stateInCopy(own: OwnAccount, genesisHash: Hash): TeamState {
+  const root = own.storeOf(genesisHash);
   if (root === undefined) return { kind: "out" };
   if (own.isActive(root)) return { kind: "member", root };
-  const isOutside = own.listed(root)?.isGone === false && own.ports.departures.isOutside(root);
-  return isOutside && root.system.recoveryKeyOf(root.author) ? { kind: "shut-out", root } : { kind: "out" };
+  const isOutside = own.hasTeam(root) && own.ports.departures.isOutside(root);
+  const isPhraseStillIn = isOutside && root.system.recoveryKeyOf(root.author) !== undefined;
+  return isPhraseStillIn ? { kind: "shut-out", root } : { kind: "out" };
 }
 
-async function enter({ own, entry }: AccountParts, team: ListedTeam, request: LeaveRequest): Promise<Seat> {
+/** Only a member can remove the person's keys, so this device first enters a team that it lacks. */
+async function enterWithPhrase(
+  { own, joiner }: AccountParts,
+  listed: ListedTeam,
+  request: LeaveRequest,
+): Promise<TeamState> {
   const phrase = phraseFor(own, request, "leaving a team");
-  if (phrase === undefined) return { kind: "missing", listed: team };
-  const [failure] = await entry.enterAll({ phrase, signal: request.signal }, [team]);
-  if (copyOf(own, team) !== undefined || request.force === true) return seatInCopy(own, team.genesisHash);
-  throw unreachable(team.listings[0]!.name, failure?.error);
+  if (phrase === undefined) return { kind: "missing", listed };
+  const [failure] = await joiner.enterAll({ phrase, signal: request.signal }, [listed]);
+  const hasEntered = usableCopyOf(own, listed) !== undefined;
+  if (!hasEntered && request.force !== true) throw teamUnreachable(listed.name, failure?.error);
+  return stateInCopy(own, listed.genesisHash);
+}
+
+/** Removes the person's other keys, and then this device. Returns a warning if older keys stay, as they do without the oldest phrase. */
+export async function leaveAsPerson(own: OwnAccount, root: Store, request: LeaveRequest): Promise<Reason[]> {
+  const { system } = root;
+  const { force = false, signal } = request;
+  assertNotOnlyOwner(root);
+  await new RoleChanges(own.ports).removeOwnKeys(root, { ...authorityIn(own, root, request), force, signal });
+
+  const remainingNames = otherKeysIn(root).map((key) =>
+    system.isMember(key) ? system.deviceName(key) || "a device" : "a recovery phrase",
+  );
+  const team = teamName(root);
+  await own.ports.departures.leave(root, { signal });
+  return remainingNames.length === 0 ? [] : [keysRemain(team, [...new Set(remainingNames)].join(", "))];
+}
+
+/** Chooses the phrase that removes the person's other keys, if any. With `isPartial`, keys that outrank the remover may stay. */
+function authorityIn(
+  own: OwnAccount,
+  root: Store,
+  request: LeaveRequest,
+): { phrase: string | undefined; isPartial: boolean } {
+  const recoveryKeys = usableRecoveryKeys(own.notes, root);
+  const isPhraseOlder = recoveryKeys.some((key) => !root.roster.mayRevoke(root.author, key));
+  if (isPhraseOlder) return { phrase: phraseFor(own, request, "leaving a team"), isPartial: true };
+  // This device outranks the account's phrase, or the user has lost the phrase. So the device acts by itself.
+  if (recoveryKeys.length > 0 || request.withoutPhrase === true)
+    return { phrase: undefined, isPartial: true };
+  // The account's phrase is not in this team, so the given one may be the team's own.
+  return { phrase: otherKeysIn(root).length > 0 ? request.phrase : undefined, isPartial: false };
+}
+
+/** The present devices and recovery keys of this node's person, except the node itself. */
+function otherKeysIn({ system, author }: Store): PubKey[] {
+  return presentKeys(system, author).filter((key) => !equalBytes(key, author));
+}
+
+/** Destroys a team for all its members. Only an owner may do that. Returns warnings. */
+export async function destroyTeam(own: OwnAccount, genesisHash: Hash): Promise<Reason[]> {
+  const entry = own.ports.catalog.byGenesis(genesisHash);
+  if (entry?.store === undefined)
+    throw new LatticeError("failed-precondition", "the team is not open on this device");
+  await own.ports.lifecycle.setStatus(entry, "destroyed");
+  if (own.whyEnded === undefined) await noteTeamGone(own, genesisHash);
+
+  const areKeepersTold = await own.encryption.keepers.tell(entry.store);
+  const text = "a keeper has not heard of that yet: keep this device online until it has";
+  return areKeepersTold ? [] : [coded("keeper-unreachable", {}, text)];
+}
+
+/** Stops this device's attempts to enter a team, and takes the team off the account's list. */
+export async function noteTeamGone(own: OwnAccount, genesisHash: Hash): Promise<void> {
+  const { inventory } = own.ports;
+  await setEntering(inventory, genesisHash, false);
+  await setAbsence(inventory, genesisHash, undefined);
+  if (!own.hasTeam({ genesisHash })) return;
+  await own.write({ oneofKind: "parting", parting: genesisHash });
+  // With this mark, the device fetches the team again if another device puts it back on the list.
+  await setAbsence(inventory, genesisHash, "left");
+  await own.encryption.keepers.tell(own.rootOrThrow());
+}
+
+/** The warning for a team that this device could not enter, and so could not leave. */
+export function allKeysRemain({ name }: ListedTeam): Reason {
+  return keysRemain(name, "all your devices that are in it, and the recovery phrase");
+}
+
+function keysRemain(team: string, keys: string): Reason {
+  const text = reason`this device cannot take these out of "${team}": ${keys}; ${advice("ask-admin", "ask an admin", "an admin")} to remove you`;
+  return coded("keys-remain", { team, keys }, text);
 }
 
 function shutOut(root: Store): LatticeError {
   const team = teamName(root);
   const text = reason`this device is out of "${team}": leave it on one that is still in, or ${advice("force", "force it")} off the list`;
   return new LatticeError("failed-precondition", coded("team-ended", { team }, text));
-}
-
-/** Destroys a team for all its members. Only an owner may do that. */
-export async function destroyTeam(own: OwnAccount, genesisHash: Hash): Promise<Reason[]> {
-  const entry = own.ports.catalog.byGenesis(genesisHash);
-  if (entry?.store === undefined)
-    throw new LatticeError("failed-precondition", "the team is not open on this device");
-  await own.ports.lifecycle.setStatus(entry, "destroyed");
-  if (own.ending === undefined) await noteTeamGone(own, genesisHash);
-  const text = "a keeper has not heard of that yet: keep this device online until it has";
-  return (await own.encryption.keepers.tell(entry.store)) ? [] : [coded("keeper-unreachable", {}, text)];
-}
-
-/** Leaves the shared teams, destroys the others and the account, and removes their copies. Repeating it finishes what has failed. */
-export async function deleteAccount(parts: AccountParts, request: LeaveRequest): Promise<Reason[]> {
-  const { own } = parts;
-  const account = own.open();
-  const isRemoved = own.ending !== undefined && codeIn(own.ending)?.code === "device-removed";
-  if (own.isMoving && own.ending === undefined)
-    throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
-  const rest = own.ending === undefined ? await endAccount(parts, request) : [];
-  const roots = [...own.notes.teams.values()].flatMap(
-    ({ genesisHash }) => own.ports.catalog.byGenesis(genesisHash)?.store ?? [],
-  );
-  const ended = roots.filter((root) => !own.isActive(root));
-  for (const root of [...ended, account].filter((each) => !own.ports.departures.isOutside(each)))
-    await assertTold(own, root, request);
-  for (const root of ended) await removeCopy(own, root);
-  await own.discard();
-  const stays = roots.filter((root) => !ended.includes(root)).map(teamName);
-  const livesOn =
-    "the account itself is not deleted, because it had removed this device: use another one, or recover first";
-  return [
-    ...rest,
-    ...(isRemoved ? [coded("account-not-deleted", {}, livesOn)] : []),
-    ...stays.map((team) =>
-      coded("team-not-left", { team }, `this device is still a member of "${team}", and keeps its copy`),
-    ),
-  ];
-}
-
-async function endAccount({ own, entry }: AccountParts, request: LeaveRequest): Promise<Reason[]> {
-  const phrase = phraseFor(own, request, "deleting an account");
-  await assertCurrent(own, own.open(), request);
-  const [failure] = phrase === undefined ? [] : await entry.enterAll({ phrase, signal: request.signal });
-  const missing = missingTeams(own)[0]?.listings[0]!.name;
-  if (missing !== undefined && phrase !== undefined && request.force !== true)
-    throw unreachable(missing, failure?.error);
-  const rest = [...missingTeams(own).map(notEntered), ...(await endTeams(own, request))];
-  const account = own.ports.catalog.entryOf(own.open());
-  assert(account !== undefined, "an open account is in the catalog");
-  await own.ports.lifecycle.setStatus(account, "destroyed");
-  return rest;
-}
-
-/** Who else is in a team decides its fate, so all are brought up to date before any is changed. */
-async function endTeams(own: OwnAccount, request: LeaveRequest): Promise<Reason[]> {
-  const teams = own.teams();
-  const reached = await Promise.all(teams.map((root) => assertCurrent(own, root, request)));
-  // Without news, a team that seems to have nobody else must not be destroyed, so it stays as it is.
-  const current = teams.filter((root, at) => reached[at] && own.isActive(root));
-  for (const root of current.filter(isShared)) assertNotOnlyOwner(root);
-  const rest: Reason[] = [];
-  for (const root of current)
-    if (isShared(root)) {
-      rest.push(...(await leave(own, root, request)));
-      await noteTeamGone(own, root.genesisHash);
-    } else if (root.roster.can(root.author, "own")) await destroyTeam(own, root.genesisHash);
-  return rest;
-}
-
-/** Returns a warning if older keys of the person remain, as they do without the oldest phrase. */
-async function leave(own: OwnAccount, root: Store, request: LeaveRequest): Promise<Reason[]> {
-  const { system, roster, author } = root;
-  const { force = false, signal } = request;
-  assertNotOnlyOwner(root);
-  const others = (): PubKey[] => presentKeys(system, author).filter((key) => !equalBytes(key, author));
-  const atHand = keysAtHand(own.notes, root);
-  const isPartial = atHand.length > 0 || request.withoutPhrase === true;
-  const phraseHelps = atHand.some((key) => !roster.mayRevoke(author, key));
-  const given = others().length > 0 && !isPartial ? request.phrase : undefined;
-  const phrase = phraseHelps ? phraseFor(own, request, "leaving a team") : given;
-  await new RoleChanges(own.ports).removeOwnKeys(root, { phrase, force, signal, isPartial });
-  const names = others().map((key) =>
-    system.isMember(key) ? system.deviceName(key) || "a device" : "a recovery phrase",
-  );
-  const team = teamName(root);
-  await own.ports.departures.leave(root, { signal });
-  return names.length === 0 ? [] : [remainder(team, [...new Set(names)].join(", "))];
-}
-
-/** Returns the given phrase, or the one that is still on this device. Undefined only if the caller says that it is lost. */
-function phraseFor(own: OwnAccount, request: LeaveRequest, action: string): string | undefined {
-  const phrase = request.phrase ?? own.unsavedPhrase;
-  if (phrase !== undefined) own.assertPhrase(phrase);
-  if (phrase !== undefined || request.withoutPhrase === true) return phrase;
-  const text = reason`${action} needs the recovery phrase: ${advice("give-phrase", "give the phrase")}, or ${advice("without-phrase", "go on without it")} if it is lost`;
-  throw new LatticeError("permission-denied", coded("phrase-needed", {}, text));
-}
-
-function notEntered({ listings }: ListedTeam): Reason {
-  return remainder(listings[0]!.name, "all your devices that are in it, and the recovery phrase");
-}
-
-function remainder(team: string, keys: string): Reason {
-  const text = reason`this device cannot take these out of "${team}": ${keys}; ${advice("ask-admin", "ask an admin", "an admin")} to remove you`;
-  return coded("keys-remain", { team, keys }, text);
-}
-
-async function noteTeamGone(own: OwnAccount, parting: Hash): Promise<void> {
-  await setEntering(own, parting, false);
-  await setAbsence(own, parting, "");
-  if (own.listed({ genesisHash: parting })?.isGone !== false) return;
-  await own.write({ oneofKind: "parting", parting });
-  await setAbsence(own, parting, "left");
-  await own.encryption.keepers.tell(own.open());
-}
-
-function isShared({ system, author }: Store): boolean {
-  return system.allKeys().some((key) => {
-    const isPresent = system.isMember(key) || system.recoveryKeys().some((each) => equalBytes(each, key));
-    return isPresent && !equalBytes(system.personOf(key), system.personOf(author));
-  });
-}
-
-function assertNotOnlyOwner(root: Store): void {
-  if (!root.roster.isLastOwner(root.author, { isPerson: true })) return;
-  const team = teamName(root);
-  const text = reason`you are the only owner of "${team}": ${advice("name-owner", "make another member an owner")}, or ${advice("destroy", "destroy it")}`;
-  throw new LatticeError("failed-precondition", coded("only-owner", { team }, text));
-}
-
-/**
- * Resolves with false only if it is forced. A root without keepers and other members has no news. One that would be
- * destroyed needs all its keepers, because any of them may know of a newcomer.
- */
-async function assertCurrent(
-  own: OwnAccount,
-  root: Store,
-  { force, signal }: LeaveRequest,
-): Promise<boolean> {
-  const isCurrent =
-    own.ports.membership.peersOf(root).length === 0 ||
-    ((await own.ports.custody.catchUp(root, signal)) &&
-      (isShared(root) || (await own.encryption.keepers.tell(root))));
-  if (!isCurrent && force !== true) throw unreachable(teamName(root));
-  return isCurrent;
-}
-
-async function assertTold(own: OwnAccount, root: Store, { force, signal }: LeaveRequest): Promise<void> {
-  const { departures, holdings, membership } = own.ports;
-  if (departures.stateOf(root)?.kind === "leaving") await departures.leave(root, { signal });
-  else await own.encryption.keepers.tell(root);
-  const isTold =
-    departures.isOutside(root) ||
-    (!departures.stateOf(root) && (membership.peersOf(root).length === 0 || !holdings.hasUnsentWrites(root)));
-  if (!isTold && force !== true) throw unreachable(teamName(root));
-}
-
-export async function removeCopy({ ports }: OwnAccount, root: Store): Promise<void> {
-  const { catalog, stores, copyGuard } = ports;
-  const entry = catalog.entryOf(root);
-  if (entry === undefined) return;
-  await copyGuard.release(entry, { force: true, letGo: () => stores.remove(catalog.subtree(entry)) });
-}
-
-function unreachable(name: string, cause?: LatticeError): LatticeError {
-  const why = cause === undefined ? "" : reason` (${reasonOf(cause)})`;
-  const text = reason`cannot reach a keeper or a member of "${name}"${why}: ${advice("retry", "try again")} when one is online, or ${advice("force", "force it")}`;
-  return new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
 }

@@ -1,19 +1,22 @@
 /**
- * Takes this device out of its account, if nothing is lost by that.
+ * Takes this device out of its account and its teams, if nothing is lost by that. The person stays in all of them, and can come
+ * back with the phrase. This is the first half of an app's sign-out: the caller then deletes the copies. A forced sign-out skips
+ * this file, which is why its refusals advise `force`. What happens depends on the state of the account:
  *
  *   unused   The account has nothing yet, and is discarded.
  *   active   The device checks that all is saved, and leaves the teams and the account.
- *   leaving  An earlier attempt has done that, and `Departures` finishes it.
+ *   leaving  An earlier attempt has done that, and `Departures` finishes it in the background.
  *   ended    The account is deleted, or has removed this device. Its private rows must have been sent.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
-import { copyOf, PHRASE_UNSAVED, type AccountParts } from "../account-findings.ts";
+import type { AccountParts } from "../account-parts.ts";
 import { accountStatus, isAccountKept } from "../account-status.ts";
 import { hasNoData } from "../data-store.ts";
 import type { OwnAccount } from "../own-account.ts";
-import { removeCopy } from "./leave-team.ts";
+import { PHRASE_UNSAVED } from "../phrase-errors.ts";
+import { usableCopyOf } from "../teams/team-copies.ts";
 
 type AccountState = { kind: "unused" } | { kind: "active" | "leaving" | "ended"; root: Store };
 
@@ -22,67 +25,84 @@ export async function signOut(parts: AccountParts, signal: AbortSignal): Promise
   const { own } = parts;
   const state = stateOf(own);
   if (state.kind === "unused") return await own.discard();
-  if (state.kind === "ended") assertNothingPrivate(own, state.root);
+  if (state.kind === "ended") assertPrivateRowsSent(own, state.root);
   if (state.kind === "active") await leaveAll(parts, [...own.otherRoots(), state.root], signal);
-  // Nobody confirms a copy for a former member, and the person has given these up.
+
+  // The caller deletes only copies that another node has confirmed, and nobody confirms one for a former member. So the copies
+  // of teams that the person has left are deleted here.
   for (const { genesisHash, isGone } of own.notes.teams.values()) {
-    const copy = own.ports.catalog.byGenesis(genesisHash)?.store;
-    if (copy !== undefined && isGone && own.ports.departures.isOutside(copy)) await removeCopy(own, copy);
+    const copy = own.storeOf(genesisHash);
+    if (copy !== undefined && isGone && own.ports.departures.isOutside(copy)) await own.removeCopy(copy);
   }
 }
 
 function stateOf(own: OwnAccount): AccountState {
   if (own.isUnused) return { kind: "unused" };
-  const root = own.open();
-  if (own.ending !== undefined) return { kind: "ended", root };
+  const root = own.rootOrThrow();
+  if (own.whyEnded !== undefined) return { kind: "ended", root };
   return { kind: own.ports.departures.stateOf(root) ? "leaving" : "active", root };
+}
+
+/** No keeper confirms anything for a device whose account has ended, so this checks only what the device knows already. */
+function assertPrivateRowsSent({ ports: { catalog, holdings } }: OwnAccount, root: Store): void {
+  const hasUnsentRows = (child: Store): boolean => !hasNoData(child) && holdings.hasUnsentWrites(child);
+  if (!catalog.below(root).some(hasUnsentRows)) return;
+  const text = reason`some private rows may exist only on this device: ${advice("recover-account", "recover with the phrase")}, or ${advice("force", "force it")}`;
+  throw new LatticeError("failed-precondition", coded("only-here", {}, text));
 }
 
 async function leaveAll(parts: AccountParts, roots: readonly Store[], signal: AbortSignal): Promise<void> {
   const { own } = parts;
   const { custody, departures } = own.ports;
-  await Promise.all(roots.map((each) => custody.catchUp(each, signal).then(() => custody.refresh(each))));
+  // The keepers first get this device's writes, and a moment to confirm them.
+  await Promise.all(roots.map((root) => custody.catchUp(root, signal).then(() => custody.refresh(root))));
+
   const why = await whyUnsaved(parts);
   if (why !== undefined) {
     const text = reason`the phrase would not bring everything back, because ${why}; or ${advice("force", "force it")}`;
     throw new LatticeError("failed-precondition", text);
   }
-  assertNoneEnded(own);
-  const leaving = roots.filter((each) => own.isActive(each) && !each.roster.isLastOwner(each.author));
-  await Promise.all(leaving.map((each) => departures.leave(each, { signal })));
+  assertOutOfNoTeam(own);
+
+  // The only device of a team's only owner cannot leave, so it stays listed there.
+  const leaving = roots.filter((root) => own.isActive(root) && !root.roster.isLastOwner(root.author));
+  await Promise.all(leaving.map((root) => departures.leave(root, { signal })));
+}
+
+/** Undefined if the phrase and a keeper would bring back all that this device has. */
+async function whyUnsaved(parts: AccountParts): Promise<Reason | undefined> {
+  const { own } = parts;
+  const { teams, isSaved, warnings } = await accountStatus(parts);
+  if (own.unsavedPhrase !== undefined) return PHRASE_UNSAVED;
+
+  const unlisted = own.otherRoots().find((root) => !own.hasTeam(root));
+  if (unlisted !== undefined) {
+    const team = teamName(unlisted);
+    const text = reason`"${team}" is not in the account: ${advice("save-account", "save the account")}`;
+    return coded("team-not-in-account", { team }, text);
+  }
+
+  const team = teams.find((each) => each.state === "member" && !each.isSaved)?.name;
+  if (team !== undefined) return coded("team-not-kept", { team }, unconfirmed(`all of "${team}"`));
+
+  if (isSaved) return undefined;
+  // A team that this device lacks keeps the status unsaved, although the device has nothing of it to lose.
+  const lacksTeam = teams.some(({ state }) => state === "missing");
+  if (lacksTeam && (await isAccountKept(parts))) return undefined;
+  return coded("account-not-kept", {}, warnings[0] ?? unconfirmed("the account"));
+}
+
+function unconfirmed(what: string): Reason {
+  return reason`no keeper has confirmed ${what}: ${advice("retry", "try again")} when one is online`;
 }
 
 /** The phrase does not bring back a team that has removed its person, and this copy may be the last one with some writes. */
-function assertNoneEnded(own: OwnAccount): void {
+function assertOutOfNoTeam(own: OwnAccount): void {
   for (const listed of own.notes.teams.values()) {
-    const copy = copyOf(own, listed);
+    const copy = usableCopyOf(own, listed);
     if (listed.isGone || copy === undefined || !own.ports.departures.isOutside(copy)) continue;
     const team = teamName(copy);
     const text = reason`this device is out of "${team}", and its copy would be lost: ${advice("leave-team", "leave it", team)} first, or ${advice("force", "force it")}`;
     throw new LatticeError("failed-precondition", coded("team-ended", { team }, text));
   }
-}
-
-/** No keeper confirms anything for a device whose account has ended. */
-function assertNothingPrivate({ ports: { catalog, holdings } }: OwnAccount, root: Store): void {
-  if (!catalog.below(root).some((each) => !hasNoData(each) && holdings.hasUnsentWrites(each))) return;
-  const text = reason`some private rows may exist only on this device: ${advice("recover-account", "recover with the phrase")}, or ${advice("force", "force it")}`;
-  throw new LatticeError("failed-precondition", coded("only-here", {}, text));
-}
-
-async function whyUnsaved(parts: AccountParts): Promise<Reason | undefined> {
-  const { own } = parts;
-  const { teams, isSaved, warnings } = await accountStatus(parts);
-  if (own.unsavedPhrase !== undefined) return PHRASE_UNSAVED;
-  const unlisted = own.otherRoots().find((root) => own.listed(root)?.isGone !== false);
-  if (unlisted !== undefined) {
-    const text = reason`"${teamName(unlisted)}" is not in the account: ${advice("save-account", "save the account")}`;
-    return coded("team-not-in-account", { team: teamName(unlisted) }, text);
-  }
-  const unconfirmed = (what: string) =>
-    reason`no keeper has confirmed ${what}: ${advice("retry", "try again")} when one is online`;
-  const team = teams.find((each) => each.state === "member" && !each.isSaved)?.name;
-  if (team !== undefined) return coded("team-not-kept", { team }, unconfirmed(`all of "${team}"`));
-  const isKept = isSaved || (teams.some(({ state }) => state === "missing") && (await isAccountKept(parts)));
-  return isKept ? undefined : coded("account-not-kept", {}, warnings[0] ?? unconfirmed("the account"));
 }

@@ -1,7 +1,14 @@
-/** A phrase that a move has added ranks below the device. So the account keeps the older phrase, sealed to its own (accounts.md). */
+/**
+ * Keeps the phrases of a person's earlier accounts usable after a move to a new one (accounts.md).
+ *
+ * In each team, a phrase acts through a *recovery key*, and a key can remove only the younger keys of its person. The phrase that
+ * a move adds to a team is younger than the device, and so could not remove it after a theft. The new account therefore keeps the
+ * words of the old phrase in a note, encrypted for the new phrase. A user who types the new one can then act with both.
+ */
 import type { Store } from "@lattice/kernel";
-import { open, seal } from "@lattice/keyring/hpke";
+import { open, seal, type KeyPair } from "@lattice/keyring/hpke";
 import { equalBytes, SEED_BYTES, utf8, type PubKey, type Random } from "@lattice/model";
+import type { account } from "@lattice/proto";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { recoveryKeysFor } from "../../people/phrases.ts";
 import type { Notes } from "../account-notes.ts";
@@ -9,77 +16,96 @@ import type { OwnAccount } from "../own-account.ts";
 
 const CONTEXT = utf8("lattice/former-phrase/1");
 
-/** Without the words, the note only says that this phrase is no stranger's. */
+/** Writes the note, unless the account has one that says as much. Without the words, it only says that the phrase is no stranger's. */
 export async function noteFormerPhrase(
   own: OwnAccount,
   phraseKey: Uint8Array,
   words?: string,
 ): Promise<void> {
   const { random, people } = own.ports;
-  const known = own.notes.formerPhrases.filter((each) => equalBytes(each.phraseKey, phraseKey));
-  if (known.some((each) => words === undefined || each.sealed.length > 0)) return;
-  const sealed = sealPhrase(words, people.newcomer.phraseKey!, random);
+  const earlier = own.notes.formerPhrases.filter((each) => equalBytes(each.phraseKey, phraseKey));
+  const isNoted = words === undefined ? earlier.length > 0 : earlier.some(hasWords);
+  if (isNoted) return;
+
+  const sealed =
+    words === undefined ? new Uint8Array(0) : sealFormerPhrase(words, people.newcomer.phraseKey!, random);
   await own.write({ oneofKind: "formerPhrase", formerPhrase: { phraseKey, sealed } });
 }
 
-export function sealPhrase(words: string | undefined, phraseKey: Uint8Array, random: Random): Uint8Array {
-  if (words === undefined) return new Uint8Array(0);
-  return seal(phraseKey, utf8(words), { info: CONTEXT, entropy: random.bytes(SEED_BYTES) });
+function hasWords({ sealed }: account.FormerPhrase): boolean {
+  return sealed.length > 0;
 }
 
-/** The phrase itself, and then those that it opens. */
-export function withFormerPhrases({ formerPhrases }: Pick<Notes, "formerPhrases">, phrase: string): string[] {
+export function sealFormerPhrase(words: string, newPhraseKey: Uint8Array, random: Random): Uint8Array {
+  return seal(newPhraseKey, utf8(words), { info: CONTEXT, entropy: random.bytes(SEED_BYTES) });
+}
+
+/** Returns the words, if the keys of the new phrase open them and they belong to the note's phrase key. */
+export function openFormerPhrase(
+  { phraseKey, sealed }: account.FormerPhrase,
+  newKeys: KeyPair,
+): string | undefined {
+  try {
+    const words = new TextDecoder().decode(open(newKeys, sealed, { info: CONTEXT }));
+    return equalBytes(keysOfPhrase(words).publicKey, phraseKey) ? words : undefined;
+  } catch {
+    // The note has no words, or they are sealed to another phrase.
+    return undefined;
+  }
+}
+
+/** Returns the phrase itself, and then the former phrases that it opens. */
+export function withFormerPhrases({ formerPhrases }: Notes, phrase: string): string[] {
   const keys = keysOfPhrase(phrase);
-  const opened = formerPhrases.flatMap(({ phraseKey, sealed }) => {
-    try {
-      const words = new TextDecoder().decode(open(keys, sealed, { info: CONTEXT }));
-      return equalBytes(keysOfPhrase(words).publicKey, phraseKey) ? words : [];
-    } catch {
-      // The note has no words, or they are sealed to another phrase.
-      return [];
-    }
-  });
-  return [phrase, ...opened];
+  return [phrase, ...formerPhrases.flatMap((each) => openFormerPhrase(each, keys) ?? [])];
 }
 
-/** Returns the phrase, or one that it opens, whichever has the oldest recovery key of this node's person in the root. */
+/** Returns the phrase, or a former one that it opens, whichever has the oldest recovery key of this node's person in the root. */
 export function seniorPhrase(notes: Notes, root: Store, phrase: string): string {
   if (notes.formerPhrases.length === 0) return phrase;
-  const all = withFormerPhrases(notes, phrase).map((words) => ({
+  const candidates = withFormerPhrases(notes, phrase).map((words) => ({
     words,
     keys: recoveryKeysFor(root, keysOfPhrase(words).publicKey),
   }));
-  const [senior] = root.system
-    .recoveryKeysOf(root.author)
-    .flatMap((key) => all.find(({ keys }) => has(keys, key)) ?? []);
+  const oldestFirst = root.system.recoveryKeysOf(root.author);
+  const [senior] = oldestFirst.flatMap((key) => candidates.find(({ keys }) => includesKey(keys, key)) ?? []);
   return senior?.words ?? phrase;
 }
 
-/** The present recovery keys with which the account's phrase can act in a root. */
-export function keysAtHand({ phraseKey, formerPhrases }: Notes, root: Store): PubKey[] {
-  const former = formerPhrases.filter(({ sealed }) => sealed.length > 0).map((each) => each.phraseKey);
-  const keys = [...(phraseKey ? [phraseKey] : []), ...former].flatMap((each) => recoveryKeysFor(root, each));
-  return root.system.recoveryKeysOf(root.author).filter((key) => has(keys, key));
+/** The present recovery keys in a root with which a user can act by typing the account's phrase. */
+export function usableRecoveryKeys({ phraseKey, formerPhrases }: Notes, root: Store): PubKey[] {
+  const formerKeys = formerPhrases.filter(hasWords).map((each) => each.phraseKey);
+  const phraseKeys = phraseKey ? [phraseKey, ...formerKeys] : formerKeys;
+  const usable = phraseKeys.flatMap((each) => recoveryKeysFor(root, each));
+  return root.system.recoveryKeysOf(root.author).filter((key) => includesKey(usable, key));
 }
 
-/** Those of the phrases that a device has moved away from without their words. */
-export function lostPhrases(notes: Notes, root: Store): PubKey[] {
-  const atHand = keysAtHand(notes, root);
-  return notes.formerPhrases
-    .flatMap(({ phraseKey }) => recoveryKeysFor(root, phraseKey))
-    .filter((key) => !has(atHand, key));
+/** The recovery keys of former phrases with which nobody can act in a root, usually because the move lacked their words. */
+export function lostRecoveryKeys(notes: Notes, root: Store): PubKey[] {
+  const usable = usableRecoveryKeys(notes, root);
+  return formerRecoveryKeys(notes, root).filter((key) => !includesKey(usable, key));
 }
 
-/** A recovery key of this node's person that came after the account's, and that the account does not know. */
-export function newerPhraseIn({ phraseKey, formerPhrases }: Notes, root: Store): PubKey | undefined {
-  const present = root.system.recoveryKeysOf(root.author);
-  if (present.length < 2 || phraseKey === undefined) return undefined;
-  const own = recoveryKeysFor(root, phraseKey);
-  const known = [...own, ...formerPhrases.flatMap((each) => recoveryKeysFor(root, each.phraseKey))];
-  const at = present.findIndex((key) => has(own, key));
-  return at < 0 ? undefined : present.slice(at).findLast((key) => !has(known, key));
+/**
+ * The youngest recovery key of this node's person that came after the account's, and that the account does not know. Another
+ * device has added it: either in a move that this one has not made yet, or as a thief.
+ */
+export function newerRecoveryKey(notes: Notes, root: Store): PubKey | undefined {
+  const oldestFirst = root.system.recoveryKeysOf(root.author);
+  const hasSeveral = oldestFirst.length > 1;
+  if (!hasSeveral || notes.phraseKey === undefined) return undefined;
+
+  const ofAccount = recoveryKeysFor(root, notes.phraseKey);
+  const start = oldestFirst.findIndex((key) => includesKey(ofAccount, key));
+  if (start < 0) return undefined;
+  const known = [...ofAccount, ...formerRecoveryKeys(notes, root)];
+  return oldestFirst.slice(start).findLast((key) => !includesKey(known, key));
 }
 
-function has(keys: readonly PubKey[], key: PubKey): boolean {
+function formerRecoveryKeys({ formerPhrases }: Notes, root: Store): PubKey[] {
+  return formerPhrases.flatMap(({ phraseKey }) => recoveryKeysFor(root, phraseKey));
+}
+
+function includesKey(keys: readonly PubKey[], key: PubKey): boolean {
   return keys.some((each) => equalBytes(each, key));
 }

@@ -1,4 +1,10 @@
-/** Makes one member of two: this device goes over to the person of another phrase, and its own person ends (accounts.md). */
+/**
+ * Makes one member of a team out of two, when a device moves to another account (accounts.md).
+ *
+ * A user who has joined a team from both accounts is two persons there. The *source* is the person that this device belongs to,
+ * and the *target* is the person of the new account. The user has given both phrases, so this device can sign with a recovery
+ * key of each: the target's admits the device, and the source's revokes it. The source ends with its last device.
+ */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
 import { mayAdminister, Role } from "@lattice/systemstore";
@@ -13,94 +19,116 @@ import { presentKeys } from "../../people/grants.ts";
 import { keysOfPhrase, openBox } from "../../people/phrase/phrase.ts";
 import type { AccountPorts } from "../account-ports.ts";
 
-/** The present recovery keys of a phrase, in any person. */
+/** A recovery key of each person, ready to sign. */
+interface Merge {
+  readonly source: Actor;
+  readonly target: Actor;
+}
+
+/** The present recovery keys that a phrase opens in a root, whichever person they belong to. */
 export function actorsOf(root: Store, phrase: string, { clock }: AccountPorts): Actor[] {
   const keys = keysOfPhrase(phrase);
   const { system, genesisHash } = root;
   return recoveryKeysWith(system, boxTag(keys.publicKey, genesisHash)).flatMap(({ key, sealed }) => {
+    // Anybody can copy the tag of a phrase, so a key counts only if the phrase opens its box.
     const signer = openBox(keys, sealed, genesisHash);
     return signer && equalBytes(signer.publicKey, key) ? keyActor(root, signer, clock) : [];
   });
 }
 
-/** `first` and `second` are recovery keys of two persons, and the second outranks this device. Returns warnings. */
-export async function mergePersons(
-  root: Store,
-  { first, second }: Record<"first" | "second", Actor>,
-  ports: AccountPorts,
-): Promise<Reason[]> {
-  const { system, roster, author, genesisHash } = root;
-  const { signer, random, catalog, clock } = ports;
-  const role = roster.roleOf(second.key);
+/** Whether `mergePersons` would leave this device in the target. */
+export function mayMerge(root: Store, { source, target }: Merge): boolean {
+  const { system, roster, author, gate } = root;
+  const mayWrite = system.hasTickets() && !gate.check("device-write");
+  if (!mayWrite || !isOwnPerson(root, source.key) || !roster.mayRevoke(source.key, author)) return false;
+  // A device whose role was ever lowered has revocations. They would end its new grant too, and only an admin lifts them.
+  const hasRevocations = system.revocationsOf(author) !== undefined;
+  return !hasRevocations || roster.can(target.key, "admin") || roster.can(source.key, "admin");
+}
+
+/** The caller has checked `mayMerge`. Returns warnings. */
+export async function mergePersons(root: Store, merge: Merge, ports: AccountPorts): Promise<Reason[]> {
+  const { system, roster, author } = root;
+  const { source, target } = merge;
+  // These facts are read first, because the merge may change them.
   const team = teamName(root);
-  const name = system.personName(second.key);
-  const firstName = system.isPersonNamed(first.key) ? system.personName(first.key) : undefined;
-  const isAdmin = mayAdminister(role);
-  if (isAdmin) {
-    const lower = presentKeys(system, first.key).filter((key) => !roster.hasRole(key, role));
-    await grantRole(root, lower, { actor: second, role });
+  const sourceRole = roster.roleOf(source.key);
+  const sourceName = system.personName(source.key);
+  const targetName = system.isPersonNamed(target.key) ? system.personName(target.key) : undefined;
+
+  // An admin can pass its role on, so that the user keeps the higher of the two.
+  const isSourceAdmin = mayAdminister(sourceRole);
+  if (isSourceAdmin) {
+    const lowerKeys = presentKeys(system, target.key).filter((key) => !roster.hasRole(key, sourceRole));
+    await grantRole(root, lowerKeys, { actor: source, role: sourceRole });
   }
-  const others = presentKeys(system, second.key).filter(
-    (key) => ![author, second.key].some((each) => equalBytes(each, key)),
+
+  const otherKeys = presentKeys(system, source.key).filter(
+    (key) => !equalBytes(key, author) && !equalBytes(key, source.key),
   );
-  const isLast = !others.some((key) => system.isMember(key));
-  const admit = (): Promise<unknown> => {
-    const seat = { genesisHash, person: system.personOf(first.key), role: roster.roleOf(first.key) };
-    const after = system.revocationsOf(author);
-    return first.write([admission(signer, seat, { ...(after && { after }) })]);
-  };
+  const isLastDevice = !otherKeys.some((key) => system.isMember(key));
+  const admit = (): Promise<unknown> => admitThisDevice(root, target, ports);
   const revoke = (): Promise<unknown> => {
-    const targets = [author, ...(isLast ? others.filter((key) => roster.mayRevoke(second.key, key)) : [])];
-    const plan = new RevocationPlan(root, {
-      actor: second.key,
-      targets,
-      role: Role.UNSPECIFIED,
-      isSynced: true,
-      isOfDevice: true,
-    });
-    const cutOf = (member: PubKey) => ({
-      children: [],
-      seen: seenWrites(catalog.below(root), { member, sinceMs: undefined }),
-      atMs: BigInt(Math.ceil(clock.now()) + 1),
-    });
-    return second.write(plan.steps(random, cutOf).revocations);
+    // The source's other phrases go with its last device.
+    const phrases = isLastDevice ? otherKeys.filter((key) => roster.mayRevoke(source.key, key)) : [];
+    return revokeKeys(root, { actor: source, targets: [author, ...phrases] }, ports);
   };
-  // An admin's revocation would end both grants. All is written in one turn, so that no peer sees this device without a role.
-  await Promise.all([
-    ...(isAdmin ? [revoke(), admit()] : [admit(), revoke()]),
-    isLast && stepDownAs(root, second, { role: Role.UNSPECIFIED, random }),
-  ]);
-  // A name that this device has given its old person now counts for the new one.
-  if (firstName !== undefined && firstName !== system.personName(first.key))
+
+  // An admin's revocation would end the new grant too, so it comes before the admission. Nothing is awaited
+  // between the writes, so that no peer sees this device without a role.
+  const writes = isSourceAdmin ? [revoke(), admit()] : [admit(), revoke()];
+  if (isLastDevice) writes.push(stepDownAs(root, source, { role: Role.UNSPECIFIED, random: ports.random }));
+  await Promise.all(writes);
+
+  // A name that this device has given its old person now counts for the target, which should keep its own.
+  if (targetName !== undefined && targetName !== system.personName(target.key))
     await root.submitSystem({
       oneofKind: "setMemberName",
-      setMemberName: { name: firstName, isOfPerson: true },
+      setMemberName: { name: targetName, isOfPerson: true },
     });
-  if (!isLast) return [twoMembers(root, second.key)];
-  const lowered = roster.roleOf() < role ? ", and you have the lower of the two roles" : "";
-  const text = `you are now one member of "${team}"${lowered}. Its invites for groups have ended. Rows that only their author may edit stay those of the second one, "${name}": admins can edit them, and you can copy them`;
+
+  if (!isLastDevice) return [twoMembers(root, source.key)];
+  const lowered = roster.roleOf() < sourceRole ? ", and you have the lower of the two roles" : "";
+  const text = `you are now one member of "${team}"${lowered}. Its invites for groups have ended. Rows that only their author may edit stay those of the second one, "${sourceName}": admins can edit them, and you can copy them`;
   return [coded("members-merged", { team }, text)];
 }
 
-/** Whether `mergePersons` would leave this device in the first person. Only an admin lifts the revocations of a lower role. */
-export function mayMerge(root: Store, { first, second }: Record<"first" | "second", Actor>): boolean {
-  const { system, roster, author, gate } = root;
-  const mayLift = [first, second].some(({ key }) => roster.can(key, "admin"));
-  return (
-    system.hasTickets() &&
-    !gate.check("device-write") &&
-    isOwnPerson(root, second.key) &&
-    roster.mayRevoke(second.key, author) &&
-    (mayLift || system.revocationsOf(author) === undefined)
-  );
+function admitThisDevice(root: Store, target: Actor, { signer }: AccountPorts): Promise<unknown> {
+  const { system, roster, author, genesisHash } = root;
+  const seat = { genesisHash, person: system.personOf(target.key), role: roster.roleOf(target.key) };
+  // An admission names the revocations that it lifts.
+  const after = system.revocationsOf(author);
+  return target.write([admission(signer, seat, { ...(after && { after }) })]);
 }
 
-export function twoMembers(root: Store, second: PubKey): Reason {
+/** Takes keys out of the actor's person, with a cut that keeps all their writes so far. */
+function revokeKeys(
+  root: Store,
+  { actor, targets }: { readonly actor: Actor; readonly targets: PubKey[] },
+  { catalog, clock, random }: AccountPorts,
+): Promise<unknown> {
+  const plan = new RevocationPlan(root, {
+    actor: actor.key,
+    targets,
+    role: Role.UNSPECIFIED,
+    isSynced: true,
+    isOfDevice: true,
+  });
+  const cutOf = (member: PubKey) => ({
+    children: [],
+    seen: seenWrites(catalog.below(root), { member, sinceMs: undefined }),
+    atMs: BigInt(Math.ceil(clock.now()) + 1),
+  });
+  return actor.write(plan.steps(random, cutOf).revocations);
+}
+
+/** The warning for a user who is still two persons. `sourceKey` is any key of the source, which this device may have left. */
+export function twoMembers(root: Store, sourceKey: PubKey): Reason {
   const team = teamName(root);
-  const member = root.system.personName(second);
-  const first = isOwnPerson(root, second)
+  const member = root.system.personName(sourceKey);
+  const remedy = isOwnPerson(root, sourceKey)
     ? "when all has synced, empty this device and link it again"
     : `move the other devices of "${member}" too, if they still exist`;
-  const text = reason`you are still two members of "${team}": ${first}; if "${member}" remains, ${advice("ask-admin", "ask an admin", "an admin")} to remove it`;
+  const text = reason`you are still two members of "${team}": ${remedy}; if "${member}" remains, ${advice("ask-admin", "ask an admin", "an admin")} to remove it`;
   return coded("two-members", { team, member }, text);
 }

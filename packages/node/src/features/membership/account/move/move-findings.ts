@@ -1,4 +1,10 @@
-/** What a move leaves to its user: on the device that has moved, and on those that have not. */
+/**
+ * The warnings about a device's move from one account to another (accounts.md).
+ *
+ * A move takes along one device, and adds the new account's phrase to its teams. Some things stay behind, and the new phrase
+ * cannot remove devices that are older than it. The device that has moved warns of that. The devices that have not moved warn
+ * when they see a phrase that they do not know.
+ */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
@@ -6,7 +12,7 @@ import { CUT_WARNING_MS } from "../../../../limits.ts";
 import { teamName } from "../../../../stores/store-name.ts";
 import { passkeyBoxes } from "../../passkeys/stored-boxes.ts";
 import type { OwnAccount } from "../own-account.ts";
-import { keysAtHand, lostPhrases, newerPhraseIn } from "./former-phrases.ts";
+import { lostRecoveryKeys, newerRecoveryKey, usableRecoveryKeys } from "./former-phrases.ts";
 
 export const MOVE_UNFINISHED: Reason = coded(
   "move-unfinished",
@@ -14,50 +20,77 @@ export const MOVE_UNFINISHED: Reason = coded(
   reason`this device has not finished its move from another account: ${advice("save-account", "save the account")}`,
 );
 
+/** What is left for the user to do at the end of a move out of the account `former`. */
 export function moveWarnings(own: OwnAccount, former: Store): Reason[] {
-  const isLeft = (key: PubKey): boolean => !own.devices.some((each) => equalBytes(each, key));
-  const devices = former.system
-    .memberKeys()
-    .filter(isLeft)
-    .map((key) => nameIn(former, key))
-    .join(", ");
-  const isLate = (root: Store): boolean =>
-    !keysAtHand(own.notes, root).some((key) => root.roster.mayRevoke(key, root.author));
-  const teams = own.teams().filter(isLate).map(teamName).join(", ");
-  const left = reason`still in the old account: ${devices}; to move each one that you still have, ${advice("link-device", "make a link")} here, and ${advice("bring-teams", "bring its teams along")} when it joins`;
-  const late = `in ${teams}, the old phrase still works, and the new one can remove only the devices that you add from now on`;
-  const lacksToken = own.notesOf(former).ownKeepers.size > 0 && own.notes.ownKeepers.size === 0;
-  const token = reason`the keeper's token stays with the old account: ${advice("keep-account", "give this one a token of its own")}`;
-  const passkeys =
-    "the passkeys of the old account do not open this one: once all your devices have moved, delete them";
   return [
-    ...(passkeyBoxes(former).length > 0 ? [coded("passkeys-not-moved", {}, passkeys)] : []),
-    ...(lacksToken ? [coded("account-not-kept", {}, token)] : []),
-    ...(devices ? [coded("devices-not-moved", { devices }, left)] : []),
-    ...(teams ? [coded("phrase-added-late", { teams }, late)] : []),
+    ...passkeysLeftBehind(former),
+    ...tokenLeftBehind(own, former),
+    ...devicesLeftBehind(own, former),
+    ...phraseAddedLate(own),
   ];
 }
 
+function passkeysLeftBehind(former: Store): Reason[] {
+  if (passkeyBoxes(former).length === 0) return [];
+  const text =
+    "the passkeys of the old account do not open this one: once all your devices have moved, delete them";
+  return [coded("passkeys-not-moved", {}, text)];
+}
+
+function tokenLeftBehind(own: OwnAccount, former: Store): Reason[] {
+  const hadToken = own.notesOf(former).ownKeepers.size > 0;
+  if (!hadToken || own.notes.ownKeepers.size > 0) return [];
+  const text = reason`the keeper's token stays with the old account: ${advice("keep-account", "give this one a token of its own")}`;
+  return [coded("account-not-kept", {}, text)];
+}
+
+function devicesLeftBehind(own: OwnAccount, former: Store): Reason[] {
+  const hasMoved = (key: PubKey): boolean => own.devices.some((each) => equalBytes(each, key));
+  const devices = former.system
+    .memberKeys()
+    .filter((key) => !hasMoved(key))
+    .map((key) => deviceNameIn(former, key))
+    .join(", ");
+  const text = reason`still in the old account: ${devices}; to move each one that you still have, ${advice("link-device", "make a link")} here, and ${advice("bring-teams", "bring its teams along")} when it joins`;
+  return devices ? [coded("devices-not-moved", { devices }, text)] : [];
+}
+
+/** Names the teams in which the new phrase cannot remove this device, not even through a former phrase. */
+function phraseAddedLate(own: OwnAccount): Reason[] {
+  const isLate = (root: Store): boolean =>
+    !usableRecoveryKeys(own.notes, root).some((key) => root.roster.mayRevoke(key, root.author));
+  const teams = own.teams().filter(isLate).map(teamName).join(", ");
+  const text = `in ${teams}, the old phrase still works, and the new one can remove only the devices that you add from now on`;
+  return teams ? [coded("phrase-added-late", { teams }, text)] : [];
+}
+
+/** Warns if another device has added a phrase to a team. This device cannot tell its user's move from a theft. */
 export function newerPhraseFindings(own: OwnAccount, root: Store): Reason[] {
-  const key = newerPhraseIn(own.notes, root);
+  const { system } = root;
+  const key = newerRecoveryKey(own.notes, root);
   if (key === undefined) return [];
-  const device = nameIn(root, root.system.op(root.system.admissionOf(key)!)!.author as PubKey);
+  const admitter = system.op(system.admissionOf(key)!)!.author as PubKey;
+  const device = deviceNameIn(root, admitter);
   const text = reason`${device} has given you a newer phrase: if that was you, make a link there, join with it here, and ${advice("bring-teams", "bring the teams along")}; otherwise ${advice("remove-from-account", "remove that device", device)}`;
   return [coded("newer-phrase", { team: teamName(root), device }, text)];
 }
 
-/** For a removed device that only a lost phrase could take out of a team; otherwise undefined. A dead one is no reason to warn on. */
-export function outrankedFindings(own: OwnAccount, root: Store, device: PubKey): Reason[] | undefined {
+/** Whether the person has lost a phrase of this team, and none of their other phrases and devices can remove this device. */
+export function outranksAccount(own: OwnAccount, root: Store, device: PubKey): boolean {
+  const keys = [...usableRecoveryKeys(own.notes, root), ...own.devices];
+  const hasLostPhrase = lostRecoveryKeys(own.notes, root).length > 0;
+  return hasLostPhrase && !keys.some((key) => root.roster.mayRevoke(key, device));
+}
+
+/** Warns of such a device while it is active. The user cannot remove it, so a long silent one would be a warning without end. */
+export function outrankedFindings(own: OwnAccount, root: Store, device: PubKey): Reason[] {
   const { clock, holdings } = own.ports;
-  const keys = [...keysAtHand(own.notes, root), ...own.devices];
-  if (lostPhrases(own.notes, root).length === 0 || keys.some((key) => root.roster.mayRevoke(key, device)))
-    return undefined;
   if (clock.now() - holdings.activeMs(root, device) >= CUT_WARNING_MS) return [];
-  const member = nameIn(root, device);
+  const member = deviceNameIn(root, device);
   const text = reason`${member} is older than your phrase, so it stays in this team: if it is stolen, ask an admin that outranks it, or ${advice("copy-store", "copy the team")}`;
   return [coded("outranked", { member }, text)];
 }
 
-function nameIn({ system }: Store, device: PubKey): string {
+function deviceNameIn({ system }: Store, device: PubKey): string {
   return system.deviceName(device) || shortForm(device);
 }

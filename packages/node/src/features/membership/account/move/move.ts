@@ -1,42 +1,33 @@
 /**
  * Moves this device, with its teams and private tables, into another account of its user (accounts.md). Service.
  *
- *   in the old account --(prepare)--> entering --(enter)--> entered --(finish)--> in the new account
- *           ^-------------(go back)------┘
+ * A user needs that if they have two accounts, or have lost their phrase. The device keeps its key, and so its roles in the teams.
+ * The old account is never written to, so its other devices keep working.
  *
- * `PendingMove` is saved in the two middle states. The old account is never written to, so its other devices work on.
+ *   no move --#begin--> begun --#begin--> entering --enter--> entered --#finish--> no move, in the new account
+ *      ^------goBack------┴------------------┘
+ *
+ * A `PendingMove` is saved in the three middle stages. The stage itself is not saved; `stageOf` derives it, also after a crash.
  */
-import type { Store } from "@lattice/kernel";
-import { advice, coded, fromHex, LatticeError, reason, toHex, type Hash, type Reason } from "@lattice/model";
-import { shortForm } from "@lattice/model/internal/short-form";
+import { LatticeError, reason, toHex, type Reason } from "@lattice/model";
 import { Turns } from "../../../../turns.ts";
-import { isOwnPerson } from "../../members/role-steps.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
-import { isCovered } from "../../people/phrases.ts";
-import { missingTeams } from "../account-findings.ts";
-import { isAddedByRemovedDevice } from "../account-notes.ts";
-import type { OwnAccount } from "../own-account.ts";
-import { removeCopy } from "../leaving/leave-team.ts";
-import { listTeam } from "../team-listing.ts";
+import { accountHexIn, setAccountHex, setUnsavedPhrase } from "../account-settings.ts";
 import type { AccountTasks } from "../background/account-tasks.ts";
-import { noteFormerPhrase, sealPhrase, seniorPhrase, withFormerPhrases } from "./former-phrases.ts";
-import { actorsOf, mayMerge, mergePersons, twoMembers } from "./merge-persons.ts";
-import { MOVE_UNFINISHED, moveWarnings } from "./move-findings.ts";
-import { pendingMove, setPendingMove } from "./pending-move.ts";
-import { copyPrivateTables, fetchPrivateFiles, hasOnlyTables } from "./private-tables.ts";
+import type { OwnAccount } from "../own-account.ts";
+import { openFormerPhrase, sealFormerPhrase } from "./former-phrases.ts";
+import type { MoveOrRenewal, MoveRequest } from "./move-request.ts";
+import { pendingMove, setPendingMove, type PendingMove } from "./pending-move.ts";
+import { prepareMove } from "./prepare-move.ts";
+import { transferAccount } from "./transfer-account.ts";
 
-export interface MoveRequest {
-  /** That of the new account. It proves that this is the user's own, whose devices may get the old phrase. */
-  readonly phrase: string;
-  /** Default: the one that is still on this device. */
-  readonly oldPhrase?: string | undefined;
-  /** Goes on without the old phrase, and with private tables that may be incomplete. */
-  readonly force?: boolean | undefined;
-  readonly signal: AbortSignal;
-}
-
-/** With `isFresh`, this device has just drawn the phrase, because the old one is lost. */
-type Request = MoveRequest & { readonly isFresh?: boolean };
+type Stage =
+  /** The move is saved, but the node's settings still name the old account. */
+  | "begun"
+  /** The settings name the new account, which has not admitted this device yet. */
+  | "entering"
+  /** The device is in the new account, so the move can only be finished. */
+  | "entered";
 
 export class Move {
   readonly #tasks: AccountTasks;
@@ -48,165 +39,100 @@ export class Move {
     this.#own = tasks.parts.own;
   }
 
-  /** `enter` joins, recovers or founds the new account. Repeating a move finishes it. */
+  /** `enter` joins, recovers or creates the new account, and its result is passed on. Repeating a move finishes it. */
   run<Result>(
-    request: Request,
+    request: MoveOrRenewal,
     enter: () => Promise<Result>,
   ): Promise<{ result: Result; warnings: Reason[] }> {
-    return this.#turns.take("", async () => {
+    return this.#turns.take("move", async () => {
       const own = this.#own;
-      const account = toHex(own.genesisOf(request.phrase).hash);
-      const isDue = !own.isUnused && own.ports.inventory.setting("account") !== account;
-      const warnings = isDue ? await this.#prepare(request) : [];
+      const newAccountHex = toHex(own.genesisOf(request.phrase).hash);
+      // An unused account is simply replaced, and a repeated move has switched already.
+      const mustSwitch = !own.isUnused && accountHexIn(own.ports.inventory) !== newAccountHex;
+      const earlyWarnings = mustSwitch ? await prepareMove(this.#tasks, request) : [];
       try {
-        if (isDue) await own.inTurn(() => this.#begin(account, request));
+        if (mustSwitch) await own.inTurn(() => this.#begin(newAccountHex, request));
         const result = await enter();
-        return { result, warnings: [...warnings, ...(await this.#finish(request))] };
+        const lateWarnings = await this.#finish(request);
+        return { result, warnings: [...earlyWarnings, ...lateWarnings] };
       } finally {
+        // This does nothing after a move that has succeeded.
         await this.goBack();
       }
     });
   }
 
-  /** Returns to the old account, unless this device has entered the new one. */
-  async goBack(): Promise<void> {
-    const own = this.#own;
-    const { inventory, people } = own.ports;
-    const move = pendingMove(inventory);
-    if (move === undefined) return;
-    await own.inTurn(async () => {
-      const hasSwitched = inventory.setting("account") !== move.account;
-      if (hasSwitched && (own.root !== undefined || (own.entry && !own.entry.store))) return;
-      if (hasSwitched) await own.discard();
-      await people.usePhrase(move.phraseKey ? fromHex(move.phraseKey) : undefined);
-      await inventory.putSetting("account-phrase", move.unsavedPhrase);
-      await inventory.putSetting("account", move.account);
-      await setPendingMove(inventory, undefined);
-    });
-    this.#tasks.noteChange();
-  }
+  /** Saves the settings of the old account, and then replaces them with those of the new one. */
+  async #begin(newAccountHex: string, request: MoveOrRenewal): Promise<void> {
+    const { ports, unsavedPhrase } = this.#own;
+    const { inventory, people, random } = ports;
+    const { phrase, oldPhrase = unsavedPhrase, isRenewal } = request;
+    const newPhraseKey = keysOfPhrase(phrase).publicKey;
 
-  /** Fetches what the old account has, and refuses while the move would lose something. Returns warnings. */
-  async #prepare({ phrase, force, isFresh, signal, ...request }: Request): Promise<Reason[]> {
-    const own = this.#own;
-    const { custody, membership } = own.ports;
-    if (own.isMoving) throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
-    const account = own.open();
-    const oldPhrase = request.oldPhrase ?? own.unsavedPhrase;
-    if (oldPhrase !== undefined) own.assertPhrase(oldPhrase);
-    const [isSynced] = await Promise.all(
-      [account, ...own.teams()].map((root) => custody.catchUp(root, signal)),
-    );
-    await this.#tasks.writes.run();
-    await this.#tasks.fetches.runAfresh();
-    if (oldPhrase !== undefined)
-      await this.#tasks.parts.entry.enterAll({ phrase: oldPhrase, signal }, missingTeams(own));
-    const isAlone = account.system.allKeys().length === 2;
-    const isCurrent =
-      isSynced || isAlone || own.ending !== undefined || membership.keepersOf(account).length === 0;
-    if (!((await fetchPrivateFiles(own, account, signal)) && isCurrent) && force !== true) {
-      const text = reason`this device may lack teams, private rows or files of its present account: ${advice("retry", "try again")} when its keeper or its other devices are online, or ${advice("force", "force it")}`;
-      throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
-    }
-    const { publicKey } = keysOfPhrase(phrase);
-    if (
-      oldPhrase === undefined &&
-      !isFresh &&
-      !force &&
-      !own.teams().every((root) => isCovered(root, publicKey))
-    ) {
-      const text = reason`only the phrase of its present account can remove this device from its teams: ${advice("give-former-phrase", "give that phrase too")}, or ${advice("force", "force it")} if it is lost`;
-      throw new LatticeError("permission-denied", coded("old-phrase-needed", {}, text));
-    }
-    return missingTeams(own).map(({ listings }) => {
-      const team = listings[0]!.name;
-      return coded(
-        "team-missing",
-        { team },
-        `"${team}" is not on this device, so it stays in the old account until a device that has it moves too`,
-      );
-    });
-  }
-
-  async #begin(account: string, { phrase, oldPhrase, isFresh }: Request): Promise<void> {
-    const { ports, unsavedPhrase = "" } = this.#own;
-    const { inventory, people } = ports;
-    const phraseKey = toHex(people.newcomer.phraseKey ?? new Uint8Array(0));
-    const { publicKey } = keysOfPhrase(phrase);
-    const sealed = toHex(sealPhrase(oldPhrase ?? (unsavedPhrase || undefined), publicKey, ports.random));
     await setPendingMove(inventory, {
-      account: inventory.setting("account")!,
-      phraseKey,
+      accountHex: accountHexIn(inventory),
+      phraseKey: people.newcomer.phraseKey,
       unsavedPhrase,
-      sealed,
+      sealedPhrase: oldPhrase === undefined ? undefined : sealFormerPhrase(oldPhrase, newPhraseKey, random),
     });
-    await inventory.putSetting("account", account);
-    await inventory.putSetting("account-phrase", isFresh ? phrase : "");
-    await people.usePhrase(publicKey);
+    await setAccountHex(inventory, newAccountHex);
+    await setUnsavedPhrase(inventory, isRenewal ? phrase : undefined);
+    await people.usePhrase(newPhraseKey);
   }
 
-  async #finish({ phrase, signal }: Request): Promise<Reason[]> {
+  /** Transfers what the old account has, and ends the move. Returns warnings. */
+  async #finish({ phrase, signal }: MoveRequest): Promise<Reason[]> {
     const own = this.#own;
     const { inventory, people } = own.ports;
     const move = pendingMove(inventory);
-    const { former } = own;
+    const former = own.formerEntry?.store;
     if (move === undefined) return [];
-    own.active();
+    own.activeRootOrThrow();
     await people.usePhrase(keysOfPhrase(phrase).publicKey);
-    const entry = own.ports.catalog.byGenesis(fromHex(move.account) as Hash);
-    if (entry !== undefined && former === undefined)
-      throw new LatticeError("failed-precondition", reason`the old account is not open: ${entry.problem}`);
-    const formerPhrases = [
-      { phraseKey: fromHex(move.phraseKey)!, sealed: fromHex(move.sealed) ?? new Uint8Array(0) },
-    ];
-    const [, oldPhrase] = withFormerPhrases({ formerPhrases }, phrase);
-    const warnings = former ? await this.#takeOver(former, { phrase, oldPhrase, signal }) : [];
+
+    // The old account may be gone, because an earlier attempt has transferred and deleted it. One that is only closed has not been.
+    const { formerEntry } = own;
+    if (formerEntry !== undefined && former === undefined) {
+      const text = reason`the old account is not open: ${formerEntry.problem}`;
+      throw new LatticeError("failed-precondition", text);
+    }
+    const oldPhrase = oldPhraseOf(move, phrase);
+    const warnings = former ? await transferAccount(own, former, { phrase, oldPhrase, signal }) : [];
+
     await setPendingMove(inventory, undefined);
     this.#tasks.noteChange();
     await this.#tasks.settle(...own.teams());
     return warnings;
   }
 
-  async #takeOver(former: Store, { phrase, oldPhrase, signal }: MoveRequest): Promise<Reason[]> {
+  /** Returns to the old account, unless this device has entered the new one. The node also calls this when it starts. */
+  async goBack(): Promise<void> {
     const own = this.#own;
-    const notes = own.notesOf(former);
-    await Promise.all(own.otherRoots().map((root) => own.ports.custody.catchUp(root, signal)));
-    for (const words of oldPhrase === undefined ? [] : withFormerPhrases(notes, oldPhrase))
-      await noteFormerPhrase(own, keysOfPhrase(words).publicKey, words);
-    for (const { phraseKey } of [notes, ...notes.formerPhrases])
-      if (phraseKey) await noteFormerPhrase(own, phraseKey);
-    const warnings: Reason[] = [];
-    for (const listed of notes.teams.values()) {
-      const root = own.ports.catalog.byGenesis(listed.genesisHash)?.store;
-      if (root && own.isActive(root) && !listed.isGone && !isAddedByRemovedDevice(listed))
-        warnings.push(...(await this.#takeTeam(root, phrase)));
-    }
-    warnings.push(...(await copyPrivateTables(own, former, signal)), ...moveWarnings(own, former));
-    if (hasOnlyTables(own, former)) await removeCopy(own, former);
-    else
-      warnings.push(
-        `the old account has data that cannot be merged, so it stays on this device as the store ${shortForm(former.id)}`,
-      );
-    return warnings;
+    const { inventory, people } = own.ports;
+    const move = pendingMove(inventory);
+    if (move === undefined) return;
+    await own.inTurn(async () => {
+      const stage = stageOf(own, move);
+      if (stage === "entered") return;
+      if (stage === "entering") await own.discard();
+      await people.usePhrase(move.phraseKey);
+      await setUnsavedPhrase(inventory, move.unsavedPhrase);
+      await setAccountHex(inventory, move.accountHex);
+      await setPendingMove(inventory, undefined);
+    });
+    this.#tasks.noteChange();
   }
+}
 
-  async #takeTeam(root: Store, phrase: string): Promise<Reason[]> {
-    const own = this.#own;
-    const { ports } = own;
-    const warnings: Reason[] = [];
-    const [first] = actorsOf(root, phrase, ports);
-    if (first === undefined) await ports.people.cover(root);
-    else if (!isOwnPerson(root, first.key)) {
-      const second = actorsOf(root, seniorPhrase(own.notes, root, phrase), ports)[0]!;
-      const isPossible = mayMerge(root, { first, second });
-      warnings.push(
-        ...(isPossible
-          ? await mergePersons(root, { first, second }, ports)
-          : [twoMembers(root, root.author)]),
-      );
-      if (!isPossible) await ports.people.cover(root);
-    }
-    await listTeam(own, root, own.devices);
-    return warnings;
-  }
+function stageOf(own: OwnAccount, move: PendingMove): Stage {
+  if (accountHexIn(own.ports.inventory) === move.accountHex) return "begun";
+  // A copy that is not open may have admitted this device, so it must not be discarded.
+  const mayBeAdmitted = own.root !== undefined || own.whyClosed !== undefined;
+  return mayBeAdmitted ? "entered" : "entering";
+}
+
+/** Undefined if the move began without the old phrase. */
+function oldPhraseOf({ phraseKey, sealedPhrase }: PendingMove, newPhrase: string): string | undefined {
+  if (phraseKey === undefined || sealedPhrase === undefined) return undefined;
+  return openFormerPhrase({ phraseKey, sealed: sealedPhrase }, keysOfPhrase(newPhrase));
 }

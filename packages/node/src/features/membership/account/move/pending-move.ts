@@ -1,20 +1,51 @@
-/** What a node must remember while it moves to another account, so that it can finish or go back after a crash. */
+/**
+ * What a node saves while it moves from one account to another, so that it can finish the move or go back after a crash.
+ *
+ * The node's own settings name the new account during that time. This record has their earlier values.
+ */
+import { fromHex, toHex } from "@lattice/model";
 import type { Inventory } from "../../../../stores/inventory.ts";
 
+const SETTING = "account-move";
+
+/** All fields describe the old account. */
 export interface PendingMove {
-  /** The settings of the old account: its genesis hash and public phrase key in hex, and its phrase if that was on the device. */
-  readonly account: string;
-  readonly phraseKey: string;
-  readonly unsavedPhrase: string;
-  /** The old phrase, sealed to the new one, in hex. Empty if it is lost. */
-  readonly sealed: string;
+  /** Its genesis hash. */
+  readonly accountHex: string | undefined;
+  /** The public key of its recovery phrase. */
+  readonly phraseKey: Uint8Array | undefined;
+  /** Its phrase, if that was still on this device. */
+  readonly unsavedPhrase: string | undefined;
+  /** Its phrase, encrypted for the new one, so that the user need not type it again. Undefined if it is lost. */
+  readonly sealedPhrase: Uint8Array | undefined;
 }
 
+/** The JSON in the setting. Bytes are in hex, and an empty text is a missing value. */
+type StoredMove = Record<"account" | "phraseKey" | "unsavedPhrase" | "sealed", string>;
+
 export function pendingMove(inventory: Inventory): PendingMove | undefined {
-  const text = inventory.setting("account-move");
-  return text ? (JSON.parse(text) as PendingMove) : undefined;
+  const text = inventory.setting(SETTING);
+  return text ? decodeMove(JSON.parse(text) as StoredMove) : undefined;
 }
 
 export function setPendingMove(inventory: Inventory, move: PendingMove | undefined): Promise<void> {
-  return inventory.putSetting("account-move", move ? JSON.stringify(move) : "");
+  return inventory.putSetting(SETTING, move ? JSON.stringify(encodeMove(move)) : "");
+}
+
+function decodeMove({ account, phraseKey, unsavedPhrase, sealed }: StoredMove): PendingMove {
+  return {
+    accountHex: account || undefined,
+    phraseKey: phraseKey ? fromHex(phraseKey) : undefined,
+    unsavedPhrase: unsavedPhrase || undefined,
+    sealedPhrase: sealed ? fromHex(sealed) : undefined,
+  };
+}
+
+function encodeMove({ accountHex, phraseKey, unsavedPhrase, sealedPhrase }: PendingMove): StoredMove {
+  return {
+    account: accountHex ?? "",
+    phraseKey: phraseKey ? toHex(phraseKey) : "",
+    unsavedPhrase: unsavedPhrase ?? "",
+    sealed: sealedPhrase ? toHex(sealedPhrase) : "",
+  };
 }

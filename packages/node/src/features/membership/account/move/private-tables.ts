@@ -1,4 +1,9 @@
-/** Takes the private tables of an account along to another one. */
+/**
+ * Takes the private tables along when a device moves from one account to another (accounts.md).
+ *
+ * The private tables are the rows that an app keeps for one person, in a child store of the account. The two accounts have
+ * different keys, and the new one may have rows of its own. So the rows and their files are written again, and merged.
+ */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
 import { copyState } from "../../../history/copy/copy-content.ts";
@@ -6,7 +11,7 @@ import { fetchFiles, recodeFiles } from "../../../history/copy/copy-files.ts";
 import { dataChildName, hasNoData, ROWS_TYPE } from "../data-store.ts";
 import type { OwnAccount } from "../own-account.ts";
 
-/** Resolves with whether this device then has all their files. */
+/** Fetches the files that an account's private rows refer to. Resolves with whether this device then has all of them. */
 export async function fetchPrivateFiles(
   own: OwnAccount,
   account: Store,
@@ -14,35 +19,33 @@ export async function fetchPrivateFiles(
 ): Promise<boolean> {
   const tables = tablesOf(own, account);
   const files = tables && (await own.ports.files?.ifUsed(tables));
-  return files === undefined || (await fetchFiles(files, signal)).length === 0;
+  if (files === undefined) return true;
+  const unavailable = await fetchFiles(files, signal);
+  return unavailable.length === 0;
 }
 
-/** Repeating it writes nothing twice. Returns warnings. */
+/** Copies the rows of the account `former` into this node's present one. Repeating it writes nothing twice. Returns warnings. */
 export async function copyPrivateTables(
   own: OwnAccount,
   former: Store,
   signal: AbortSignal,
 ): Promise<Reason[]> {
-  const { files, custody, membership } = own.ports;
-  const tables = tablesOf(own, former);
-  if (tables === undefined || hasNoData(tables)) return [];
+  const { files } = own.ports;
+  const formerTables = tablesOf(own, former);
+  if (formerTables === undefined || hasNoData(formerTables)) return [];
   await own.privateStore(ROWS_TYPE);
-  // Rows that have not arrived would count as new. An account without a keeper may have lost its other devices for good.
-  if (
-    !(await custody.catchUp(own.open(), signal)) &&
-    own.devices.length > 1 &&
-    membership.keepersOf(own.open()).length > 0
-  ) {
-    const text = reason`the private tables of the new account have not synced: ${advice("retry", "try again")} when its keeper is online`;
-    throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
-  }
+  await syncNewAccount(own, signal);
+
+  // A sync can replace a store by switching it to another checkpoint, so both are looked up now.
   const from = tablesOf(own, former)!;
-  const to = tablesOf(own, own.open())!;
-  const warnings = [] as Reason[];
+  const to = tablesOf(own, own.rootOrThrow())!;
+  // A file gets other hashes in the new store, and `rewrite` puts those into the rows.
   const source = await files?.ifUsed(from);
-  const both = source && { source, target: await files!.of(to) };
-  const rewrite = both && (await recodeFiles(both, signal));
-  await both?.target.flush();
+  const fileStores = source && { source, target: await files!.of(to) };
+  const rewrite = fileStores && (await recodeFiles(fileStores, signal));
+  await fileStores?.target.flush();
+
+  const warnings: Reason[] = [];
   await copyState(from, to, {
     merges: true,
     readsAtOnce: true,
@@ -53,19 +56,31 @@ export async function copyPrivateTables(
   return warnings;
 }
 
-/** Whether a copy of the private tables takes all data that this device has in the account. */
+/** The merge adds the rows that the new account has never had, so this device must first have all that it has. */
+async function syncNewAccount(own: OwnAccount, signal: AbortSignal): Promise<void> {
+  const { custody, membership } = own.ports;
+  const isSynced = await custody.catchUp(own.rootOrThrow(), signal);
+  const hasOtherDevices = own.devices.length > 1;
+  if (isSynced || !hasOtherDevices) return;
+  // An account without a keeper may have lost its other devices permanently, so the move does not wait for them.
+  if (membership.keepersOf(own.rootOrThrow()).length === 0) return;
+  const text = reason`the private tables of the new account have not synced: ${advice("retry", "try again")} when its keeper is online`;
+  throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
+}
+
+/** Whether a copy of the private tables takes all data that this device has in an account, so that it can delete that. */
 export function hasOnlyTables(own: OwnAccount, account: Store): boolean {
   const { catalog } = own.ports;
   const tables = tablesOf(own, account);
-  const isTaken = (store: Store): boolean =>
-    (store === tables && store.state?.isComplete === true) || hasNoData(store);
+  // A state that is incomplete hides some writes from the copy.
+  const isCopied = (store: Store): boolean => store === tables && store.state?.isComplete === true;
   return catalog
     .subtree(catalog.entryOf(account)!)
-    .every(({ store }) => store !== undefined && isTaken(store));
+    .every(({ store }) => store !== undefined && (isCopied(store) || hasNoData(store)));
 }
 
 function tablesOf({ ports }: OwnAccount, account: Store): Store | undefined {
-  const isIt = ({ type, genesisHash }: Store): boolean =>
+  const isTables = ({ type, genesisHash }: Store): boolean =>
     type.type === ROWS_TYPE && account.system.child(genesisHash)?.alias === dataChildName(ROWS_TYPE);
-  return ports.catalog.below(account).find(isIt);
+  return ports.catalog.below(account).find(isTables);
 }

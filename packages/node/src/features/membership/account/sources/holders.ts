@@ -1,4 +1,9 @@
-/** Says which keepers and other devices could bring a root back after the loss of this device. */
+/**
+ * Says which keepers and other devices could bring an account or a team back after the loss of this device.
+ *
+ * The feature `custody` judges each such *holder* by its receipts, and gives it a *standing*. An account is stricter: a holder that
+ * has been silent for `HOLDER_SILENT_DAYS` may be gone, and no longer counts, whatever it has confirmed.
+ */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
 import { DAY_MS } from "@lattice/model/internal/time-units";
@@ -6,61 +11,74 @@ import { HOLDER_SILENT_DAYS } from "../../../../limits.ts";
 import { hasAllWrites, type Standing } from "../../../copies/custody/standing.ts";
 import type { OwnAccount } from "../own-account.ts";
 
+/** Whether a keeper has confirmed all writes and files. `isEligible` limits the keepers that count. */
 export async function isOnKeeper(
   own: OwnAccount,
   root: Store,
-  counts = (_keeper: PubKey): boolean => true,
+  isEligible = (_keeper: PubKey): boolean => true,
 ): Promise<boolean> {
-  const among = own.ports.membership.keepersOf(root).filter(counts);
-  return (await completeHolders(own, root, { among, fetchFiles: true })).length > 0;
+  const among = own.ports.membership.keepersOf(root).filter(isEligible);
+  const holders = await completeHolders(own, root, { among, fetchAllFiles: true });
+  return holders.length > 0;
 }
 
 /** The other devices of the account that have confirmed all writes and files. */
 export function devicesWithAll(own: OwnAccount, root: Store): Promise<PubKey[]> {
-  const fetchFiles = own.ports.membership.keepersOf(root).length === 0;
-  return completeHolders(own, root, { among: otherDevices(own), fetchFiles });
+  // By default, devices fetch all files only of a root that has no keeper.
+  const fetchAllFiles = own.ports.membership.keepersOf(root).length === 0;
+  return completeHolders(own, root, { among: otherDevices(own), fetchAllFiles });
 }
 
-/** Gives the other devices a moment to confirm the first writes of a new one, in the teams that only they can hold. */
+/**
+ * Gives the other devices a moment to confirm the first writes of a new one, in the teams without a keeper. Otherwise the new
+ * device would say that no other has the team which it has just fetched from one.
+ */
 export async function awaitReceipts(own: OwnAccount): Promise<void> {
   const { custody, membership } = own.ports;
   const unkept = own.teams().filter((root) => membership.keepersOf(root).length === 0);
   await Promise.all(unkept.map((root) => custody.refresh(root)));
 }
 
-/** Whether another device syncs the team. It may lack the latest writes, as any device does that is off for a night. */
+/** Whether another device of the person syncs the team. It may lack the latest writes, as any device does that is off for a night. */
 export function hasSecondDevice(own: OwnAccount, root: Store): boolean {
   const { receipts, lastSeen } = own.ports;
   const hasDeletedCopy = (key: PubKey): boolean =>
     receipts.of(root, key) !== undefined && receipts.isAbsent(root, key);
+  const wasEverHeard = (key: PubKey): boolean => lastSeen.heardMs(key) > 0;
   return otherDevices(own).some(
     (key) =>
-      root.system.isMember(key) &&
-      lastSeen.heardMs(key) > 0 &&
-      !isSilent(own, root, key) &&
-      !hasDeletedCopy(key),
+      root.system.isMember(key) && wasEverHeard(key) && !isSilent(own, root, key) && !hasDeletedCopy(key),
   );
 }
 
-/** A warning if the root has keepers, and none of them counts any more. */
+/** Returns a warning if the root has keepers, and all of them have been silent for too long. */
 export function silentKeepers(own: OwnAccount, root: Store, remedy: Reason): Reason[] {
   const { membership, holdings } = own.ports;
   const keepers = membership.keepersOf(root);
-  const hasGone = (key: PubKey): boolean => holdings.activeMs(root, key) > 0 && isSilent(own, root, key);
+  // A keeper that has never given a sign has no silence that this node could measure.
+  const wasEverActive = (key: PubKey): boolean => holdings.activeMs(root, key) > 0;
+  const hasGone = (key: PubKey): boolean => wasEverActive(key) && isSilent(own, root, key);
   if (keepers.length === 0 || !keepers.every(hasGone)) return [];
   const text = reason`no keeper has answered for ${HOLDER_SILENT_DAYS} days or more: ${advice("retry", "try again")} when one is reachable, or ${remedy}`;
   return [coded("keeper-unreachable", {}, text)];
 }
 
+/** The present devices of the account, except this one. */
 export function otherDevices({ devices, ports }: OwnAccount): PubKey[] {
   return devices.filter((key) => !equalBytes(key, ports.self));
 }
 
-/** `fetchFiles` says that they do so by themselves, so it is worth asking them. */
+interface Candidates {
+  readonly among: readonly PubKey[];
+  /** Whether they fetch all files by themselves, so that it is worth asking them which they have. */
+  readonly fetchAllFiles: boolean;
+}
+
+/** The candidates that have confirmed all writes and files of a root and its children, and have not fallen silent. */
 async function completeHolders(
   own: OwnAccount,
   root: Store,
-  { among, fetchFiles }: { readonly among: readonly PubKey[]; readonly fetchFiles: boolean },
+  { among, fetchAllFiles }: Candidates,
 ): Promise<PubKey[]> {
   const { custody, repairs } = own.ports;
   if (among.length === 0) return [];
@@ -69,10 +87,13 @@ async function completeHolders(
   const standings = async (): Promise<Standing[]> =>
     root.isOpen ? (await custody.report(root)).standings.filter(counts) : [];
   const isComplete = ({ verdict }: Standing): boolean => verdict === "complete";
+  const mayLackOnlyFiles = (standing: Standing): boolean => standing.isOnline && hasAllWrites(standing);
+
+  // A store is closed while it switches to another checkpoint, and the report would then be incomplete.
   await repairs.whenAllSwitched();
   let known = await standings();
-  // Nobody says unasked which files it holds.
-  if (fetchFiles && !known.some(isComplete) && known.some((each) => each.isOnline && hasAllWrites(each)))
+  // A holder confirms writes by itself, but says which files it has only when it is asked.
+  if (fetchAllFiles && !known.some(isComplete) && known.some(mayLackOnlyFiles))
     known = await custody.refresh(root).then(standings);
   return known.filter(isComplete).map(({ key }) => key);
 }

@@ -1,4 +1,9 @@
-/** Finds the keepers and devices from which a device can get its account and its teams. */
+/**
+ * Finds the keepers and devices from which a device can get its account and its teams.
+ *
+ * A join asks the peers that a link names. A recovery has no link to the account, and the account's links to its teams may be old.
+ * So the callers build a link from these *sources*.
+ */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, equalBytes, LatticeError, reason, reasonOf } from "@lattice/model";
 import { decodeInviteToken, decodeStoreLink, type StoreLink } from "@lattice/systemstore";
@@ -8,20 +13,24 @@ import { isAccountLink, ticketOfLink } from "../../joining/account-link.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { otherDevices } from "./holders.ts";
 
+/** Peers with their addresses, in the order of preference. */
 type Sources = StoreLink["members"];
 
 interface Choice {
-  /** See `RecoveryRequest`. */
+  /** What the user has typed: the address or token of a keeper, or the address or link of another device. */
   readonly keeper?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 const ITS_STATUS = advice("show-its-node", "its status");
 
-/** A link names only the members at the time of its listing, which may all be gone. So the account's keepers and other devices follow them. */
+/**
+ * Returns the members in a team's link, and then the account's keepers and other devices. The link names only the members at the
+ * time when the account listed the team, and those may all be gone.
+ */
 export function sourcesOfTeam(own: OwnAccount, { members }: StoreLink): Sources {
   const { book } = own.ports.reach;
-  // The account may have reached a member at an address that the link lacks.
+  // This node may know a member, such as a keeper of its account, at an address that the link lacks.
   const listed = members.map((each) => ({
     ...each,
     addresses: [
@@ -33,28 +42,34 @@ export function sourcesOfTeam(own: OwnAccount, { members }: StoreLink): Sources 
   return [...listed, ...[...keepers, ...knownDevices(own)].filter(({ peer }) => !isListed(peer))];
 }
 
-/** Throws `invalid-argument` if the user has named nobody, and this node has no copy of the account. */
+/**
+ * Returns the peer that the user has named, or else those that this node's `copy` of the account knows. Throws `invalid-argument` if
+ * there is neither.
+ */
 export async function sourcesOfAccount(
   own: OwnAccount,
   copy: Store | undefined,
   { keeper: text, signal }: Choice,
 ): Promise<Sources> {
-  if (text !== undefined)
-    return (
-      sourcesInLink(text) ?? [
-        sourceOf(await findKeeper({ address: text, signal }, own.ports).catch(hintAtPort)),
-      ]
-    );
-  if (copy !== undefined)
-    return [
-      ...own.encryption.keepers.listOf(copy).present.map(sourceOf),
-      ...(copy === own.root ? knownDevices(own) : []),
-    ];
+  if (text !== undefined) {
+    const inLink = sourcesInLink(text);
+    if (inLink !== undefined) return inLink;
+    // A device is looked up by its address in the same way as a keeper.
+    const found = await findKeeper({ address: text, signal }, own.ports).catch(hintAtPort);
+    return [sourceOf(found)];
+  }
+
+  if (copy !== undefined) {
+    const keepers = own.encryption.keepers.listOf(copy).present.map(sourceOf);
+    // A copy that is not this node's account yet, such as an imported one, is not the one whose devices `own` knows.
+    return copy === own.root ? [...keepers, ...knownDevices(own)] : keepers;
+  }
+
   const said = reason`give the address of a keeper that one of your teams is on, or of another device of yours, as ${ITS_STATUS} shows it; with neither, ${advice("restore-account", "restore a backup")}`;
   throw new LatticeError("invalid-argument", coded("keeper-needed", {}, said));
 }
 
-/** Those that were heard last come first. */
+/** The account's other devices that have a known address. Those that were heard last come first. */
 function knownDevices(own: OwnAccount): Sources {
   const { reach, lastSeen } = own.ports;
   return otherDevices(own)
@@ -63,7 +78,7 @@ function knownDevices(own: OwnAccount): Sources {
     .filter(({ addresses }) => addresses.length > 0);
 }
 
-/** A link only says where its maker is, so it may be used or expired. */
+/** Undefined if the text is not a link. Only its addresses matter here, so an account's link may be used or expired. */
 function sourcesInLink(text: string): Sources | undefined {
   if (!isAccountLink(text)) return decodeStoreLink(text)?.members;
   const { inviter, addresses, helpers = [] } = decodeInviteToken(ticketOfLink(text));
@@ -74,6 +89,7 @@ function sourceOf({ identity, addresses }: NamedKeeper): Sources[number] {
   return { peer: identity, addresses, isKeeper: true };
 }
 
+/** An address without a port gets the default port of keepers, which does not fit a device. */
 function hintAtPort(cause: unknown): never {
   if (codeIn(reasonOf(cause))?.code !== "keeper-unreachable") throw cause;
   const text = reason`${reasonOf(cause)}; for a device of yours, give an address with its port, as ${ITS_STATUS} shows it`;

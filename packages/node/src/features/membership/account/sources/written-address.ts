@@ -1,21 +1,30 @@
+/**
+ * Chooses the address of a keeper that the status of an account shows. A recovery needs one beside the phrase, so users copy it by
+ * hand. It should therefore be short, and work from as many places as possible.
+ */
 import { parseBrowserEndpoint, parseEndpoint, scopeOf, SCOPES } from "@lattice/net";
 import { KEEPER_PORT } from "../../../../limits.ts";
 import { addressOf } from "../../../secrecy/keepers/ask-keeper.ts";
 import type { NamedKeeper } from "../../../../stores/keeper-list.ts";
 
-/** The address of a keeper that reaches farthest, in a form that a user can copy by hand and give to a recovery. */
+/** Prefers a public address to a private one, and that to one of this machine. If none has a short form, returns the keeper's long one. */
 export function writtenAddress(keeper: NamedKeeper): string {
+  // `SCOPES` goes from far to near.
   const nearness = (address: string): number => SCOPES.indexOf(scopeOf(address));
   const [best] = keeper.addresses
     .toSorted((a, b) => nearness(a) - nearness(b))
-    .flatMap((each) => shortForm(each) ?? []);
+    .flatMap((each) => shortAddress(each) ?? []);
   return best ?? addressOf(keeper);
 }
 
-function shortForm(address: string): string | undefined {
+/** Returns `host`, `host:port`, or the unchanged address of a WebSocket. Undefined for any other kind of address. */
+function shortAddress(address: string): string | undefined {
   const endpoint = parseEndpoint(address);
   if (endpoint === undefined)
     return parseBrowserEndpoint(address)?.carrier === "websocket" ? address : undefined;
+
   const { host, port } = endpoint;
-  return port === KEEPER_PORT ? host : `${host.includes(":") ? `[${host}]` : host}:${port}`;
+  if (port === KEEPER_PORT) return host;
+  const isIpv6 = host.includes(":");
+  return isIpv6 ? `[${host}]:${port}` : `${host}:${port}`;
 }

@@ -1,0 +1,25 @@
+/**
+ * The settings in which a node remembers its account across restarts: which root store that is, and the recovery phrase
+ * until the user has saved it elsewhere. A setting is stored as an empty text if it has no value.
+ */
+import type { Inventory } from "../../../stores/inventory.ts";
+
+const ACCOUNT = "account";
+const UNSAVED_PHRASE = "account-phrase";
+
+/** The genesis hash of the account's root, in hex. It is set before the node has that store. */
+export function accountHexIn(inventory: Inventory): string | undefined {
+  return inventory.setting(ACCOUNT) || undefined;
+}
+
+export function setAccountHex(inventory: Inventory, hex: string | undefined): Promise<void> {
+  return inventory.putSetting(ACCOUNT, hex ?? "");
+}
+
+export function unsavedPhraseIn(inventory: Inventory): string | undefined {
+  return inventory.setting(UNSAVED_PHRASE) || undefined;
+}
+
+export function setUnsavedPhrase(inventory: Inventory, phrase: string | undefined): Promise<void> {
+  return inventory.putSetting(UNSAVED_PHRASE, phrase ?? "");
+}

@@ -1,0 +1,44 @@
+/** What leaving a team and deleting an account have in common: the user's choices, and the checks that refuse them. */
+import type { Store } from "@lattice/kernel";
+import { advice, coded, LatticeError, reason, reasonOf } from "@lattice/model";
+import { teamName } from "../../../../stores/store-name.ts";
+import type { OwnAccount } from "../own-account.ts";
+
+export interface LeaveRequest {
+  /** The recovery phrase. Only its key outranks all devices of the person, and so can take them out of a team. */
+  readonly phrase?: string | undefined;
+  /** Goes ahead even if only another device of the person may hold something, or if a team is unreachable. */
+  readonly force?: boolean | undefined;
+  /** The phrase is lost, so this device removes only the keys that it outranks. */
+  readonly withoutPhrase?: boolean | undefined;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Returns the account's phrase: the given one, or else the one that is still on this device. Without either, it throws an error
+ * that names the `action`, unless the user says that the phrase is lost.
+ */
+export function phraseFor(own: OwnAccount, request: LeaveRequest, action: string): string | undefined {
+  const phrase = request.phrase ?? own.unsavedPhrase;
+  if (phrase !== undefined) {
+    own.assertPhrase(phrase);
+    return phrase;
+  }
+  if (request.withoutPhrase === true) return undefined;
+  const text = reason`${action} needs the recovery phrase: ${advice("give-phrase", "give the phrase")}, or ${advice("without-phrase", "go on without it")} if it is lost`;
+  throw new LatticeError("permission-denied", coded("phrase-needed", {}, text));
+}
+
+/** A team must keep an owner, so the only one cannot leave. */
+export function assertNotOnlyOwner(root: Store): void {
+  if (!root.roster.isLastOwner(root.author, { isPerson: true })) return;
+  const team = teamName(root);
+  const text = reason`you are the only owner of "${team}": ${advice("name-owner", "make another member an owner")}, or ${advice("destroy", "destroy it")}`;
+  throw new LatticeError("failed-precondition", coded("only-owner", { team }, text));
+}
+
+export function teamUnreachable(team: string, cause?: LatticeError): LatticeError {
+  const why = cause === undefined ? "" : reason` (${reasonOf(cause)})`;
+  const text = reason`cannot reach a keeper or a member of "${team}"${why}: ${advice("retry", "try again")} when one is online, or ${advice("force", "force it")}`;
+  return new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
+}

@@ -1,0 +1,75 @@
+/**
+ * The first step of a device's move to another account, while it is still in the old one (accounts.md).
+ *
+ * A move takes along only what is on this device, and then deletes its copy of the old account. So this step fetches the teams
+ * and private files, and refuses a move that would lose something. The user can override that with `force`.
+ */
+import type { Store } from "@lattice/kernel";
+import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
+import { keysOfPhrase } from "../../people/phrase/phrase.ts";
+import { isCovered } from "../../people/phrases.ts";
+import type { AccountTasks } from "../background/account-tasks.ts";
+import type { OwnAccount } from "../own-account.ts";
+import { missingTeams } from "../teams/team-copies.ts";
+import { MOVE_UNFINISHED } from "./move-findings.ts";
+import type { MoveOrRenewal } from "./move-request.ts";
+import { fetchPrivateFiles } from "./private-tables.ts";
+
+/** An account begins with two keys: the recovery key of its phrase, and its first device. */
+const FOUNDING_KEY_COUNT = 2;
+
+/** Returns a warning for each team that stays behind. */
+export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): Promise<Reason[]> {
+  const { own, joiner } = tasks.parts;
+  const { phrase, force, isRenewal, signal } = request;
+  if (own.isMoving) throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
+  const account = own.rootOrThrow();
+  const oldPhrase = request.oldPhrase ?? own.unsavedPhrase;
+  if (oldPhrase !== undefined) own.assertPhrase(oldPhrase);
+
+  const [isAccountSynced] = await Promise.all(
+    [account, ...own.teams()].map((root) => own.ports.custody.catchUp(root, signal)),
+  );
+  await tasks.writes.run();
+  await tasks.fetches.runAfresh();
+  if (oldPhrase !== undefined) await joiner.enterAll({ phrase: oldPhrase, signal }, missingTeams(own));
+
+  const isCurrent = isAccountSynced || needsNoSync(own, account);
+  const hasAllFiles = await fetchPrivateFiles(own, account, signal);
+  if (!(isCurrent && hasAllFiles) && force !== true) throw mayLackData();
+
+  const isOldPhraseLost = isRenewal || force;
+  if (oldPhrase === undefined && !isOldPhraseLost) assertInAllTeams(own, phrase);
+  return missingTeams(own).map(({ name }) => teamStaysBehind(name));
+}
+
+/**
+ * An account that has only ever had this device has no news. One that has ended gets none, and one without a keeper may have
+ * lost its other devices permanently.
+ */
+function needsNoSync(own: OwnAccount, account: Store): boolean {
+  const hasHadOnlyThisDevice = account.system.allKeys().length === FOUNDING_KEY_COUNT;
+  const hasKeeper = own.ports.membership.keepersOf(account).length > 0;
+  return hasHadOnlyThisDevice || own.whyEnded !== undefined || !hasKeeper;
+}
+
+/**
+ * A phrase that this device adds to a team ranks below it, and could not remove it after a theft. So the move needs the old phrase,
+ * unless the new one is in all teams already.
+ */
+function assertInAllTeams(own: OwnAccount, newPhrase: string): void {
+  const { publicKey } = keysOfPhrase(newPhrase);
+  if (own.teams().every((root) => isCovered(root, publicKey))) return;
+  const text = reason`only the phrase of its present account can remove this device from its teams: ${advice("give-former-phrase", "give that phrase too")}, or ${advice("force", "force it")} if it is lost`;
+  throw new LatticeError("permission-denied", coded("old-phrase-needed", {}, text));
+}
+
+function mayLackData(): LatticeError {
+  const text = reason`this device may lack teams, private rows or files of its present account: ${advice("retry", "try again")} when its keeper or its other devices are online, or ${advice("force", "force it")}`;
+  return new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
+}
+
+function teamStaysBehind(team: string): Reason {
+  const text = `"${team}" is not on this device, so it stays in the old account until a device that has it moves too`;
+  return coded("team-missing", { team }, text);
+}

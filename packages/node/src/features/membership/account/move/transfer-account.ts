@@ -1,0 +1,85 @@
+/**
+ * The last step of a device's move, when it is a member of both the former account and the new one (accounts.md).
+ *
+ * It gives the new account the former one's phrases, teams and private tables, and then deletes this device's copy of the former
+ * account. Each part can be repeated, so a second attempt finishes what a crash has interrupted.
+ */
+import type { Store } from "@lattice/kernel";
+import type { Reason } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
+import { isOwnPerson } from "../../members/role-steps.ts";
+import type { Actor } from "../../people/actor.ts";
+import { keysOfPhrase } from "../../people/phrase/phrase.ts";
+import { isAddedByRemovedDevice, type Notes } from "../account-notes.ts";
+import type { OwnAccount } from "../own-account.ts";
+import { listTeam } from "../teams/team-listing.ts";
+import { noteFormerPhrase, seniorPhrase, withFormerPhrases } from "./former-phrases.ts";
+import { actorsOf, mayMerge, mergePersons, twoMembers } from "./merge-persons.ts";
+import { moveWarnings } from "./move-findings.ts";
+import type { MoveRequest } from "./move-request.ts";
+import { copyPrivateTables, hasOnlyTables } from "./private-tables.ts";
+
+/** Returns warnings. */
+export async function transferAccount(
+  own: OwnAccount,
+  former: Store,
+  { phrase, oldPhrase, signal }: MoveRequest,
+): Promise<Reason[]> {
+  const formerNotes = own.notesOf(former);
+  await Promise.all(own.otherRoots().map((root) => own.ports.custody.catchUp(root, signal)));
+  await transferPhrases(own, formerNotes, oldPhrase);
+
+  const warnings: Reason[] = [];
+  for (const listed of formerNotes.teams.values()) {
+    // A team that only a removed device has added may be a thief's.
+    if (listed.isGone || isAddedByRemovedDevice(listed)) continue;
+    const root = own.storeOf(listed.genesisHash);
+    if (root && own.isActive(root)) warnings.push(...(await transferTeam(own, root, phrase)));
+  }
+
+  warnings.push(...(await copyPrivateTables(own, former, signal)));
+  warnings.push(...moveWarnings(own, former));
+
+  if (hasOnlyTables(own, former)) await own.removeCopy(former);
+  else
+    warnings.push(
+      `the old account has data that cannot be merged, so it stays on this device as the store ${shortForm(former.id)}`,
+    );
+  return warnings;
+}
+
+/** Notes the phrase of the former account in the new one, and those of all accounts before it. */
+async function transferPhrases(own: OwnAccount, formerNotes: Notes, oldPhrase?: string): Promise<void> {
+  const knownPhrases = oldPhrase === undefined ? [] : withFormerPhrases(formerNotes, oldPhrase);
+  for (const words of knownPhrases) await noteFormerPhrase(own, keysOfPhrase(words).publicKey, words);
+
+  // A phrase whose words are lost is noted by its key alone. Those that are noted already are skipped.
+  const phraseKeys = [formerNotes.phraseKey, ...formerNotes.formerPhrases.map((each) => each.phraseKey)];
+  for (const phraseKey of phraseKeys) if (phraseKey) await noteFormerPhrase(own, phraseKey);
+}
+
+/** Gives this device's person in a team the new phrase, and lists the team in the new account. Returns warnings. */
+async function transferTeam(own: OwnAccount, root: Store, newPhrase: string): Promise<Reason[]> {
+  let warnings: Reason[] = [];
+  const [target] = actorsOf(root, newPhrase, own.ports);
+  if (target === undefined) await own.ports.people.cover(root);
+  else if (!isOwnPerson(root, target.key)) warnings = await joinPerson(own, root, { target, newPhrase });
+  await listTeam(own, root, own.devices);
+  return warnings;
+}
+
+/** The user is in the team twice, once from each account. This makes the two persons one if it can. Returns warnings. */
+async function joinPerson(
+  own: OwnAccount,
+  root: Store,
+  { target, newPhrase }: { readonly target: Actor; readonly newPhrase: string },
+): Promise<Reason[]> {
+  const { ports } = own;
+  // Without the words of an old phrase, this is a key of the new one again, which `mayMerge` refuses.
+  const source = actorsOf(root, seniorPhrase(own.notes, root, newPhrase), ports)[0]!;
+  if (mayMerge(root, { source, target })) return await mergePersons(root, { source, target }, ports);
+
+  const warning = twoMembers(root, root.author);
+  await ports.people.cover(root);
+  return [warning];
+}

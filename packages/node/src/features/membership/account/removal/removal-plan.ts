@@ -1,0 +1,47 @@
+/** The types of a device's removal from an account and all its teams: the request, the plan that follows from it, and the result. */
+import type { Store } from "@lattice/kernel";
+import type { PubKey, Reason } from "@lattice/model";
+import type { RoleOutcome, RoleRequest } from "../../members/role-steps.ts";
+import type { TeamFailure } from "../teams/team-joiner.ts";
+
+export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evictsAdmitted"> {
+  readonly device: PubKey;
+  /** Also cuts the device's writes from this time on. Default: the time of its earlier removal from the account, or now. */
+  readonly sinceMs?: number | undefined;
+  /** Devices that stay, although the removed one has added them. */
+  readonly keep?: readonly PubKey[] | undefined;
+  /** The account's recovery phrase, which is needed to remove a device that is older than this one. */
+  readonly phrase?: string | undefined;
+  /** Goes ahead even if only that device may hold something, or if other people lose their role. */
+  readonly force?: boolean | undefined;
+  readonly isDryRun?: boolean | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** What the removal from the account has decided, and each team then follows. Its `keep` has all devices that the account keeps. */
+export interface RemovalPlan extends RemovalRequest {
+  /** The devices that go: `device`, and then those that it has added. */
+  readonly devices: readonly PubKey[];
+  /** Returns the name that a device had before the removal, whose cut can take a name away. */
+  readonly nameOf: (device: PubKey) => string;
+  readonly warnings: readonly Reason[];
+}
+
+export interface Removal {
+  /** The names of the devices that the account loses, or has lost before. */
+  readonly devices: readonly string[];
+  readonly teams: readonly TeamRemoval[];
+  /** These teams may still have the device. */
+  readonly failures: readonly TeamFailure[];
+  readonly warnings: readonly Reason[];
+}
+
+/** The removal of one device from one team. */
+export interface TeamRemoval {
+  readonly team: string;
+  readonly root: Store;
+  readonly device: PubKey;
+  /** The name of the device, and then the names of those that go with it. */
+  readonly names: readonly string[];
+  readonly outcome: RoleOutcome;
+}

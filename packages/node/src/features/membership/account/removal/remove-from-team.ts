@@ -1,0 +1,119 @@
+/**
+ * Repeats in one team the removal of a device that its account has decided (accounts.md).
+ *
+ * The device may be stolen, so the plan also names the devices that it has added, and may cut its writes since the theft. What
+ * the team's log shows as done is skipped, so the removal can be repeated.
+ */
+import type { Store } from "@lattice/kernel";
+import {
+  advice,
+  assert,
+  bytesKey,
+  coded,
+  equalBytes,
+  LatticeError,
+  reason,
+  say,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
+import { teamName } from "../../../../stores/store-name.ts";
+import { isCovered, recoveryKeysFor } from "../../people/phrases.ts";
+import type { OwnAccount } from "../own-account.ts";
+import { hasAnyGrant, hasBelongedToOwnPerson, isCutSince, wasRemoved } from "./device-history.ts";
+import type { RemovalPlan, TeamRemoval } from "./removal-plan.ts";
+import { revokeDevice } from "./revoke-device.ts";
+
+/** Returns one result for each device that needed a revocation of its own. */
+export async function removeFromTeam(
+  own: OwnAccount,
+  root: Store,
+  plan: RemovalPlan,
+): Promise<TeamRemoval[]> {
+  assert(plan.devices[0] === plan.device, "a device is removed before those that it has added");
+  const { phraseKey } = own.notes;
+  if (!mayActIn(own, root)) return [];
+  const isSynced = await own.encryption.keepers.tell(root);
+  if (!isSynced) assertKnowsDevice(own, root, plan.device);
+
+  const wasCovered = phraseKey !== undefined && isCovered(root, phraseKey);
+  const ownRecoveryKeys = wasCovered ? recoveryKeysFor(root, phraseKey) : [];
+  const removals: TeamRemoval[] = [];
+  for (const device of plan.devices) {
+    // A dry run changes no log, so only the earlier results show which devices have gone along with another.
+    const hasGoneAlong = removals.some(({ outcome }) =>
+      outcome.devices.some((key) => equalBytes(key, device)),
+    );
+    if (hasGoneAlong || !isRevocationDue(own, root, { device, plan })) continue;
+    removals.push(await removeOne(own, root, { device, plan, ownRecoveryKeys }));
+  }
+
+  if (plan.isDryRun !== true && plan.sinceMs !== undefined) await undoCheckpoints(own, root, plan.signal);
+  // The device may have added the account's phrase to the team, and the phrase has then gone with it.
+  if (wasCovered && !isCovered(root, phraseKey)) await own.ports.people.cover(root);
+  return removals;
+}
+
+/** A device that is out of a team can still act there with the phrase, as after a thief has removed it. Without one, the person has left. */
+function mayActIn({ ports }: OwnAccount, root: Store): boolean {
+  const { system, author } = root;
+  if (system.admissionOf(author) === undefined) return false;
+  return !ports.departures.isOutside(root) || system.recoveryKeyOf(author) !== undefined;
+}
+
+/** A copy that has not synced cannot show that the team has never had the device. */
+function assertKnowsDevice(own: OwnAccount, root: Store, device: PubKey): void {
+  if (!own.isActive(root) || root.system.admissionOf(device) !== undefined) return;
+  const text = reason`a keeper is unreachable, and may know of the device's admission: ${advice("retry", "try again")} later`;
+  throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
+}
+
+interface Target {
+  /** One of the plan's devices. */
+  readonly device: PubKey;
+  readonly plan: RemovalPlan;
+}
+
+function isRevocationDue(own: OwnAccount, root: Store, { device, plan }: Target): boolean {
+  // A thief can write a teammate's key into the account, but cannot make it a device of this person in the team. Only the
+  // device that the user has named may be in another person here, because a thief can move the stolen key itself.
+  const isOwn =
+    hasBelongedToOwnPerson(root, device) ||
+    (device === plan.device && hasBelongedToOwnPerson(own.rootOrThrow(), device));
+  if (!isOwn || !hasAnyGrant(root, device)) return false;
+  // A device that has only signed out still needs its removal, which takes along those that it has linked.
+  return !wasRemoved(root, device) || !isCutSince(root, device, plan.sinceMs);
+}
+
+async function removeOne(
+  own: OwnAccount,
+  root: Store,
+  { device, plan, ownRecoveryKeys }: Target & { readonly ownRecoveryKeys: readonly PubKey[] },
+): Promise<TeamRemoval> {
+  const { system } = root;
+  // The names are read first, because the cut can take a name away.
+  const nameByKey = new Map(system.memberKeys().map((key) => [bytesKey(key), system.deviceName(key)]));
+  const revoked = await revokeDevice(own, root, { ...plan, device });
+
+  // The account's phrase is added again if it goes with the device, so a warning that it goes would be wrong.
+  const isAboutOwnPhrase = (warning: Reason): boolean =>
+    ownRecoveryKeys.some((key) => say(warning).includes(`phrase ${shortForm(key)}`));
+  const outcome = { ...revoked, warnings: revoked.warnings?.filter((each) => !isAboutOwnPhrase(each)) ?? [] };
+  const otherNames = outcome.devices
+    .filter((key) => !equalBytes(key, device))
+    .map((key) => nameByKey.get(bytesKey(key)) || plan.nameOf(key));
+  return { team: teamName(root), root, device, names: [plan.nameOf(device), ...otherNames], outcome };
+}
+
+/**
+ * Undoes the checkpoints that the removal has cut, with which a thief may have erased data. While a thief's destruction of the
+ * team counts, no child store is fetched. So those checkpoints may show only now, and the children are fetched first.
+ */
+async function undoCheckpoints({ ports }: OwnAccount, root: Store, signal: AbortSignal): Promise<void> {
+  if (!root.roster.can(root.author, "admin")) return;
+  await ports.adoption.adoptChildren(root);
+  await ports.custody.catchUp(root, signal);
+  const prunedChildren = ports.catalog.below(root).filter(({ history }) => history.windowMs !== undefined);
+  for (const child of prunedChildren) await ports.pruning.undo(child, signal);
+}

@@ -1,0 +1,54 @@
+/**
+ * Revokes a device of this node's person in one root, which is the account or one of its teams.
+ *
+ * A key can revoke only the younger keys of its person, and the order differs from root to root. So each root decides by itself
+ * whether this device signs, or the recovery key of the phrase.
+ */
+import type { Store } from "@lattice/kernel";
+import { equalBytes } from "@lattice/model";
+import { RoleChanges } from "../../members/role-changes.ts";
+import type { RoleOutcome } from "../../members/role-steps.ts";
+import { usableRecoveryKeys } from "../move/former-phrases.ts";
+import type { OwnAccount } from "../own-account.ts";
+import { needsPhrase } from "../phrase-errors.ts";
+import { strangersIn } from "./device-history.ts";
+import type { RemovalRequest } from "./removal-plan.ts";
+
+/** The devices that the revoked one has added go with it, except those in `request.keep`. */
+export async function revokeDevice(
+  own: OwnAccount,
+  root: Store,
+  request: RemovalRequest,
+): Promise<RoleOutcome> {
+  const { device, sinceMs, keep = [], isDryRun = false, force = false, signal } = request;
+  const phrase = phraseToSignWith(own, root, request);
+
+  // No other person belongs in an account. So the people that the device has admitted there go, without a question to the user.
+  const isAccount = root === own.root;
+  const evictsStrangers = isAccount && !isDryRun && strangersIn(root).length > 0;
+  return await new RoleChanges(own.ports).remove(root, {
+    member: device,
+    device: { keep },
+    sinceMs,
+    phrase,
+    isDryRun,
+    force,
+    signal,
+    keepsAdmitted: !isAccount && request.keepsAdmitted,
+    evictsAdmitted: evictsStrangers || request.evictsAdmitted,
+  });
+}
+
+/** Undefined if this device signs by itself. Throws if only the phrase can remove the device, and the user has not given it. */
+function phraseToSignWith(
+  own: OwnAccount,
+  root: Store,
+  { device, phrase }: RemovalRequest,
+): string | undefined {
+  const { roster, author } = root;
+  const mayPhraseRevoke = usableRecoveryKeys(own.notes, root).some((key) => roster.mayRevoke(key, device));
+  if (!mayPhraseRevoke) return undefined;
+  if (phrase !== undefined) return phrase;
+  if (equalBytes(device, author) || roster.mayRevoke(author, device)) return undefined;
+  throw needsPhrase(`${own.nameOf(device)} is older than this device`);
+}

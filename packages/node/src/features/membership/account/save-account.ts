@@ -1,0 +1,114 @@
+/**
+ * Saves an account at its user's request: adds all root stores of this node to it, so that one phrase brings them back (accounts.md).
+ *
+ * This serves a node with stores from before it had an account, which it then finds or creates. It also repairs an account: it
+ * finishes a move that a crash has interrupted, and lists again the teams that only a removed device has added.
+ */
+import type { Store } from "@lattice/kernel";
+import { coded, equalBytes, type Reason } from "@lattice/model";
+import { teamName } from "../../../stores/store-name.ts";
+import { addressOf, type KeeperChoice } from "../../secrecy/keepers/ask-keeper.ts";
+import { keysOfPhrase } from "../people/phrase/phrase.ts";
+import { isCovered } from "../people/phrases.ts";
+import { isAddedByRemovedDevice } from "./account-notes.ts";
+import type { AccountTasks } from "./background/account-tasks.ts";
+import { ensureAccount, prepareForNewTeam, rootsWithPhrase } from "./ensure-account.ts";
+import type { Move } from "./move/move.ts";
+import type { OwnAccount } from "./own-account.ts";
+import { needsPhrase, wrongPhrase } from "./phrase-errors.ts";
+import { recover } from "./recovery.ts";
+import { listTeam } from "./teams/team-listing.ts";
+
+export interface SaveRequest {
+  /** The phrase that the person has for their stores, which then becomes that of the account. */
+  readonly phrase?: string | undefined;
+  /** Goes ahead without the phrase that the stores have. */
+  readonly force?: boolean;
+  /** Also gives the account to this keeper, with a token of its own. */
+  readonly keeper?: KeeperChoice | undefined;
+}
+
+/** Returns warnings. */
+export async function saveAccount(tasks: AccountTasks, move: Move, request: SaveRequest): Promise<Reason[]> {
+  const { own, keepers } = tasks.parts;
+  const { phrase, force = false, keeper } = request;
+  const moveWarnings = own.isMoving ? await finishMove(own, move, phrase ?? own.unsavedPhrase) : [];
+
+  if (own.root === undefined && phrase !== undefined) {
+    if (!force) assertPhraseOfStores(own, phrase);
+    await findAccount(tasks, phrase);
+  }
+  if (force) await ensureDespiteOtherPhrase(own, phrase);
+  else await ensureAccount(tasks, phrase);
+  await prepareForNewTeam(tasks, undefined);
+
+  const listingWarnings = await listAllRoots(own);
+  if (keeper !== undefined) await keepers.add(keeper);
+  await tasks.settle(...own.teams());
+  return [...moveWarnings, ...listingWarnings];
+}
+
+async function finishMove(own: OwnAccount, move: Move, phrase: string | undefined): Promise<Reason[]> {
+  if (phrase === undefined) throw needsPhrase("finishing the move needs the phrase of the new account");
+  own.assertPhrase(phrase);
+  // The check of the phrase has shown that this device is in the new account, so there is nothing to enter.
+  const { warnings } = await move.run(
+    { phrase, signal: new AbortController().signal },
+    async () => undefined,
+  );
+  return warnings;
+}
+
+/** Catches a mistyped phrase, which would create an account that is not the person's. A node without any phrase accepts each. */
+function assertPhraseOfStores(own: OwnAccount, phrase: string): void {
+  const { publicKey } = keysOfPhrase(phrase);
+  const { phraseKey } = own.ports.people.newcomer;
+  const roots = rootsWithPhrase(own);
+  if (roots.some((root) => isCovered(root, publicKey))) return;
+  const isAccepted = phraseKey === undefined ? roots.length === 0 : equalBytes(phraseKey, publicKey);
+  if (!isAccepted) throw wrongPhrase("this phrase covers none of this node's stores: check each word");
+}
+
+/**
+ * Another device of the person may have created the account already, so the keepers of this node's stores are asked for it. If
+ * none has it, this device creates it too. Both copies have the same genesis, and merge later.
+ */
+async function findAccount(tasks: AccountTasks, phrase: string): Promise<void> {
+  const { own } = tasks.parts;
+  await own.ports.people.usePhrase(keysOfPhrase(phrase).publicKey);
+  const addresses = own
+    .otherRoots()
+    .flatMap((root) => own.encryption.keepers.listOf(root).present.map(addressOf));
+  for (const keeper of new Set(addresses)) {
+    // A failure is normal: most keepers do not have the account, and it may not exist yet.
+    if (!own.root) await recover(tasks, { phrase, keeper }).catch(() => undefined);
+  }
+}
+
+/** A new account must have the phrase that the node uses for its stores. So the node first gives that phrase up. */
+async function ensureDespiteOtherPhrase(own: OwnAccount, phrase: string | undefined): Promise<void> {
+  if (own.root === undefined && own.unsavedPhrase === undefined) await own.ports.people.usePhrase(undefined);
+  await own.inTurn(() => own.ensure(phrase));
+}
+
+/** Adds the account's phrase to each root that lacks it, and lists the root. Returns a warning if any has got the phrase only now. */
+async function listAllRoots(own: OwnAccount): Promise<Reason[]> {
+  const { people } = own.ports;
+  const phraseKey = people.newcomer.phraseKey!;
+  const isInAccount = (root: Store): boolean =>
+    own.hasTeam(root) && !isAddedByRemovedDevice(own.listed(root)!) && isCovered(root, phraseKey);
+
+  const lateTeams: string[] = [];
+  for (const root of own.otherRoots().filter((each) => !isInAccount(each))) {
+    if (!isCovered(root, phraseKey)) {
+      const isAdded = await people.cover(root);
+      if (isAdded) lateTeams.push(teamName(root));
+    }
+    await listTeam(own, root, own.devices);
+  }
+
+  if (lateTeams.length === 0) return [];
+  const teams = lateTeams.join(", ");
+  const text = `in ${teams}, the phrase can remove only the devices that you add from now on`;
+  return [coded("phrase-added-late", { teams }, text)];
+}

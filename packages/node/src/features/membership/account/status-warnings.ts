@@ -1,0 +1,111 @@
+/**
+ * The warnings in the status of an account, which say why the phrase and a keeper would not bring everything back.
+ *
+ * They include the findings that the node reports anyway. The rest concern choices, such as a team without a keeper, or come
+ * from other features, and show only to a user who asks for the account's status.
+ */
+import type { Store } from "@lattice/kernel";
+import { advice, adviceIn, coded, counted, equalBytes, reason, type Reason } from "@lattice/model";
+import { teamName } from "../../../stores/store-name.ts";
+import { hasAllWrites } from "../../copies/custody/standing.ts";
+import { accountFindings, teamFindings } from "./account-findings.ts";
+import type { AccountParts } from "./account-parts.ts";
+import type { OwnAccount } from "./own-account.ts";
+import { hasSecondDevice, silentKeepers } from "./sources/holders.ts";
+import { enteringTeams } from "./teams/team-settings.ts";
+
+const ADD_KEEPER = reason`an admin can ${advice("add-keeper", "add a keeper")}`;
+
+/** All warnings except `absentFileWarnings`, which must be awaited. */
+export function statusWarnings(parts: AccountParts): Reason[] {
+  const { own, joiner } = parts;
+  const { root, whyClosed, whyEnded } = own;
+  const withTeamName = (team: Store): Reason[] =>
+    teamWarnings(own, team).map((warning) => reason`${teamName(team)}: ${warning}`);
+  return [
+    ...(whyClosed ? [whyClosed] : []),
+    ...accountFindings(parts),
+    ...(root && !whyEnded ? rootWarnings(own, root) : []),
+    ...(root ? joiner.recoveryWarnings() : []),
+    ...own.otherRoots().flatMap(withTeamName),
+  ];
+}
+
+function rootWarnings(own: OwnAccount, account: Store): Reason[] {
+  return [
+    ...own.encryption.keepers.findings(account),
+    ...own.ports.retirements.crowding(account),
+    ...silentKeepersOfAccount(own, account),
+  ];
+}
+
+/** The account follows a team to its next keeper. So if any team has a keeper, that team's warning is enough. */
+function silentKeepersOfAccount(own: OwnAccount, account: Store): Reason[] {
+  if (own.teams().some((team) => own.ports.membership.keepersOf(team).length > 0)) return [];
+  return silentKeepers(own, account, advice("keep-account", "give the account a token of its own"));
+}
+
+function teamWarnings(own: OwnAccount, root: Store): Reason[] {
+  if (own.whyEnded !== undefined || isAboutToBeListed(own, root)) return [];
+  if (!own.hasTeam(root)) {
+    const text = reason`it is not in the account, so a recovery needs its link: ${advice("save-account", "save the account")}`;
+    return [...teamFindings(own, root), coded("team-not-in-account", { team: teamName(root) }, text)];
+  }
+  return [
+    ...teamFindings(own, root),
+    ...cutCheckpointWarnings(own, root),
+    ...own.encryption.keepers.losses(root),
+    ...own.ports.retirements.crowding(root),
+    ...copyWarnings(own, root),
+  ];
+}
+
+/** Whether this node is creating or joining the team, and will add it to the account by itself. */
+export function isAboutToBeListed(own: OwnAccount, root: Store): boolean {
+  const isEntering = enteringTeams(own.ports.inventory).some((each) => equalBytes(each, root.genesisHash));
+  return isEntering && !own.hasTeam(root) && own.writableRoot !== undefined;
+}
+
+/**
+ * A new device takes no checkpoint that a revocation has cut, so it would lack all writes that this checkpoint has replaced.
+ * Pruning reports such a checkpoint with the advice to prune again.
+ */
+export function cutCheckpointWarnings({ ports }: OwnAccount, root: Store): Reason[] {
+  return ports.catalog
+    .below(root)
+    .flatMap((child) => ports.pruning.findings(child))
+    .filter((finding) => adviceIn(finding).some(({ kind }) => kind === "prune"));
+}
+
+/** Warns if neither a keeper nor a second device of the person has the team. */
+function copyWarnings(own: OwnAccount, root: Store): Reason[] {
+  if (own.ports.membership.keepersOf(root).length > 0) return silentKeepers(own, root, ADD_KEEPER);
+  if (hasSecondDevice(own, root)) return [];
+
+  const link = advice("link-device", "link one");
+  const remedy = own.devices.length > 1 ? reason`start another device of yours, or ${link}` : link;
+  // A page cannot link a device without a keeper.
+  const orSecondDevice =
+    own.ports.transport.isPage === true ? "" : reason`; for a copy on a second device, ${remedy}`;
+  const text = reason`it has no keeper, so the phrase alone does not bring it back: ${ADD_KEEPER}${orSecondDevice}`;
+  return [coded("team-not-kept", { team: teamName(root) }, text)];
+}
+
+/**
+ * Warns of files that neither a keeper nor this device has. Waiting does not help if their only holder is gone. The team would
+ * then never be saved, and nothing else would say why.
+ */
+export async function absentFileWarnings({ ports }: OwnAccount, root: Store): Promise<Reason[]> {
+  const team = teamName(root);
+  const { standings, parts, onlyHereFileCount } = await ports.custody.report(root);
+  const keepers = standings.filter((each) => each.isKeeper && each.isOnline && hasAllWrites(each));
+  const hasAllFilesHere = parts.every(({ absentFileCount }) => absentFileCount === 0);
+  if (keepers.length === 0 || hasAllFilesHere) return [];
+
+  // The files that only this device has will reach the keeper by themselves.
+  const lackedByBestKeeper = Math.min(...keepers.map(({ lackedFileCount }) => lackedFileCount));
+  const count = lackedByBestKeeper - onlyHereFileCount;
+  if (count <= 0) return [];
+  const text = reason`${team}: neither a keeper nor this device has ${counted(count, "file")}: start a device that has it, or delete it; see ${advice("list-files", "the list of files")}`;
+  return [coded("files-not-kept", { team, count }, text)];
+}

@@ -1,0 +1,29 @@
+/**
+ * Says which of the teams that an account lists are on this device. A team is *missing* if another device has
+ * created or joined it, and this one has not fetched it yet, or cannot.
+ */
+import type { Store } from "@lattice/kernel";
+import type { ListedTeam } from "../account-notes.ts";
+import type { OwnAccount } from "../own-account.ts";
+
+/** The teams that the person is in, and of which this device has no usable copy. */
+export function missingTeams(own: OwnAccount): ListedTeam[] {
+  return [...own.notes.teams.values()].filter(
+    (team) => !team.isGone && usableCopyOf(own, team) === undefined,
+  );
+}
+
+/**
+ * This node's open copy of a team. An unfinished join can leave a copy that has never admitted this node, or that it cannot
+ * decrypt, and neither counts. A copy of a team that has removed this node does.
+ */
+export function usableCopyOf(own: OwnAccount, { genesisHash }: ListedTeam): Store | undefined {
+  const copy = own.storeOf(genesisHash);
+  const wasAdmitted = copy?.system.admissionOf(copy.author) !== undefined;
+  return wasAdmitted && !lacksAllKeys(copy) ? copy : undefined;
+}
+
+/** The block `locked` names the authors whose writes this node cannot read. It names none if the node has no key at all. */
+export function lacksAllKeys({ gate }: Store): boolean {
+  return gate.find("locked")?.authors.length === 0;
+}

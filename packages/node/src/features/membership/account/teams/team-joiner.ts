@@ -1,0 +1,217 @@
+/**
+ * Brings the teams that an account lists to a device that lacks them (accounts.md). Service.
+ *
+ * Both ways join through the links in the account's listings:
+ *
+ *   fetchAll   runs in the background. It succeeds once another device of the person has admitted this one to the team.
+ *   enterAll   runs when the user has given the recovery phrase, with which this device admits itself.
+ */
+import type { Store } from "@lattice/kernel";
+import { bytesKey, codeIn, LatticeError, reasonOf, storeIdOf, type Reason } from "@lattice/model";
+import { encodeStoreLink } from "@lattice/systemstore";
+import { RETIRED_NOTICE_MS } from "../../../../limits.ts";
+import { Turns } from "../../../../turns.ts";
+import { startJoin, type JoinChoices } from "../../joining/joining.ts";
+import { linksTo, type ListedTeam } from "../account-notes.ts";
+import { lastStepOf } from "../last-step.ts";
+import { withFormerPhrases } from "../move/former-phrases.ts";
+import type { OwnAccount } from "../own-account.ts";
+import { sourcesOfTeam } from "../sources/whom-to-ask.ts";
+import { listTeam } from "./team-listing.ts";
+import { absenceFrom, keptInvite, setKeptInvite } from "./team-settings.ts";
+
+export interface TeamFailure {
+  readonly team: string;
+  readonly error: LatticeError;
+}
+
+type ChoicesWithPhrase = JoinChoices & { readonly phrase: string };
+
+export class TeamJoiner {
+  readonly #own: OwnAccount;
+  /** Only one attempt runs for a team at a time. */
+  readonly #turns = new Turns();
+  /** Why the last attempt has failed, by the `bytesKey` of a genesis hash. */
+  readonly #failures = new Map<string, Reason>();
+  #runningRecoveryCount = 0;
+  #lastRecovery: { readonly lines: readonly Reason[]; readonly untilMs: number } | undefined;
+
+  constructor(own: OwnAccount) {
+    this.#own = own;
+  }
+
+  /** Why this node's copy of a team is not open, or else why the last attempt to get one has failed. */
+  whyMissing({ genesisHash }: ListedTeam): Reason | undefined {
+    const problem = this.#own.ports.catalog.byGenesis(genesisHash)?.problem;
+    return problem || this.#failures.get(bytesKey(genesisHash));
+  }
+
+  /** A recovery enters all teams itself, so `fetchAll` fetches nothing while it runs. */
+  async duringRecovery<T>(recover: () => Promise<T>): Promise<T> {
+    this.#runningRecoveryCount += 1;
+    try {
+      return await recover();
+    } finally {
+      this.#runningRecoveryCount -= 1;
+    }
+  }
+
+  /** Keeps what a recovery has said about lost writes and removed devices, so that the status shows it for a while. */
+  noteRecoveryWarnings(lines: readonly Reason[]): void {
+    this.#lastRecovery = { lines, untilMs: this.#own.ports.clock.now() + RETIRED_NOTICE_MS };
+  }
+
+  recoveryWarnings(): readonly Reason[] {
+    const last = this.#lastRecovery;
+    return last !== undefined && this.#own.ports.clock.now() < last.untilMs ? last.lines : [];
+  }
+
+  /** Resolves with whether no team is left to fetch. */
+  async fetchAll(signal: AbortSignal): Promise<boolean> {
+    const own = this.#own;
+    const isDue = (team: ListedTeam): boolean => this.#isFetchDue(team);
+    const due = own.writableRoot === undefined ? [] : [...own.notes.teams.values()].filter(isDue);
+    if (this.#runningRecoveryCount > 0) return due.length === 0;
+
+    // `whyMissing` reports the errors.
+    await Promise.allSettled(
+      due.map((team) => this.#turns.take(team.genesisHash, () => this.#fetch(team, signal))),
+    );
+
+    // This device may have missed a change of keepers that another one has listed.
+    for (const root of own.teams()) {
+      const best = own.listed(root)?.listings[0];
+      if (best?.isCut === false && !signal.aborted) await own.encryption.keepers.follow(best.link);
+    }
+    return !due.some(isDue);
+  }
+
+  #isFetchDue(team: ListedTeam): boolean {
+    const { catalog, inventory, departures } = this.#own.ports;
+    const absence = absenceFrom(inventory, team.genesisHash);
+    if (team.isGone && absence !== "asked-back") return false;
+    // A copy that the user has deleted is not fetched again.
+    if (absence === undefined) return this.#hasNeverHad(team);
+
+    // The person was out of the team and may be back in, so this device tries until it is a member again.
+    const entry = catalog.byGenesis(team.genesisHash);
+    return entry === undefined || (entry.store !== undefined && departures.isOutside(entry.store));
+  }
+
+  #hasNeverHad({ genesisHash }: ListedTeam): boolean {
+    const { catalog, inventory } = this.#own.ports;
+    return !catalog.byGenesis(genesisHash) && !inventory.wasDeleted(storeIdOf(genesisHash));
+  }
+
+  async #fetch(team: ListedTeam, signal: AbortSignal): Promise<void> {
+    // An attempt that had its turn before this one may have brought the team.
+    if (!this.#isFetchDue(team)) return;
+    const choices = { isNew: this.#hasNeverHad(team), signal };
+    await this.#joinByLinks(team, choices).catch(() => this.#askBack(team, signal));
+  }
+
+  /** Shows the invite with which this device has asked to come back once more, because an admin may be reachable now. */
+  async #askBack({ genesisHash }: ListedTeam, signal: AbortSignal): Promise<void> {
+    const { ports } = this.#own;
+    const invite = keptInvite(ports.inventory, genesisHash);
+    if (invite === undefined || signal.aborted) return;
+    try {
+      const choices = { sparesInvite: true, isNew: false, signal };
+      const { entry } = await lastStepOf(startJoin(invite, choices, ports));
+      this.#failures.delete(bytesKey(genesisHash));
+      await ports.adoption.adoptChildren(entry!.store!);
+    } catch (error) {
+      // The user may have given a new invite meanwhile, which must stay.
+      if (isFinalRefusal(error) && keptInvite(ports.inventory, genesisHash) === invite)
+        await setKeptInvite(ports.inventory, genesisHash, undefined);
+    }
+  }
+
+  /**
+   * Enters teams with the phrase, and returns those that have failed. It also tries the teams that are noted as gone, because a
+   * thief may have written that note. Their failures are expected, and not returned.
+   */
+  async enterAll(
+    choices: ChoicesWithPhrase,
+    teams: Iterable<ListedTeam> = this.#own.notes.teams.values(),
+  ): Promise<TeamFailure[]> {
+    const failures: TeamFailure[] = [];
+    const attempts = [...teams].map((team) =>
+      this.#turns
+        .take(team.genesisHash, () => this.#enter(team, choices))
+        .catch((error: unknown) => {
+          if (!team.isGone) failures.push({ team: team.name, error: LatticeError.from(error) });
+        }),
+    );
+    await Promise.all(attempts);
+    choices.signal?.throwIfAborted();
+    return failures.sort((a, b) => (a.team < b.team ? -1 : 1));
+  }
+
+  async #enter(team: ListedTeam, choices: ChoicesWithPhrase): Promise<void> {
+    const own = this.#own;
+    const copy = own.storeOf(team.genesisHash);
+    const isIn = copy !== undefined && this.#isMemberWithKeys(copy);
+    // This device's own copy agrees with the note that the person has left.
+    if (copy !== undefined && team.isGone && !isIn) return;
+
+    const root = isIn ? copy : await this.#joinWithAnyPhrase(team, choices);
+    await own.ports.custody.catchUp(root, choices.signal ?? new AbortController().signal);
+    // The person is in the team after all, so it goes back on the list.
+    if (team.isGone && own.writableRoot && own.isActive(root)) await listTeam(own, root, [own.ports.self]);
+  }
+
+  #isMemberWithKeys(copy: Store): boolean {
+    const { departures } = this.#own.ports;
+    return copy.system.isMember(copy.author) && !departures.isOutside(copy) && !copy.gate.find("locked");
+  }
+
+  /**
+   * Tries the account's phrase, and then those of the person's earlier accounts. A stolen device can remove the phrase that it
+   * has added when it moved to this account, but not the older one.
+   */
+  async #joinWithAnyPhrase(team: ListedTeam, choices: ChoicesWithPhrase): Promise<Store> {
+    const errors: unknown[] = [];
+    for (const phrase of withFormerPhrases(this.#own.notes, choices.phrase)) {
+      try {
+        return await this.#joinByLinks(team, { ...choices, phrase });
+      } catch (error) {
+        errors.push(error);
+      }
+    }
+    throw errors[0];
+  }
+
+  /** Tries the team's links from the best to the worst. If all fail, it throws the error of the best. */
+  async #joinByLinks(team: ListedTeam, choices: JoinChoices): Promise<Store> {
+    const { ports } = this.#own;
+    const errors: unknown[] = [];
+    for (const link of linksTo(team)) {
+      const members = sourcesOfTeam(this.#own, link);
+      try {
+        const token = encodeStoreLink({ ...link, members });
+        // A recovery makes room for this device afterwards, in all teams together.
+        const { entry } = await lastStepOf(startJoin(token, { ...choices, sparesDevices: true }, ports));
+        this.#failures.delete(bytesKey(team.genesisHash));
+        await ports.adoption.adoptChildren(entry!.store!);
+        return entry!.store!;
+      } catch (error) {
+        choices.signal?.throwIfAborted();
+        errors.push(error);
+      }
+    }
+
+    const [error] = errors;
+    const isNotAdmitted =
+      choices.phrase === undefined && LatticeError.from(error).code === "permission-denied";
+    const why = isNotAdmitted ? "no device has admitted this one yet" : reasonOf(error);
+    this.#failures.set(bytesKey(team.genesisHash), why);
+    throw error;
+  }
+}
+
+/** Whether showing the same invite again cannot help. */
+function isFinalRefusal(error: unknown): boolean {
+  const { code } = codeIn(reasonOf(error)) ?? LatticeError.from(error);
+  return code.startsWith("invite-") || code === "removed" || code === "phrase-needed";
+}

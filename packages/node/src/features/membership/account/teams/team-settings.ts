@@ -1,0 +1,69 @@
+/**
+ * What one device remembers across restarts about the teams of its account: those that it is entering, those that its person is
+ * out of, and the invites with which it has asked to come back. Unlike the account's notes, these settings are not shared with
+ * other devices. A setting is stored as an empty text if it has no value.
+ */
+import { equalBytes, fromHex, toHex, type Hash } from "@lattice/model";
+import type { Inventory } from "../../../../stores/inventory.ts";
+
+/** Its value is a list of genesis hashes in hex, separated by commas. */
+const ENTERING = "account-entering";
+
+/** Why the person is out of a team. In both cases, the device fetches the team again when the person is back in. */
+type Absence =
+  /** This device has taken the person out. */
+  | "left"
+  /** This device has asked to come back, and waits for an admin. */
+  | "asked-back";
+
+/** The teams that this node has begun to create or join. It lists each in the account once it is a member, also after a crash. */
+export function enteringTeams(inventory: Inventory): Hash[] {
+  const hexes = inventory.setting(ENTERING)?.match(/\w+/g) ?? [];
+  return hexes.map((hex) => fromHex(hex) as Hash);
+}
+
+export function setEntering(inventory: Inventory, genesisHash: Hash, isEntering: boolean): Promise<void> {
+  const others = enteringTeams(inventory).filter((each) => !equalBytes(each, genesisHash));
+  const all = isEntering ? [...others, genesisHash] : others;
+  return inventory.putSetting(ENTERING, all.map((each) => toHex(each)).join());
+}
+
+export function clearEntering(inventory: Inventory): Promise<void> {
+  return inventory.putSetting(ENTERING, "");
+}
+
+export function absenceFrom(inventory: Inventory, team: Hash): Absence | undefined {
+  return (inventory.setting(absenceSetting(team)) || undefined) as Absence | undefined;
+}
+
+/** A kept invite belongs to one absence, so any change drops it. */
+export async function setAbsence(
+  inventory: Inventory,
+  team: Hash,
+  absence: Absence | undefined,
+): Promise<void> {
+  if (absenceFrom(inventory, team) === absence) return;
+  await setKeptInvite(inventory, team, undefined);
+  await inventory.putSetting(absenceSetting(team), absence ?? "");
+}
+
+/** The invite with which this device has asked to come back. The device shows it again until an admin answers. */
+export function keptInvite(inventory: Inventory, team: Hash): string | undefined {
+  return inventory.setting(inviteSetting(team)) || undefined;
+}
+
+export async function setKeptInvite(
+  inventory: Inventory,
+  team: Hash,
+  invite: string | undefined,
+): Promise<void> {
+  if (keptInvite(inventory, team) !== invite) await inventory.putSetting(inviteSetting(team), invite ?? "");
+}
+
+function absenceSetting(team: Hash): string {
+  return `account-absence/${toHex(team)}`;
+}
+
+function inviteSetting(team: Hash): string {
+  return `account-invite/${toHex(team)}`;
+}
