@@ -38,10 +38,10 @@ export class Standings {
 
   /** Whether the author's admission may have been cut at some time. `isDemoted` names the targets of revocations. */
   mayHaveLostGrant(author: Uint8Array, isDemoted: (key: Uint8Array) => boolean): boolean {
-    const doubtful = new Set<string>();
+    const possiblyCut = new Set<string>();
     for (const { at, member } of this.#roles.admissions)
-      if (isDemoted(at.author) || doubtful.has(bytesKey(at.author))) doubtful.add(member);
-    return doubtful.has(bytesKey(author));
+      if (isDemoted(at.author) || possiblyCut.has(bytesKey(at.author))) possiblyCut.add(member);
+    return possiblyCut.has(bytesKey(author));
   }
 
   check(store: Store, number: number): void {

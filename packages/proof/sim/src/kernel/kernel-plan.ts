@@ -10,7 +10,7 @@ type Feature = "old" | "churn" | "mishaps" | "attackers" | "window" | "keys";
 /** How often each kind of deed is drawn, in the plans that have all features of its group. */
 const GROUPS = [
   { needs: [], weights: { write: 10, writeRoot: 1, sync: 10, trickle: 2, trickleRoot: 2, replay: 1 } },
-  { needs: [], weights: { revoke: 1, duties: 0, cutAgain: 0, restart: 0, rebuild: 1, redate: 1 } },
+  { needs: [], weights: { revoke: 1, runMaintenance: 0, cutAgain: 0, restart: 0, rebuild: 1, redate: 1 } },
   { needs: ["mishaps"], weights: { backUp: 1, restore: 1, fork: 2, loseDisk: 0, overflow: 0 } },
   { needs: ["old"], weights: { raise: 3 } },
   { needs: ["old", "attackers"], weights: { raiseEarly: 2 } },
@@ -40,7 +40,7 @@ type Weights = Partial<Record<DeedKind, number>>;
 /** A plan has one or two of these, because rare cases need several deeds of a kind. It must allow the first kind. */
 const THEMES: readonly Weights[] = [
   { fork: 8, restore: 6, loseDisk: 1, replay: 4, prune: 12, erase: 4 },
-  { revoke: 7, duties: 3, cutAgain: 2, usurp: 1, erase: 4 },
+  { revoke: 7, runMaintenance: 3, cutAgain: 2, usurp: 1, erase: 4 },
   { prune: 14, erase: 4, goBack: 4, expire: 4, overflow: 2 },
   { lie: 25, erase: 8, replay: 2 },
   { lie: 40, prune: 10, erase: 12, sync: 14 },
@@ -227,7 +227,7 @@ function drawDeeds(random: Prng, kind: DeedKind, has: Record<Feature, boolean>):
   return [
     { ...deed, ...(has.window && SWITCHING.includes(kind) && random.chance(0.3) && upset) },
     ...(kind === "sync" && random.chance(has.churn ? 0.7 : 0.2)
-      ? [{ ...deed, kind: "duties" as const, pauseMs: 0 }]
+      ? [{ ...deed, kind: "runMaintenance" as const, pauseMs: 0 }]
       : []),
   ];
 }

@@ -6,7 +6,7 @@ import { checked } from "./checked.ts";
 import { recoveryKeyOf, removeDevice, removePerson } from "./deeds/changes.ts";
 import { CHECKPOINTING } from "./deeds/checkpointing.ts";
 import { closeDue, recoverWith } from "./deeds/joining.ts";
-import { duties } from "./deeds/writing.ts";
+import { runMaintenance } from "./deeds/writing.ts";
 import { isDevice, namesOf, type Key } from "./key.ts";
 import type { Site } from "./site.ts";
 
@@ -17,7 +17,7 @@ export async function purge(turn: Turn): Promise<boolean> {
   const { cast, site } = turn;
   const [first] = cast.keys as [Key];
   const left = (): Key[] => cast.hostile().filter(({ id }) => cast.rolesAt(site).canAct(id));
-  await checked(turn, duties);
+  await checked(turn, runMaintenance);
   for (let count = 0; count < REMOVALS_MAX && left().length > 0; count++) {
     await cast.pause(1_000);
     let hasActed = false;
@@ -25,7 +25,7 @@ export async function purge(turn: Turn): Promise<boolean> {
     if (!hasActed) break;
   }
   await checked(turn, endDispute);
-  await checked(turn, duties);
+  await checked(turn, runMaintenance);
   const isOut = left().length === 0;
   const roles = cast.rolesAt(site);
   if (!isOut && roles.leftOf(roles.grantsOf(first.id)[0]!) === Role.OWNER)

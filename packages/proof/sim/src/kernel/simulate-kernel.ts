@@ -16,7 +16,7 @@ import { replay, sync, trickle } from "./deeds/exchange.ts";
 import { JOINING } from "./deeds/joining.ts";
 import { KEY_DEEDS } from "./deeds/keys.ts";
 import { MISHAPS } from "./deeds/mishaps.ts";
-import { adminsAt, cutAgain, duties, write, writeRoot } from "./deeds/writing.ts";
+import { adminsAt, cutAgain, runMaintenance, write, writeRoot } from "./deeds/writing.ts";
 import { finale } from "./finale.ts";
 import { copyTeam, teamOf } from "./founding.ts";
 import type { Deed, DeedKind, KernelPlan } from "./kernel-plan.ts";
@@ -25,7 +25,7 @@ import { watchForBugs } from "../watch-for-bugs.ts";
 const DEEDS: Readonly<Record<DeedKind, (turn: Turn) => unknown>> = {
   write,
   writeRoot,
-  duties,
+  runMaintenance,
   cutAgain,
   sync,
   replay,

@@ -15,7 +15,7 @@ import { rowsV1 } from "@lattice/rows";
 import { authorIn, authorsId, storedName } from "@lattice/rows/client";
 import { isLevel } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
-import { labelOf, type Item, type KnownStore } from "./ledger.ts";
+import { labelOf, type Item, type KnownStore } from "./data-model.ts";
 import type { Person } from "./person.ts";
 import { about, allOf, storeOn } from "./step.ts";
 

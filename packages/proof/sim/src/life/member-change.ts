@@ -1,6 +1,6 @@
 /** What the model remembers of the changes of the members. */
 import type { IntentionId } from "@lattice/model";
-import type { Item } from "./ledger.ts";
+import type { Item } from "./data-model.ts";
 import type { Person, User } from "./person.ts";
 
 /** A change of the members that a device has made. `id` is the last intention in its root after that. */

@@ -5,7 +5,7 @@ import { MINUTE_MS } from "@lattice/model/internal/time-units";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../violation.ts";
 import { calm } from "./commands/mishaps.ts";
-import type { KnownStore } from "./ledger.ts";
+import type { KnownStore } from "./data-model.ts";
 import type { Person } from "./person.ts";
 import { rootOn, storeOn } from "./step.ts";
 import type { Team } from "./team.ts";
@@ -85,7 +85,7 @@ async function assertSameData(team: Team, one: Person, other: Person): Promise<v
     return equalBytes(own.state!.digest(), theirs.state!.digest()) ? [] : [`states of ${path}`];
   };
   for (let waitedMs = 0; ; waitedMs += AGREEMENT_STEP_MS) {
-    const [difference] = team.ledger.stores.flatMap(differenceIn);
+    const [difference] = team.dataModel.stores.flatMap(differenceIn);
     if (difference === undefined) return;
     if (waitedMs >= AGREEMENT_MS_MAX)
       throw new Violation("agreement", `${one.name} and ${other.name} have different ${difference}`);

@@ -3,7 +3,7 @@
  *
  * Rules
  *  1. No acknowledged value or file becomes unreadable everywhere, unless a disk was lost, or somebody gave `--force`
- *     after a warning that named it (ledger.ts, commands/parting.ts, commands/removals.ts, commands/repairs.ts).
+ *     after a warning that named it (data-model.ts, commands/deletions.ts, commands/removals.ts, commands/repairs.ts).
  *  2. What `wait`, `status`, `receipts` and `verify` say is true (commands/claims.ts, commands/read-back.ts).
  *  3. An export restores everything that it claims, on any node (commands/backups.ts).
  *  4. An erased value leaves the disk of each member, or its node warns (commands/pruning.ts).
@@ -21,7 +21,7 @@ import { isReadable } from "./cells.ts";
 import { countEvents } from "./events.ts";
 import { assertNothingLeaked, mendKeeper } from "./commands/keeper.ts";
 import { assertInvitesHold } from "./invites/checks.ts";
-import { labelOf, serves, type Item } from "./ledger.ts";
+import { labelOf, serves, type Item } from "./data-model.ts";
 import { assertLiesAreVoid } from "./commands/lies.ts";
 import type { LifePlan } from "./life-plan.ts";
 import { assertMembersAgree } from "./member-checks.ts";
@@ -93,7 +93,7 @@ async function found(team: Team, { roles, people }: LifePlan): Promise<void> {
       ? await owner.client!.store.create(wanted)
       : (await owner.machine.node!.createStore({ ...wanted, parent: undefined, isEncrypted: true })).row;
   const root = { id: id as StoreId, path: "team", parent: undefined };
-  team.ledger.stores.push(root);
+  team.dataModel.stores.push(root);
   if (team.keeper !== undefined) await mendKeeper(team);
   if (people?.upgradesFirst === true)
     await owner.client!.store.upgrade({ ...about(root), level: team.firstLevel });
@@ -114,13 +114,13 @@ async function repairAll(team: Team): Promise<void> {
 
 /** What is on a disk must also come out of the API. */
 async function readEverything(team: Team): Promise<void> {
-  team.ledger.assertNothingLost();
+  team.dataModel.assertNothingLost();
   const isOut = (person: Person): boolean =>
     team.outsiders.has(person) || rootOn(team, person)?.system.isFormerMember(person.machine.key) === true;
   // A former member may get a later write from a liar, but not its key. A thief does not hear that its own revocation is void.
   const mayRead = (person: Person, item: Item): boolean =>
     serves(person, item) && !(isOut(person) && person.poisonReasonOf(item) !== undefined);
-  for (const item of team.ledger.items())
+  for (const item of team.dataModel.items())
     for (const person of team.people.filter((each) => mayRead(each, item)))
       if (!(await isReadable(person, item).catch(isClosedStore)))
         throw new Violation("unreadable", `${person.name} has ${labelOf(item)}, but cannot read it`);

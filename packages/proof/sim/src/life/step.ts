@@ -1,7 +1,7 @@
 /** One command of a plan, with its person and its store. */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, formatStoreId } from "@lattice/model";
-import type { KnownStore } from "./ledger.ts";
+import type { KnownStore } from "./data-model.ts";
 import type { Command } from "./life-plan.ts";
 import type { Person } from "./person.ts";
 import type { Team } from "./team.ts";
@@ -22,8 +22,8 @@ export function picked<T>(from: readonly T[], pick: number): T | undefined {
   return from[pick % from.length];
 }
 
-export function rootOf({ ledger }: Team): KnownStore {
-  return ledger.stores[0]!;
+export function rootOf({ dataModel }: Team): KnownStore {
+  return dataModel.stores[0]!;
 }
 
 export function rootOn(team: Team, person: Person): Store | undefined {

@@ -14,7 +14,7 @@ import { Violation } from "../violation.ts";
 import type { KnownInvite } from "./invites/known-invite.ts";
 import type { Holder } from "./holder.ts";
 import { SimKeeper } from "./keeper/sim-keeper.ts";
-import { Ledger, type Item, type KnownStore } from "./ledger.ts";
+import { DataModel, type Item, type KnownStore } from "./data-model.ts";
 import type { LifePlan } from "./life-plan.ts";
 import type { MemberChange, Removal } from "./member-change.ts";
 import { Person, type User } from "./person.ts";
@@ -70,7 +70,7 @@ export class Team implements Arena {
   removals: Removal[] = [];
   /** Devices of which a revocation may have cut some writes. */
   readonly suspects = new Set<Person>();
-  readonly ledger: Ledger;
+  readonly dataModel: DataModel;
   /** Whether its stores have rows instead of keys. */
   readonly hasRows: boolean;
   /** That of its new stores of rows. */
@@ -116,7 +116,7 @@ export class Team implements Arena {
     this.keeper = plan.isEncrypted
       ? new SimKeeper({ scheduler, network: this.network, random: this.random.fork("keeper's machine") })
       : undefined;
-    this.ledger = new Ledger(() => this.holders);
+    this.dataModel = new DataModel(() => this.holders);
   }
 
   get holders(): Holder[] {
@@ -271,8 +271,8 @@ export class Team implements Arena {
 
   /** Call this after an accident or `--force`. Retires what was lost in it. */
   excuseLoss(): void {
-    const orphans = new Set(this.ledger.orphans());
-    this.ledger.retire((item) => orphans.has(item));
+    const orphans = new Set(this.dataModel.orphans());
+    this.dataModel.retire((item) => orphans.has(item));
     this.hasHiddenLoss = true;
   }
 

@@ -3,7 +3,7 @@ import { equalBytes, say } from "@lattice/model";
 import { Violation } from "../violation.ts";
 import { isClosedStore } from "./commands/backups.ts";
 import { isReadable, versionsOf } from "./cells.ts";
-import { labelOf } from "./ledger.ts";
+import { labelOf } from "./data-model.ts";
 import type { Loot } from "./member-change.ts";
 import type { Person } from "./person.ts";
 import { storeOn } from "./step.ts";

@@ -78,7 +78,7 @@ function headsOf(child: Store, key: Uint8Array): readonly Head[] {
 }
 
 /** What nodes do unasked: inviters close their used invites, and an admin writes the cuts that the child lacks. */
-export async function duties(turn: Turn): Promise<void> {
+export async function runMaintenance(turn: Turn): Promise<void> {
   const { cast, site } = turn;
   for (const user of cast.users(site)) await closeDue(turn, user, 0);
   const admins = adminsOf(cast).filter((key) => cast.siteOf(key) === site);

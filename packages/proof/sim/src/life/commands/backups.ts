@@ -1,10 +1,10 @@
-/** Rule 3: an export restores everything that it claims, on any node, and adds no write. A copy of a store has the same duty. */
+/** Rule 3: an export restores everything that it claims, on any node, and adds no write. The same holds for a copy of a store. */
 import { importExport, verifyExport } from "@lattice/api/backup";
 import { advises, equalBytes, LatticeError, sha256, storeIdOf, type StoreId } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { Violation } from "../../violation.ts";
 import { isReadable } from "../cells.ts";
-import { holds, isNamed, isWithin, labelOf, type Item, type KnownStore } from "../ledger.ts";
+import { holds, isNamed, isWithin, labelOf, type Item, type KnownStore } from "../data-model.ts";
 import { DEATH_MS_MAX } from "../life-plan.ts";
 import type { Person } from "../person.ts";
 import { about, allOf, picked, rootOf, rootOn, type Step } from "../step.ts";
@@ -40,7 +40,7 @@ export async function exportRoot({ team, person, pick }: Step): Promise<void> {
     throw new Violation("fork", `${person.name} has written by itself during a restore`);
   // A removed member does not get the keys of later snapshots.
   const isStuck = !isWhole && team.outsiders.has(person);
-  for (const item of backup.items.filter((each) => !isStuck && team.ledger.items().includes(each)))
+  for (const item of backup.items.filter((each) => !isStuck && team.dataModel.items().includes(each)))
     if (!(await isReadable(guest, item).catch(isClosedStore)))
       throw new Violation("export", `the restored export lacks ${labelOf(item)}`);
   await guest.stop();
@@ -72,7 +72,7 @@ export async function restore(team: Team, person: Person, { files, items }: Back
     if (reply instanceof LatticeError) throw new Violation("import", `${person.name}: ${reply.message}`);
     if (reply === undefined) return false;
   }
-  const lacked = items.find((item) => team.ledger.items().includes(item) && !holds(person, item));
+  const lacked = items.find((item) => team.dataModel.items().includes(item) && !holds(person, item));
   if (lacked !== undefined) throw new Violation("import", `${person.name} still lacks ${labelOf(lacked)}`);
   return true;
 }
@@ -102,18 +102,20 @@ export async function copy({ team, person, store }: Step): Promise<void> {
   }
 }
 
-function visibleItems({ ledger }: Team, person: Person, top: KnownStore): Item[] {
-  return ledger.items(top).filter((item) => person.hasWrite(item) && !person.isLockedOut(item));
+function visibleItems({ dataModel }: Team, person: Person, top: KnownStore): Item[] {
+  return dataModel.items(top).filter((item) => person.hasWrite(item) && !person.isLockedOut(item));
 }
 
 /** The children that the node's stores list, and that are not destroyed. */
-async function childrenKnownTo({ ledger, destroyed }: Team, { client }: Person): Promise<KnownStore[]> {
+async function childrenKnownTo({ dataModel, destroyed }: Team, { client }: Person): Promise<KnownStore[]> {
   // A store that the node lacks lists no children.
   const lists = await Promise.all(
-    ledger.stores.map(async (store) => await client?.store.syncChildren(about(store)).catch(() => undefined)),
+    dataModel.stores.map(
+      async (store) => await client?.store.syncChildren(about(store)).catch(() => undefined),
+    ),
   );
   const ids = lists.flatMap((list) => list?.children ?? []).map(({ storeId }) => storeId);
-  return ledger.stores.filter(
+  return dataModel.stores.filter(
     (store) =>
       ids.some((id) => equalBytes(id, store.id)) && ![...destroyed].some((top) => isWithin(store, top)),
   );

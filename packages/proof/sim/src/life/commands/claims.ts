@@ -7,7 +7,7 @@
 import { equalBytes } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { Violation } from "../../violation.ts";
-import { holds, isWithin, labelOf, serves, type Item } from "../ledger.ts";
+import { holds, isWithin, labelOf, serves, type Item } from "../data-model.ts";
 import type { Person } from "../person.ts";
 import { about, picked, rootOn, type Step } from "../step.ts";
 import { isDone } from "../team.ts";
@@ -27,7 +27,7 @@ export async function wait(step: Step): Promise<void> {
   if (!team.isCalm) return;
   const named = team.people.filter((each) => reply.holders.some((key) => equalBytes(key, each.machine.key)));
   for (const item of items.filter(({ author, file }) => author === person || file !== undefined)) {
-    const holders = team.ledger.holders(item);
+    const holders = team.dataModel.holders(item);
     if (holders.length < Number(whom) || named.some((each) => !holders.includes(each)))
       throw new Violation("claim", `wait ${whom} is met, but ${holders.length} have ${labelOf(item)}`);
   }
@@ -86,7 +86,7 @@ async function checkMember(
   const lacked = items.find((item) => isClaimed(item) && !holds(member, item));
   if (lacked !== undefined)
     throw new Violation("claim", `${member.name} "${summary}", but lacks ${labelOf(lacked)}`);
-  const { peers } = await person.client!.store.listPeers(about(team.ledger.stores[0]!));
+  const { peers } = await person.client!.store.listPeers(about(team.dataModel.stores[0]!));
   if (!live && peers.some((each) => each.live && equalBytes(each.peer, peer)))
     throw new Violation("contradiction", `${member.name} is online, but in ${store.path} it "${summary}"`);
 }
@@ -119,7 +119,7 @@ export async function verify({ team, person, store, pick }: Step): Promise<void>
   const missed = [...(team.damaged.get(person) ?? [])].find(
     (item) =>
       (isDoctor ? item.store === store : isWithin(item.store, store)) &&
-      team.ledger.items().includes(item) &&
+      team.dataModel.items().includes(item) &&
       !holds(person, item),
   );
   if (missed !== undefined)
@@ -130,13 +130,13 @@ export async function verify({ team, person, store, pick }: Step): Promise<void>
 function assertSecondCopy({ team, person }: Step, items: readonly Item[], claim: string): void {
   // A node outside the team hears no news.
   if (team.hasHiddenLoss || team.outsiders.has(person) || person.isLeaving) return;
-  const alone = items.find((item) => team.ledger.holders(item).every((holder) => holder === person));
+  const alone = items.find((item) => team.dataModel.holders(item).every((holder) => holder === person));
   if (alone !== undefined)
     throw new Violation("claim", `${person.name} says ${claim}, but has the only copy of ${labelOf(alone)}`);
 }
 
 function heldBy({ team, person, store }: Step): Item[] {
-  return team.ledger.items(store).filter((item) => serves(person, item));
+  return team.dataModel.items(store).filter((item) => serves(person, item));
 }
 
 function isNameOf(device: Person, name: string): boolean {

@@ -13,7 +13,7 @@ import {
   writeWith,
   type Cell,
 } from "../cells.ts";
-import { isWithin, labelOf, type Item } from "../ledger.ts";
+import { isWithin, labelOf, type Item } from "../data-model.ts";
 import type { Person } from "../person.ts";
 import { about, picked, storeOn, type Step } from "../step.ts";
 import { isDone, type Team } from "../team.ts";
@@ -38,7 +38,7 @@ export async function put(step: Step, { isFile }: { isFile: boolean }): Promise<
   if (reply instanceof LatticeError && team.isCalm && reply.details["schema"] !== undefined)
     throw new Violation("schema", `all members support files, but ${person.name} gets: ${reply.message}`);
   if (!isDone(reply) || !isCounted(team, person, cell)) return;
-  team.ledger.add({ ...cell, author: person, content, ...reply });
+  team.dataModel.add({ ...cell, author: person, content, ...reply });
   team.trace.count("writes acknowledged");
 }
 
@@ -60,37 +60,37 @@ export function newCell({ team, store }: Step): Cell {
 
 export async function deleteAny(step: Step): Promise<void> {
   const { team, person } = step;
-  const item = anyItem(step) ?? picked(team.ledger.items(), step.pick);
+  const item = anyItem(step) ?? picked(team.dataModel.items(), step.pick);
   if (item === undefined) return;
   const cell = team.hasRows ? giveUpRow(team, item) : giveUp(team, item);
   await team.ask(person, `delete ${cellText(cell)}`, () => deleteCell(person, cell));
 }
 
 /** Call this before a value is replaced. Its earlier versions need not stay readable, even if the write fails half way. */
-function giveUp({ ledger, replaced }: Team, { store, key, row }: Cell): Cell {
+function giveUp({ dataModel, replaced }: Team, { store, key, row }: Cell): Cell {
   replaced.push(
-    ...ledger
+    ...dataModel
       .items()
       .filter((item) => item.key === key)
       .slice(-1),
   );
-  ledger.retire((item) => item.key === key);
+  dataModel.retire((item) => item.key === key);
   return { store, key, row };
 }
 
 /** Call this before a row is deleted. */
-export function giveUpRow({ ledger, deletedRows }: Team, { store, key, row }: Cell): Cell {
+export function giveUpRow({ dataModel, deletedRows }: Team, { store, key, row }: Cell): Cell {
   deletedRows.set(
     row!,
-    ledger.items().filter((item) => item.row === row),
+    dataModel.items().filter((item) => item.row === row),
   );
-  ledger.retire((item) => item.row === row);
+  dataModel.retire((item) => item.row === row);
   return { store, key, row };
 }
 
 export function anyItem({ team, store, pick }: Step): Item | undefined {
   return picked(
-    team.ledger.items().filter((item) => item.store === store),
+    team.dataModel.items().filter((item) => item.store === store),
     pick,
   );
 }
@@ -104,13 +104,13 @@ async function restoreKey({ team, person, pick }: Step): Promise<void> {
   const old = picked(team.replaced, pick);
   if (old === undefined) return;
   const { store, key } = old;
-  team.ledger.retire((item) => item.key === key);
+  team.dataModel.retire((item) => item.key === key);
   const written = await team.ask(person, `restore ${cellText(old)}`, async () => {
     const { hash } = await person.keys(store.id).restore({ key: utf8(key), version: toHex(idHash(old.id)) });
     return await writeWith(person, store, hash);
   });
   if (isDone(written) && isCounted(team, person, old))
-    team.ledger.add({ ...old, ...written, author: person });
+    team.dataModel.add({ ...old, ...written, author: person });
 }
 
 /** The row comes back whole. Its files may have been freed everywhere, and then the node refuses. */
@@ -130,7 +130,7 @@ async function restoreRow({ team, person, pick }: Step): Promise<void> {
     if (item.file === undefined && !(await isReadable(person, item)))
       throw new Violation("restore", `the restored row lacks ${labelOf(item)}`);
     if (files.has(item.key) === (item.file !== undefined))
-      team.ledger.add({ ...item, ...written, author: person });
+      team.dataModel.add({ ...item, ...written, author: person });
   }
 }
 
@@ -140,7 +140,7 @@ async function restoreRow({ team, person, pick }: Step): Promise<void> {
  */
 export function isCounted({ outsiders, destroyed, liar }: Team, author: Person, cell: Cell): boolean {
   const store = storeOn(author, cell.store);
-  // The ledger knows a write by its id, which changes when the write is redated.
+  // The data model knows a write by its id, which changes when the write is redated.
   if (store?.isOpen === true && store.history.unsent.waitMs() > 0) return false;
   return (
     !outsiders.has(author) &&
@@ -151,7 +151,7 @@ export function isCounted({ outsiders, destroyed, liar }: Team, author: Person, 
 }
 
 export async function read({ team, person, store, pick }: Step): Promise<void> {
-  const files = team.ledger.items(store).filter(({ file }) => file !== undefined);
+  const files = team.dataModel.items(store).filter(({ file }) => file !== undefined);
   const item = picked(files, pick);
   if (item !== undefined) await team.ask(person, `read ${item.key}`, () => isReadable(person, item));
 }
@@ -169,5 +169,10 @@ export async function createChild({ team, person, store: parent, pick }: Step): 
     }),
   );
   if (isDone(child) && !team.outsiders.has(creator))
-    team.ledger.stores.push({ id: child.id as StoreId, path: `${parent.path}/${name}`, parent, hasWindow });
+    team.dataModel.stores.push({
+      id: child.id as StoreId,
+      path: `${parent.path}/${name}`,
+      parent,
+      hasWindow,
+    });
 }

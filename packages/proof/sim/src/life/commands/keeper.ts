@@ -2,7 +2,7 @@
 import { decodeOps, WitnessLog } from "@lattice/kernel";
 import { equalBytes, formatStoreId, LatticeError, type PubKey } from "@lattice/model";
 import { Violation } from "../../violation.ts";
-import { labelOf } from "../ledger.ts";
+import { labelOf } from "../data-model.ts";
 import { picked, rootOf, rootOn, type Step } from "../step.ts";
 import { isDone, type Team } from "../team.ts";
 
@@ -79,7 +79,7 @@ export async function mendKeeper(team: Team): Promise<void> {
 export function assertNothingLeaked(team: Team): void {
   const { wiretap, disk, warnings } = team.keeper!;
   const received = Buffer.concat(wiretap.received);
-  const leaked = team.ledger.everWritten.find(
+  const leaked = team.dataModel.everWritten.find(
     ({ content }) => content.length >= TELLING_BYTES && received.includes(Buffer.from(content.subarray(-64))),
   );
   if (leaked !== undefined) throw new Violation("leak", `the keeper has received ${labelOf(leaked)}`);

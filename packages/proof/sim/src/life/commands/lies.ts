@@ -18,7 +18,7 @@ export function lie({ team, store: known, pick }: Step): void {
   const name = random.pick(isRemoved && pick % 3 !== 0 ? ATTACKS_AFTER_REMOVAL : ATTACKS);
   // A victim that has not heard of the removal shows the liar's value for a while.
   if (ATTACKS_AFTER_REMOVAL.includes(name))
-    team.ledger.retire((item) => item.store === known && !team.hasRows);
+    team.dataModel.retire((item) => item.store === known && !team.hasRows);
   team.tell(team.liar, `${name}, towards ${victim.name} in ${known.path}`);
   team.trace.count("done lie");
   const attack = runAttack(name, {

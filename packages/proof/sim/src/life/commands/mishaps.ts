@@ -5,8 +5,8 @@ import { restore } from "./backups.ts";
 import { noteCutNewcomers } from "../invites/cut-newcomers.ts";
 import type { Holder } from "../holder.ts";
 import { mendKeeper } from "./keeper.ts";
-import { chunkNamesIn, holds, serves, type Item } from "../ledger.ts";
-import { noteReadmissions } from "./parting.ts";
+import { chunkNamesIn, holds, serves, type Item } from "../data-model.ts";
+import { noteReadmissions } from "./deletions.ts";
 import { about, allOf, picked, rootOf, rootOn, type Step } from "../step.ts";
 import { isDone, type Team } from "../team.ts";
 
@@ -80,7 +80,7 @@ export function rot(step: Step, holders: readonly Holder[]): void {
 
 /** Those in the step's store, or else those in any other. */
 function filesOf({ team, store }: Step, holder: Holder): Item[] {
-  const all = team.ledger.items().filter((item) => item.file && serves(holder, item));
+  const all = team.dataModel.items().filter((item) => item.file && serves(holder, item));
   return all.some((item) => item.store === store) ? all.filter((item) => item.store === store) : all;
 }
 
@@ -101,7 +101,7 @@ export async function passDays({ team, pick }: Step): Promise<void> {
   const running = team.people.filter(({ client }) => client !== undefined);
   await Promise.all(running.map((person) => person.stop()));
   await team.keeper?.stop();
-  team.ledger.forgetMissed();
+  team.dataModel.forgetMissed();
   team.skipTime(dayCount * DAY_MS);
   team.keeper?.start();
   await Promise.all(running.map((person) => person.start()));

@@ -19,7 +19,7 @@ import {
   rot,
   setClock,
 } from "./mishaps.ts";
-import { deleteCopy, destroy, dropFiles, leave } from "./parting.ts";
+import { deleteCopy, destroy, dropFiles, leave } from "./deletions.ts";
 import { archiveFor, erase, prune } from "./pruning.ts";
 import { readBack } from "./read-back.ts";
 import { repair } from "./repairs.ts";
@@ -139,7 +139,7 @@ const BY_OWNER: ReadonlySet<CommandKind> = new Set(["revoke", "erase", "setRole"
 
 export async function perform(team: Team, command: Command): Promise<void> {
   const { kind, who, twin, diesAfterMs, fillsAfterMs } = command;
-  const store = picked(team.ledger.stores, command.store)!;
+  const store = picked(team.dataModel.stores, command.store)!;
   const people = [...new Set([who, twin ?? who].map((number) => picked(team.people, number)!))];
   const victim = BY_OWNER.has(kind) ? team.owner : people[0]!;
   const spare =
@@ -165,5 +165,5 @@ export async function perform(team: Team, command: Command): Promise<void> {
   await team.pause(command.pauseMs);
   forgetRepaired(team);
   noteCutNewcomers(team);
-  team.ledger.assertNothingLost();
+  team.dataModel.assertNothingLost();
 }

@@ -5,7 +5,7 @@ import { stateBytes } from "../../checks/state-bytes.ts";
 import { Violation } from "../../violation.ts";
 import { cellText, deleteCell, versionsOf } from "../cells.ts";
 import { anyItem, giveUpRow } from "./data.ts";
-import { labelOf, type KnownStore } from "../ledger.ts";
+import { labelOf, type KnownStore } from "../data-model.ts";
 import type { Person } from "../person.ts";
 import { about, picked, rootOn, type Step } from "../step.ts";
 import { isDone, type Team } from "../team.ts";
@@ -24,19 +24,19 @@ export async function erase(step: Step): Promise<void> {
   const item = anyItem({ ...step, store });
   if (item === undefined) return;
   // An edit that the deletion has not seen keeps the row, and then the owner sees it in the table.
-  const edits = team.ledger
+  const edits = team.dataModel
     .items()
     .filter((each) => each === item || (team.hasRows && each.row === item.row));
   const isSeen = edits.every((each) => owner.hasWrite(each));
   if (team.hasRows) forgetDeletedRows(team, { ...giveUpRow(team, item), by: owner });
-  else team.ledger.retire(({ key }) => key === item.key);
+  else team.dataModel.retire(({ key }) => key === item.key);
   // Without force, the node refuses, and names the author of these writes.
   if (force && owner.client !== undefined && owner.warnsOf("that its author had not seen"))
-    team.ledger.retire((each) => each.store === store && owner.poisonReasonOf(each) === PoisonReason.cut);
+    team.dataModel.retire((each) => each.store === store && owner.poisonReasonOf(each) === PoisonReason.cut);
   const reply = await team.ask(owner, `erase ${cellText(item)}`, async (client) => {
     if (team.hasRows) await deleteCell(owner, item);
     await client.store.erase({ ...about(store), force, ...(!team.hasRows && { key: utf8(item.key) }) });
-    // The ledger lacks the edits of a liar, and those of a device that was out or a guest when it wrote.
+    // The data model lacks the edits of a liar, and those of a device that was out or a guest when it wrote.
     const mayLack = team.liar !== undefined || team.suspects.size > 0 || team.outsiders.size > 0;
     return { isBack: team.hasRows && mayLack && (await versionsOf(owner, item)).length > 0 };
   });
@@ -56,11 +56,11 @@ export async function erase(step: Step): Promise<void> {
 
 /** An erasure is meant to empty all rows that its author sees as deleted, even if somebody restores one meanwhile. */
 export function forgetDeletedRows(
-  { deletedRows, ledger }: Team,
+  { deletedRows, dataModel }: Team,
   { store, by }: { store: KnownStore; by: Person },
 ): void {
   for (const [row, items] of deletedRows) if (items[0]?.store === store) deletedRows.set(row, []);
-  ledger.retire((item) => item.store === store && deletedRows.has(item.row!) && !by.hasWrite(item));
+  dataModel.retire((item) => item.store === store && deletedRows.has(item.row!) && !by.hasWrite(item));
 }
 
 export async function archiveFor(step: Step): Promise<void> {
@@ -100,6 +100,6 @@ export async function assertErased(team: Team): Promise<void> {
 }
 
 function windowed({ team, store, pick }: Step): KnownStore {
-  const all = team.ledger.stores.filter(({ hasWindow }) => hasWindow);
+  const all = team.dataModel.stores.filter(({ hasWindow }) => hasWindow);
   return store.hasWindow === true ? store : (picked(all, pick) ?? store);
 }

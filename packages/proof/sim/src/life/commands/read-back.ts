@@ -5,7 +5,7 @@ import { Violation } from "../../violation.ts";
 import { isReadable } from "../cells.ts";
 import type { Holder } from "../holder.ts";
 import type { SimKeeper } from "../keeper/sim-keeper.ts";
-import { labelOf, serves, type Item } from "../ledger.ts";
+import { labelOf, serves, type Item } from "../data-model.ts";
 import type { Person } from "../person.ts";
 import { about, allOf, picked, rootOf, storeOn, type Step } from "../step.ts";
 import { isDone, type Team } from "../team.ts";
@@ -24,7 +24,7 @@ export function checkVerdicts(step: Step, receipts: readonly daemon.MemberReceip
   const { team, person, store } = step;
   if (team.hasHiddenLoss || team.outsiders.has(person) || person.isLeaving) return [];
   // What the node lacks is missing from its comparison, unless the whole store is: then it must not say so.
-  const items = team.ledger
+  const items = team.dataModel
     .items(store)
     .filter((item) => person.hasWrite(item) || (team.isCalm && storeOn(person, item.store) === undefined));
   return receipts.flatMap(({ peer, verdict }) => {

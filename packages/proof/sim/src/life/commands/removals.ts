@@ -12,7 +12,7 @@ import {
 } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../../violation.ts";
-import { holds, isNamed, labelOf, type Item } from "../ledger.ts";
+import { holds, isNamed, labelOf, type Item } from "../data-model.ts";
 import type { Person } from "../person.ts";
 import { rootOn, storeOn, type Step } from "../step.ts";
 import { isDone, isRefusal, type Team } from "../team.ts";
@@ -29,7 +29,7 @@ interface Removing {
 export async function remove(step: Step, { what, devices, sinceMs, call }: Removing): Promise<boolean> {
   const { team, person: remover } = step;
   if (remover.client === undefined) return false;
-  const known = new Set(team.ledger.items().filter((item) => remover.hasWrite(item)));
+  const known = new Set(team.dataModel.items().filter((item) => remover.hasWrite(item)));
   const staying = team.people.filter(
     (person) => !devices.includes(person) && isMember(team, person, remover),
   );
@@ -40,7 +40,7 @@ export async function remove(step: Step, { what, devices, sinceMs, call }: Remov
     devices.some((device) => holds(device, item) && !team.outsiders.has(device));
   // A revocation reads no files, so it cannot know of damage.
   const isSound = (item: Item): boolean => ![...team.damaged.values()].some((items) => items.has(item));
-  const atStake = team.ledger.items().filter((item) => isAtStake(item) && isSound(item));
+  const atStake = team.dataModel.items().filter((item) => isAtStake(item) && isSound(item));
   const areOut = devices.every(({ machine }) => rootOn(team, remover)?.system.isFormerMember(machine.key));
   const exclude = cutBy(team, remover, { devices, sinceMs });
   const state = { mayBeRevoked: false, isRevoked: false };
@@ -81,7 +81,7 @@ export function cutBy(
   // A cut ends before a write whose key the remover lacks.
   const isLocked = (item: Item): boolean => remover.poisonReasonOf(item) === PoisonReason.locked;
   const isAfterLocked = (item: Item): boolean =>
-    team.ledger
+    team.dataModel
       .items()
       .some(
         (each) =>
@@ -95,24 +95,26 @@ export function cutBy(
     // The remover may still switch to such a checkpoint, when it fetches from the devices.
     ![remover, ...devices].some((holder) => isCoveredBy(devices, { holder, item })) &&
     !(devices.includes(item.author) && isAfterLocked(item));
-  const kept = new Set(team.ledger.items().filter((item) => hasSeen(item) && isInTime(item)));
+  const kept = new Set(team.dataModel.items().filter((item) => hasSeen(item) && isInTime(item)));
   const isCut = (by: Person, { id }: Pick<Item, "id">): boolean =>
     devices.includes(by) && !(rootOn(team, remover)?.log.has(id) === true && isInTime({ id }));
-  const doubtful = new Set<Person>();
+  const possiblyCut = new Set<Person>();
   for (const grant of team.grants)
-    if (isCut(grant.by, grant) || doubtful.has(grant.by))
-      for (const device of grant.devices.flatMap(({ user }) => user.devices)) doubtful.add(device);
+    if (isCut(grant.by, grant) || possiblyCut.has(grant.by))
+      for (const device of grant.devices.flatMap(({ user }) => user.devices)) possiblyCut.add(device);
   return () => {
-    for (const device of [...devices, ...doubtful]) {
+    for (const device of [...devices, ...possiblyCut]) {
       team.suspects.add(device);
       if (team.people.includes(device)) team.outsiders.add(device);
     }
     const isUnkept = (item: Item): boolean => devices.includes(item.author) && !kept.has(item);
-    team.ledger.retire((item) => doubtful.has(item.author) || (isUnkept(item) && !isInTime(item, untilMs)));
-    team.ledger.miss(isUnkept);
+    team.dataModel.retire(
+      (item) => possiblyCut.has(item.author) || (isUnkept(item) && !isInTime(item, untilMs)),
+    );
+    team.dataModel.miss(isUnkept);
     for (const [item, { by }] of team.erasures)
-      if (devices.includes(by) || doubtful.has(by)) team.erasures.delete(item);
-    team.removals = team.removals.filter((each) => !isCut(each.by, each) && !doubtful.has(each.by));
+      if (devices.includes(by) || possiblyCut.has(by)) team.erasures.delete(item);
+    team.removals = team.removals.filter((each) => !isCut(each.by, each) && !possiblyCut.has(each.by));
   };
 }
 

@@ -3,7 +3,7 @@ import { PoisonReason } from "@lattice/kernel";
 import { adviceIn, toHex, type Advice } from "@lattice/model";
 import { Violation } from "../../violation.ts";
 import { isReadable } from "../cells.ts";
-import { labelOf, type Item, type KnownStore } from "../ledger.ts";
+import { labelOf, type Item, type KnownStore } from "../data-model.ts";
 import type { Person } from "../person.ts";
 import { about, picked, rootOf, rootOn, storeOn, type Step } from "../step.ts";
 import { isDone, type Team } from "../team.ts";
@@ -21,8 +21,8 @@ export async function repair({
   );
   if (admin === undefined) return false;
   const done: boolean[] = [];
-  for (const item of team.ledger.missed()) done.push(await keep(team, admin, item));
-  for (const store of team.ledger.stores.filter(({ hasWindow }) => hasWindow))
+  for (const item of team.dataModel.missed()) done.push(await keep(team, admin, item));
+  for (const store of team.dataModel.stores.filter(({ hasWindow }) => hasWindow))
     done.push(await settleCheckpoints({ team, person: admin, store, pick, insists }));
   return done.includes(true);
 }
@@ -53,7 +53,7 @@ async function settleCheckpoints({ team, person, store, insists }: Step): Promis
   if (kind === undefined) return false;
   const isReplacing = kind === "replace-checkpoint";
   // The user has been told that this gives up the writes that only the other side has.
-  if (isReplacing) team.ledger.retire((item) => item.store === store && !person.hasWrite(item));
+  if (isReplacing) team.dataModel.retire((item) => item.store === store && !person.hasWrite(item));
   const what = isReplacing ? "replace" : subject === "" ? "prune" : "goBack";
   const reply = await team.ask(person, `${what} ${store.path} ${subject}`, (client) =>
     client.store.prune({ ...about(store), ...(isReplacing ? { replace: subject } : { from: subject }) }),

@@ -5,7 +5,7 @@ import { authorsId } from "@lattice/rows/client";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../../violation.ts";
 import { cellText, isForeign, personOf, tableOf, versionsOf, writeCell } from "../cells.ts";
-import { isWithin, type KnownStore } from "../ledger.ts";
+import { isWithin, type KnownStore } from "../data-model.ts";
 import { picked, rootOn, storeOn, type Step } from "../step.ts";
 import { isDone, type Team } from "../team.ts";
 import { isCounted, newCell } from "./data.ts";
@@ -31,13 +31,13 @@ export async function putOwnRow(step: Step): Promise<void> {
     writeCell(person, cell, { content }),
   );
   if (isDone(reply) && isCounted(team, person, cell))
-    team.ledger.add({ ...cell, author: person, content, ...reply });
+    team.dataModel.add({ ...cell, author: person, content, ...reply });
 }
 
 /** A writer adds a field to the row of another person, past the check of its own node. */
 export async function forgeRow(step: Step): Promise<void> {
   const { team, pick } = step;
-  const chances = team.ledger.items().flatMap((item) =>
+  const chances = team.dataModel.items().flatMap((item) =>
     team.people.flatMap((by) => {
       const opened = storeOn(by, item.store);
       const isWriter = opened?.isOpen === true && opened.roster.roleOf(opened.author) === Role.WRITER;

@@ -80,7 +80,7 @@ export async function leakInvite(step: Step): Promise<void> {
 async function plunder(step: Step): Promise<Loot[]> {
   const { team, person, store, pick } = step;
   const old = picked(
-    team.ledger
+    team.dataModel
       .items()
       .filter(
         (item) =>
@@ -91,9 +91,9 @@ async function plunder(step: Step): Promise<Loot[]> {
   const { key, row } = old ?? newCell(step);
   const cell = { store, key, row };
   const content = utf8(`loot ${team.queue.stepCount}.`);
-  const isAlone = team.ledger.items().filter((item) => item.key === key && !item.file).length === 1;
+  const isAlone = team.dataModel.items().filter((item) => item.key === key && !item.file).length === 1;
   const isDeletion = old !== undefined && pick % DELETE_EVERY === 3;
-  team.ledger.retire((item) => item.key === key || (isDeletion && row !== undefined && item.row === row));
+  team.dataModel.retire((item) => item.key === key || (isDeletion && row !== undefined && item.row === row));
   if (isDeletion && row !== undefined) forgetLootIn(team, row);
   const written = await team.ask(
     person,

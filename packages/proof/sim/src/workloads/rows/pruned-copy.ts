@@ -107,7 +107,11 @@ async function prune({ ann, ben, random }: Story, keptCount = random.below(3)): 
     put: async (index, part) => void (parts[index] = part),
   });
   const source = copiedSnapshot({ name: snapshot, snapshot }, (index) => parts[index]!);
-  await switchStore(ben.child.place!, random, { ...ben.upkeep(), self: ben.child.author, source });
+  await switchStore(ben.child.place!, random, {
+    ...ben.replacementOptions(),
+    self: ben.child.author,
+    source,
+  });
   await ben.openChild();
 }
 
@@ -161,7 +165,7 @@ async function kill({ ben, queue, random }: Story): Promise<void> {
 }
 
 async function rebuild({ ben, random }: Story): Promise<void> {
-  await rebuildStore(ben.child.place!, random, ben.upkeep());
+  await rebuildStore(ben.child.place!, random, ben.replacementOptions());
   await ben.openChild();
 }
 
@@ -258,7 +262,7 @@ class Member {
     await this.child.state!.rebuilt();
   }
 
-  upkeep() {
+  replacementOptions() {
     const store = this.child;
     return {
       live: { store, close: () => store.close() },

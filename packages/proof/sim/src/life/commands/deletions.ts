@@ -1,7 +1,7 @@
 /** The commands that can take a copy away: from a node, or from the team. */
 import { equalBytes, LatticeError, toHex } from "@lattice/model";
 import { Violation } from "../../violation.ts";
-import { isNamed, isWithin, labelOf, type Item } from "../ledger.ts";
+import { isNamed, isWithin, labelOf, type Item } from "../data-model.ts";
 import { insisting } from "./removals.ts";
 import { about, rootOf, type Step } from "../step.ts";
 import type { Team } from "../team.ts";
@@ -17,9 +17,9 @@ export async function deleteCopy(step: Step): Promise<void> {
     client.store.delete({ ...about(store), force }),
   );
   if (warning === undefined) return;
-  const unnamed = team.ledger
+  const unnamed = team.dataModel
     .items(store)
-    .find((item) => team.ledger.holders(item).length === 0 && !isNamed(item, warning));
+    .find((item) => team.dataModel.holders(item).length === 0 && !isNamed(item, warning));
   if (unnamed !== undefined)
     throw new Violation("warning", `--force has lost ${labelOf(unnamed)}, but the warning was: ${warning}`);
   team.excuseLoss();
@@ -44,8 +44,8 @@ export async function destroy({ team, store }: Step): Promise<void> {
     client.store.destroy(about(store)),
   );
   if (reply instanceof LatticeError || reply === undefined) return;
-  team.ledger.retire((item) => isWithin(item.store, store));
-  for (const each of team.ledger.stores) if (isWithin(each, store)) team.destroyed.add(each);
+  team.dataModel.retire((item) => isWithin(item.store, store));
+  for (const each of team.dataModel.stores) if (isWithin(each, store)) team.destroyed.add(each);
 }
 
 /** After a calm time, a node that everybody lists as a member knows that it is one. */

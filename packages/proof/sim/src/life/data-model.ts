@@ -35,7 +35,7 @@ export interface Item {
   readonly file?: FileRef;
 }
 
-export class Ledger {
+export class DataModel {
   readonly #holders: () => readonly Holder[];
   readonly stores: KnownStore[] = [];
   /** What must stay readable. */
