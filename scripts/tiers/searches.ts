@@ -12,8 +12,7 @@ interface World {
 export const WORLDS: Readonly<Record<string, World>> = {
   life: { ciSeeds: 10, soakPercent: 25 },
   kernel: { ciSeeds: 30, soakPercent: 20 },
-  year: { ciSeeds: 4, soakPercent: 15 },
-  accounts: { ciSeeds: 2, soakPercent: 10 },
+  year: { ciSeeds: 4, soakPercent: 25 },
   rows: { ciSeeds: 2, soakPercent: 10 },
   invites: { ciSeeds: 2, soakPercent: 4 },
   mesh: { ciSeeds: 2, soakPercent: 4 },

@@ -1,6 +1,4 @@
 /** All simulated worlds, by the name that `pnpm sim` takes. */
-import { makeAccountPlan } from "../accounts/account-plan.ts";
-import { ACCOUNT_EVENTS, simulateAccounts } from "../accounts/simulate-accounts.ts";
 import { makeChurnPlan } from "../churn/make-churn-plan.ts";
 import { makeClusterPlan } from "../cluster/make-cluster-plan.ts";
 import { simulateCluster } from "../cluster/simulate-cluster.ts";
@@ -50,15 +48,8 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
     planOf: makeInvitePlan,
     simulate: simulateLife,
   },
-  accounts: {
-    about: "one person's account with its devices, teams, keepers and thieves",
-    vital: "recoveries",
-    events: ACCOUNT_EVENTS,
-    planOf: makeAccountPlan,
-    simulate: simulateAccounts,
-  },
   year: {
-    about: "honest, careless people who use an app or the command, and follow its advice",
+    about: "honest, careless people who follow the advice of an app or the command, and then meet thieves",
     vital: "rows found",
     events: YEAR_EVENTS,
     planOf: makeYearPlan,

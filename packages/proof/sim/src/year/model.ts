@@ -97,6 +97,12 @@ export interface Row extends NewRow {
   isOrphan?: boolean;
 }
 
+/** A row that a thief has written with a stolen device. */
+export interface Forgery {
+  readonly club: Club;
+  readonly row: NewRow & { readonly id: string };
+}
+
 const ROLES: readonly (Role | undefined)[] = [undefined, "reader", "writer", "admin", "owner"];
 
 export function rankOf({ roles }: Club, human: Human): number {

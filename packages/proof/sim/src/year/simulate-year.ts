@@ -7,6 +7,11 @@
  *  3. Nothing confirmed is lost, and nobody is evicted, unless that was announced.
  *  4. An account that shows as saved survives the loss of all its devices.
  *  5. After a calm week, a healthy setup has no warnings.
+ *
+ * If the people use keepers, a crisis follows the ordinary year, with thefts and power failures. Rules 1 to 4 still hold, and:
+ *  6. After its removal, a thief reads nothing new, and no device shows what it has written.
+ *  7. An account that does not show as saved says why.
+ *  8. A keeper receives nothing that it can read, and logs no warning.
  */
 import { cacheSignatureVerdicts } from "@lattice/model";
 import { HOUR_MS } from "@lattice/model/internal/time-units";
@@ -18,7 +23,8 @@ import { watchForBugs } from "../watch-for-bugs.ts";
 import { everybodyDropsBy, savePhrase as writeDown } from "./advice.ts";
 import { assertCalm, assertNothingLost } from "./checks.ts";
 import { simulateTimers } from "./edges/app-timers.ts";
-import { losePaper, startSecondAccount } from "./events/accounts.ts";
+import { endOfCrisis } from "./end-of-crisis.ts";
+import { deriveAccountAgain, losePaper, startSecondAccount } from "./events/accounts.ts";
 import {
   clearBrowser,
   linkDevice,
@@ -28,12 +34,23 @@ import {
   signOut,
   stayAway,
 } from "./events/devices.ts";
-import { backUpKeeper, fillKeeper, letWeeksPass, moveKeeper, restoreKeeper } from "./events/keepers.ts";
+import {
+  backUpKeeper,
+  crashKeeper,
+  exhaustQuota,
+  fillKeeper,
+  letWeeksPass,
+  moveKeeper,
+  restoreKeeper,
+  rollBackKeeper,
+} from "./events/keepers.ts";
 import { blunder, changeRole, handOver, leave, remove, withdraw } from "./events/members.ts";
+import { losePower } from "./events/power-failures.ts";
 import { comeBack, create, join, reopenLink, write } from "./events/teams.ts";
+import { steal } from "./events/theft.ts";
 import { knownFaultOf } from "./known-faults.ts";
 import { Town, type Turn } from "./town.ts";
-import type { YearEvent, YearPlan } from "./year-plan.ts";
+import type { YearAction, YearEvent, YearPlan } from "./year-plan.ts";
 import { YearViolation } from "./year-violation.ts";
 
 const EVENTS: Readonly<Record<YearEvent, (turn: Turn) => Promise<void>>> = {
@@ -61,6 +78,12 @@ const EVENTS: Readonly<Record<YearEvent, (turn: Turn) => Promise<void>>> = {
   fillKeeper,
   letWeeksPass,
   blunder,
+  steal,
+  losePower,
+  deriveAccountAgain,
+  crashKeeper,
+  rollBackKeeper,
+  exhaustQuota,
 };
 const NEED_KEEPERS: readonly YearEvent[] = [
   "clearBrowser",
@@ -86,10 +109,22 @@ export const YEAR_EVENTS: Events = {
     "done signOut",
     "done removeKeeper",
     "restored keepers",
+    "thefts",
+    "done deriveAccount",
   ],
   singles: [
     "done copy",
     "full quotas",
+    "crashed keepers",
+    "power failures",
+    "forged rows",
+    "done thief:joinAccount",
+    "done thief:destroyAccount",
+    "done thief:destroyTeam",
+    "done thief:erase",
+    "done thief:removeDevice",
+    "done thief:forgeDeparture",
+    "recoveries after a crisis",
     "followed keep-writes",
     "followed keep-admitted",
     "followed ask-readmission",
@@ -105,9 +140,8 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
     simulateTimers(world.queue, () => Math.floor(world.wallMs)),
   ];
   const turnOf = (pick: number): Turn => ({ town, random: world.random.fork(`turn ${pick}`) });
-  try {
-    for (const keeper of town.keepers) keeper.start();
-    for (const { kind, pick } of plan.actions) {
+  const play = async (actions: readonly YearAction[]): Promise<void> => {
+    for (const { kind, pick } of actions) {
       if (town.clubs.length === 0) {
         await world.finish(create(turnOf(-1)));
         if (plan.isAged === true) await world.finish(age(town), STUCK_MS);
@@ -115,7 +149,16 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
       world.tell(undefined, `--- ${kind}`);
       await world.finish(perform(kind, turnOf(pick)), STUCK_MS);
     }
+  };
+  const crisis = plan.actions.filter(({ isInCrisis }) => isInCrisis);
+  try {
+    for (const keeper of town.keepers) keeper.start();
+    await play(plan.actions.filter(({ isInCrisis }) => !isInCrisis));
     await world.finish(endOfYear(turnOf(-2)), STUCK_MS);
+    if (town.usesKeepers && crisis.length > 0) {
+      await play(crisis);
+      await world.finish(endOfCrisis(turnOf(-3)), STUCK_MS);
+    }
     assertNoWarnings(world);
   } catch (error) {
     const known = error instanceof YearViolation && knownFaultOf(error, town);
@@ -126,7 +169,9 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
   // An app's module remembers its open teams, which must not outlive this run.
   world.violation = undefined;
   // The outcome is known already.
-  await Promise.allSettled([world.finish(town.close(...town.devices).then(() => world.pause(10_000)))]);
+  await Promise.allSettled([
+    world.finish(town.close(...town.devices, ...town.thieves).then(() => world.pause(10_000))),
+  ]);
   await settled();
   for (const end of endings) end();
   return outcome;

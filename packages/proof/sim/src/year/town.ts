@@ -9,7 +9,7 @@ import type { Prng } from "../prng.ts";
 import { appEdge } from "./edges/app-edge.ts";
 import { commandEdge } from "./edges/command-edge.ts";
 import type { Edge } from "./edges/edge.ts";
-import type { Club, Device, Human } from "./model.ts";
+import type { Club, Device, Forgery, Human } from "./model.ts";
 
 const NAMES = ["ann", "ben", "cara", "dan", "eve", "finn", "gus", "hana"];
 /** How long a person looks at a device. */
@@ -38,6 +38,15 @@ export class Town {
   readonly usesKeepers: boolean;
   /** A keeper or a device has lost its data, so some files may be nowhere. */
   mayLackFiles = false;
+  /** The devices that thieves have stolen or linked. They are not among `devices`. */
+  readonly thieves: Device[] = [];
+  readonly forgeries: Forgery[] = [];
+  /** The people from whom a device was stolen. */
+  readonly victims = new Set<Human>();
+  /** The names and texts that no keeper may receive. */
+  readonly secrets: string[] = [];
+  /** The teams whose keeper has a quota that is too small for any write. */
+  readonly fullClubs = new Set<Club>();
   readonly #counts = new Map<string, number>();
 
   constructor(seed: string, options: { keepsTimeline: boolean }) {
@@ -60,6 +69,13 @@ export class Town {
   next(kind: string): string {
     this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + 1);
     return `${kind}${this.#counts.get(kind)!}`;
+  }
+
+  /** Like `next`, but too long to occur by chance in the encrypted bytes that a keeper receives. */
+  nextSecret(kind: string): string {
+    const secret = `${this.next(kind)}-secret`;
+    this.secrets.push(secret);
+    return secret;
   }
 
   /** Like the starter's, it is for a new customer, and lasts an hour. */

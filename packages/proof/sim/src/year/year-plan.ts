@@ -1,4 +1,7 @@
-/** The plan of an ordinary year: what a few honest people want, and what happens to their devices and keepers. */
+/**
+ * The plan of a year: what a few honest people want, and what happens to their devices and keepers.
+ * An ordinary year comes first. A crisis follows it: a few more events, among them thefts and power failures.
+ */
 import { Prng } from "../prng.ts";
 
 const WEIGHTS = {
@@ -28,13 +31,32 @@ const WEIGHTS = {
   blunder: 2,
 } as const;
 
-export type YearEvent = keyof typeof WEIGHTS;
+const CRISIS_WEIGHTS = {
+  steal: 8,
+  losePower: 4,
+  deriveAccountAgain: 2,
+  crashKeeper: 1,
+  rollBackKeeper: 1,
+  exhaustQuota: 1,
+  // These ordinary events can so come before or after a theft.
+  create: 1,
+  join: 1,
+  linkDevice: 2,
+  write: 1,
+  leave: 1,
+  moveKeeper: 1,
+  backUpKeeper: 1,
+} as const;
+
+export type YearEvent = keyof typeof WEIGHTS | keyof typeof CRISIS_WEIGHTS;
 
 export interface YearAction {
   readonly atMs: number;
   readonly kind: YearEvent;
   /** Decides who acts, who is online, and everything else. */
   readonly pick: number;
+  /** Whether it happens after the checks that end the ordinary year. */
+  readonly isInCrisis?: boolean;
 }
 
 export interface YearPlan {
@@ -45,16 +67,29 @@ export interface YearPlan {
   readonly isAged?: boolean;
 }
 
-const KINDS = Object.entries(WEIGHTS).flatMap(([kind, weight]) =>
-  Array.from({ length: weight }, () => kind as YearEvent),
-);
-
 export function makeYearPlan(seed: string): YearPlan {
-  const random = new Prng(BigInt(`0x${seed}`)).fork("year");
-  const actions = Array.from({ length: random.between(2, 8) }, (_, at) => ({
-    atMs: at * 1_000,
-    kind: random.pick(KINDS),
-    pick: random.below(1_000_000),
+  const source = new Prng(BigInt(`0x${seed}`));
+  const random = source.fork("year");
+  const ordinary = Array.from({ length: random.between(2, 8) }, () => drawEvent(random, WEIGHTS));
+  const isAged = random.chance(1 / 3);
+
+  // The crisis has its own random numbers, so that a change to it leaves each seed's ordinary year as it is.
+  const crisisRandom = source.fork("crisis");
+  const crisis = Array.from({ length: crisisRandom.between(2, 4) }, () => ({
+    ...drawEvent(crisisRandom, CRISIS_WEIGHTS),
+    isInCrisis: true,
   }));
-  return { seed, actions, untilMs: 0, ...(random.chance(1 / 3) && { isAged: true }) };
+
+  const actions = [...ordinary, ...crisis].map((event, at) => ({ atMs: at * 1_000, ...event }));
+  return { seed, actions, untilMs: 0, ...(isAged && { isAged }) };
+}
+
+function drawEvent(
+  random: Prng,
+  weights: Partial<Record<YearEvent, number>>,
+): Pick<YearAction, "kind" | "pick"> {
+  const kinds = Object.entries(weights).flatMap(([kind, weight]) =>
+    Array.from({ length: weight }, () => kind as YearEvent),
+  );
+  return { kind: random.pick(kinds), pick: random.below(1_000_000) };
 }

@@ -2,7 +2,18 @@ import type { Problem, Role } from "@lattice/app";
 import { Violation } from "../violation.ts";
 import type { Club, Device, Human, Row } from "./model.ts";
 
-export type YearCheck = "blunder" | "dead end" | "error" | "evicted" | "lost" | "nagging" | "role" | "twice";
+export type YearCheck =
+  | "blunder"
+  | "dead end"
+  | "error"
+  | "evicted"
+  | "forged"
+  | "lost"
+  | "nagging"
+  | "role"
+  | "thief"
+  | "twice"
+  | "unsaved";
 
 /** What a violation is about. Code decides by these facts, and never by the message. */
 export interface Facts {

@@ -1,4 +1,4 @@
-/** Two deliberate bugs for each world, which show that it can still fail. */
+/** At least two deliberate bugs for each world, which show that it can still fail. */
 
 export interface Mutant {
   readonly world: string;
@@ -40,14 +40,14 @@ export const MUTANTS: readonly Mutant[] = [
     replace: "void stepDown",
   },
   {
-    world: "accounts",
+    world: "year",
     about: "a removed device stays in the teams of its account",
     file: "packages/node/src/features/membership/account/removal/remove-from-team.ts",
     find: "if (hasGoneAlong || !isRevocationDue(own, root, { device, plan })) continue;",
     replace: "continue;",
   },
   {
-    world: "accounts",
+    world: "year",
     about: "an account counts as saved although a team is not",
     file: "packages/node/src/features/membership/account/account-status.ts",
     find: "liveTeams.every(({ isSaved }) => isSaved)",

@@ -6,7 +6,7 @@ import type { Turn } from "../town.ts";
 import { YearViolation } from "../year-violation.ts";
 import { withAccount } from "./devices.ts";
 import { depart } from "./members.ts";
-import { anyAdminDevice, askForInvite, insert, newClub } from "./teams.ts";
+import { anyAdminDevice, askForInvite, createSecretTeam, insert, newClub } from "./teams.ts";
 
 /** They may notice it when they want to leave a team. */
 export async function losePaper(turn: Turn): Promise<void> {
@@ -64,6 +64,19 @@ export async function startSecondAccount(turn: Turn): Promise<void> {
   await town.visit(device, () =>
     assertNothingLost(town, device).then(() => assertOwnsRows(town, device, club)),
   );
+}
+
+/** On a new device, they make the account from their phrase although a keeper has it. The two copies meet at the keeper. */
+export async function deriveAccountAgain(turn: Turn): Promise<void> {
+  const { town } = turn;
+  const human = withAccount(turn);
+  const phrase = human.paper;
+  if (phrase === undefined) return;
+  const device = town.newDevice(human);
+  await pursue({ town, device, what: "deriveAccount", attempt: (edge) => edge.saveAccount({ phrase }) });
+  await createSecretTeam(turn, device);
+  for (const each of human.devices) await town.visit(each, () => look(town, each));
+  await town.visit(device, () => look(town, device));
 }
 
 async function move(

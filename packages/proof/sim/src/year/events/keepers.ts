@@ -1,7 +1,7 @@
 /** What happens to keepers, and time that passes. */
 import { toHex } from "@lattice/model";
 import { everybodyDropsBy, FORCE, pursue } from "../advice.ts";
-import { membersOf } from "../model.ts";
+import { membersOf, type Club } from "../model.ts";
 import type { Turn } from "../town.ts";
 import { stayAway } from "./devices.ts";
 import { askAdmin, write } from "./teams.ts";
@@ -63,6 +63,21 @@ export async function restoreKeeper(turn: Turn): Promise<void> {
   for (let round = 0; round < 3; round++) await everybodyDropsBy(town);
 }
 
+/** Like `restoreKeeper`, but the next event comes before the devices have filled the keeper again. */
+export async function rollBackKeeper(turn: Turn): Promise<void> {
+  const { town } = turn;
+  await loseData(turn, () => town.keeper.rollBack());
+  town.keeper.start();
+  town.world.trace.count("restored keepers");
+}
+
+export async function crashKeeper({ town: { keeper, world } }: Turn): Promise<void> {
+  world.tell(keeper, "loses power");
+  keeper.losePower();
+  keeper.start();
+  world.trace.count("crashed keepers");
+}
+
 /** Only the devices can bring back what a keeper loses, so all have synced before. A page has only the files that it has added. */
 async function loseData({ town }: Turn, lose: () => void): Promise<void> {
   for (let round = 0; round < 2; round++) await everybodyDropsBy(town);
@@ -79,15 +94,34 @@ async function loseData({ town }: Turn, lose: () => void): Promise<void> {
 export async function fillKeeper(turn: Turn): Promise<void> {
   const { town, random } = turn;
   const club = random.pick(town.clubs);
-  const give = (quotaBytes?: number): Promise<unknown> =>
-    askAdmin(turn, club, {
-      what: "addKeeper",
-      attempt: (edge) => edge.addKeeper(club.id, town.token(club.keeper, quotaBytes)),
-    });
-  await give(1);
+  await giveToken(turn, club, 1);
   await write(turn, club);
-  await give();
+  await giveToken(turn, club);
   town.world.trace.count("full quotas");
+}
+
+/** Like `fillKeeper`, but the quota stays full during the next events, unless an admin follows its warning. */
+export async function exhaustQuota(turn: Turn): Promise<void> {
+  const { town, random } = turn;
+  const club = random.pick(town.clubs);
+  await giveToken(turn, club, 1);
+  town.fullClubs.add(club);
+  town.world.trace.count("full quotas");
+}
+
+/** Each full quota is raised, and everybody syncs and follows their warnings. */
+export async function calmDown(turn: Turn): Promise<void> {
+  const { town } = turn;
+  for (const club of town.clubs) if (town.fullClubs.has(club)) await giveToken(turn, club);
+  town.fullClubs.clear();
+  for (let round = 0; round < 2; round++) await everybodyDropsBy(town);
+}
+
+function giveToken(turn: Turn, club: Club, quotaBytes?: number): Promise<unknown> {
+  return askAdmin(turn, club, {
+    what: "addKeeper",
+    attempt: (edge) => edge.addKeeper(club.id, turn.town.token(club.keeper, quotaBytes)),
+  });
 }
 
 export async function letWeeksPass({ town, random }: Turn): Promise<void> {

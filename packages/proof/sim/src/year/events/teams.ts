@@ -6,7 +6,7 @@ import { membersOf, type Club, type Device, type Human } from "../model.ts";
 import type { Town, Turn } from "../town.ts";
 import { YearViolation } from "../year-violation.ts";
 
-const GROUP_SIZE = 20;
+export const GROUP_SIZE = 20;
 /** The subject of the advice to ask for an invite, if one for a group does not work. */
 const OWN_INVITE = "for one of your own";
 
@@ -26,6 +26,19 @@ export async function create(turn: Turn): Promise<void> {
   const club = newClub(town, { id: made!.result, name, owner: human });
   await arrive(turn, device, club);
   await join(turn, club);
+}
+
+/** The owner of this device creates a team whose name no keeper may learn. */
+export async function createSecretTeam(turn: Turn, device: Device): Promise<void> {
+  const { town } = turn;
+  const name = town.nextSecret("team");
+  const made = await pursue({
+    town,
+    device,
+    what: `create ${name}`,
+    attempt: (edge) => edge.create(name, town.token()),
+  });
+  await arrive(turn, device, newClub(town, { id: made!.result, name, owner: device.human }));
 }
 
 export function newClub(town: Town, { id, name, owner }: { id: string; name: string; owner: Human }): Club {
@@ -165,7 +178,8 @@ export function anyAdminDevice({ random }: Turn, club: Club): Device {
   return random.pick(random.pick(membersOf(club, "admin")).devices);
 }
 
-async function arrive(turn: Turn, device: Device, club: Club): Promise<void> {
+/** A new member gives their name, and writes a first row. */
+export async function arrive(turn: Turn, device: Device, club: Club): Promise<void> {
   const { town, random } = turn;
   await pursue({
     town,
@@ -219,10 +233,10 @@ export async function write(
 
 export async function insert(
   { town, random }: Turn,
-  { device, club, table }: { device: Device; club: Club; table: TableName },
+  { device, club, table, text }: { device: Device; club: Club; table: TableName; text?: string },
 ): Promise<void> {
   if (!membersOf(club, "writer").includes(device.human) || !(await device.edge!.show(club.id))) return;
-  const row = { table, text: town.next("row"), hasFile: random.chance(0.2) };
+  const row = { table, text: text ?? town.next("row"), hasFile: random.chance(0.2) };
   const done = await pursue({
     town,
     device,
