@@ -8,7 +8,8 @@ export { actorOf, keyActor, ownActor } from "./features/membership/people/actor.
 export { boxTag } from "./features/membership/people/boxes.ts";
 export { admission, foundWithPhrase, type Newcomer } from "./features/membership/people/enrolment.ts";
 export { chainEndOf, signChain, systemStep, type Step } from "./features/membership/people/key-chain.ts";
-export { closingsOf, closingSteps, dueInvites } from "./features/membership/people/closings.ts";
+export { closingsOf, closingSteps } from "./features/membership/people/closings.ts";
+export { dueInvites } from "./features/membership/people/due-invites.ts";
 export { expiredInvites, inviteStep } from "./features/membership/people/key-invites.ts";
 export { keysOfPhrase, newPhrase, openBox, seedInBox } from "./features/membership/people/phrase/phrase.ts";
 export {

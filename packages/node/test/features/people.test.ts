@@ -19,7 +19,8 @@ import {
 import { actorOf, ownActor } from "../../src/features/membership/people/actor.ts";
 import { admission } from "../../src/features/membership/people/enrolment.ts";
 import { systemStep } from "../../src/features/membership/people/key-chain.ts";
-import { closingsOf, dueInvites } from "../../src/features/membership/people/closings.ts";
+import { closingsOf } from "../../src/features/membership/people/closings.ts";
+import { dueInvites } from "../../src/features/membership/people/due-invites.ts";
 import type { Node, RoleRequest } from "../../src/index.ts";
 import { exported, imported } from "../backups.ts";
 

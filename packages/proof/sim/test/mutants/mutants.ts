@@ -28,7 +28,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     world: "invites",
     about: "closing an invite removes its newcomer",
-    file: "packages/node/src/features/membership/people/closings.ts",
+    file: "packages/node/src/features/membership/people/level-3-closing.ts",
     find: "const use = keptUse(root, key);",
     replace: "const use = [];",
   },

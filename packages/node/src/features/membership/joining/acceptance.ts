@@ -1,8 +1,8 @@
 /**
  * The first step of a join: finds a member that agrees to sync the store with this node, and gets the store's genesis.
  *
- * With an invite or a recovery phrase, a member or keeper that the token names must admit this node first. With a link alone, a
- * member must know it already. The node creates no store here, but it remembers the addresses that it hears.
+ * With an invite or a recovery phrase, a member or keeper that the token names must admit this node first. With a link
+ * alone, a member must know it already. The node creates no store here, but it remembers the addresses that it hears.
  */
 import { parseGenesis, verifyGenesis } from "@lattice/kernel";
 import { advice, equalBytes, LatticeError, reason, type PubKey } from "@lattice/model";
@@ -50,8 +50,8 @@ function byInvite(method: By<"invite" | "recovery-by-invite">, asker: Asker): Pr
 }
 
 /**
- * A member asks a node that it does not know to *enrol*: to sign its own admission. A former member must decline. A member with
- * an old copy may never have heard of it, and would make it a second person.
+ * A member asks a node that it does not know to *enrol*: to sign its own admission. A former member must decline. A
+ * member with an old copy may never have heard of it, and would make it a second person.
  */
 function withoutEnrolment(credentials: CredentialsFor): CredentialsFor {
   const enrol = (): Promise<never> =>
@@ -80,7 +80,8 @@ async function byLink({ token: link, isNew }: By<"link">, asker: Asker): Promise
 async function byPhrase(link: Link, recovery: Recovering, asker: Asker): Promise<Acceptance> {
   const { genesisHash } = link;
   const credentials = phraseCredentials(recovery, genesisHash, asker.newcomer);
-  // Any member can answer a recovery. The first one takes the place of an inviter: it is asked first, and its refusal is final.
+  // Any member can answer a recovery. The first one takes the place of an inviter: it is asked first, and its refusal
+  // is final.
   const [{ peer: inviter, addresses }, ...others] = otherMembers(link, asker.self);
   const helpers = others.map((member) => ({ ...member, admits: true }));
   try {

@@ -1,8 +1,9 @@
 /**
  * Converts between the link that adds a device to an account and the invite in it (accounts.md).
  *
- * An account is a root store with one person, so a new device joins it with an ordinary invite for a device, a *ticket*. The holder of that
- * ticket gets into all teams of the account. So its text has a head of its own, and nobody takes it for the invite to one team:
+ * An account is a root store with one person, so a new device joins it with an ordinary invite for a device, a
+ * *ticket*. The holder of that ticket gets into all teams of the account. So its text has a head of its own, and nobody
+ * takes it for the invite to one team:
  *
  *   ticket  lattice2…
  *   link    latticeaccount2…

@@ -1,8 +1,9 @@
 /**
  * The members' side of joining (weaver.md §7). Service.
  *
- * It makes the two kinds of tokens: an *invite* admits a newcomer, and a *link* only leads a member, or the holder of a recovery phrase,
- * back to a store. It also registers the handler that answers requests to join, and reports those joins that somebody should look at.
+ * It makes the two kinds of tokens: an *invite* admits a newcomer, and a *link* only leads a member, or the holder of a
+ * recovery phrase, back to a store. It also registers the handler that answers requests to join, and reports those
+ * joins that somebody should look at.
  */
 import {
   bytesKey,
@@ -113,8 +114,9 @@ interface Head {
 }
 
 /**
- * The *heads* of a link: the latest change of the members by each author. A recovery builds on them, so that no member can hide a
- * removal from it. A link has room for only a few. So authors that have revoked somebody come first, by their role, then the newest.
+ * The *heads* of a link: the latest change of the members by each author. A recovery builds on them, so that no member
+ * can hide a removal from it. A link has room for only a few. So authors that have revoked somebody come first, by
+ * their role, then the newest.
  */
 function headsOf({ system, history, author: self }: Store): Uint8Array[] {
   const headByAuthor = new Map<string, Head>();

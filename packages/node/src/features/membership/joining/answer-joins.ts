@@ -1,8 +1,9 @@
 /**
- * Serves the channels on which newcomers ask to join a store. `grantJoin` decides each request. This file finds the store for it, and
- * tells the rest of the node when a newcomer is in.
+ * Serves the channels on which newcomers ask to join a store. `grantJoin` decides each request. This file finds the
+ * store for it, and tells the rest of the node when a newcomer is in.
  *
- * A keeper runs this too. Only there is `keeping` set, whose hooks limit and pace joins, and add the keeper's own faults to an answer.
+ * A keeper runs this too. Only there is `keeping` set, whose hooks limit and pace joins, and add the keeper's own
+ * faults to an answer.
  */
 import { equalBytes, type Clock } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";

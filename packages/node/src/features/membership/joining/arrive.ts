@@ -1,8 +1,9 @@
 /**
- * The last step of a join, when this node has the store: brings the node and its person in that store into line (people.md §4).
+ * The last step of a join, when this node has the store: brings the node and its person in that store into line
+ * (people.md §4).
  *
- * The node takes the person's name, and the phrase of a recovery, unless it has its own. After an invite, it adds its own recovery phrase
- * to a person that has none. A phrase *covers* a store if it can bring the person back there.
+ * The node takes the person's name, and the phrase of a recovery, unless it has its own. After an invite, it adds its
+ * own recovery phrase to a person that has none. A phrase *covers* a store if it can bring the person back there.
  */
 import type { Store } from "@lattice/kernel";
 import { reason, type Clock, type PubKey, type Reason } from "@lattice/model";
@@ -44,8 +45,8 @@ export async function arriveAsPerson(
 }
 
 /**
- * The member that has answered a recovery has chosen this node's role, and may have named too low a one. If the recovery key has a
- * higher role, it admits this node again with that.
+ * The member that has answered a recovery has chosen this node's role, and may have named too low a one. If the
+ * recovery key has a higher role, it admits this node again with that.
  */
 async function takeRoleOfPhrase(
   root: Store,

@@ -1,9 +1,9 @@
 /**
  * Sends a newcomer's request to join to the members that its token names, until one admits it.
  *
- * It dials the inviter first, the other admins and keepers a little later, and last the other members, if the invite lets them
- * admit. The dials overlap, but only one member is asked at a time, so that only one admits. A recovery and a passkey use this
- * without an invite: the first member in their link then takes the place of the inviter.
+ * It dials the inviter first, the other admins and keepers a little later, and last the other members, if the invite
+ * lets them admit. The dials overlap, but only one member is asked at a time, so that only one admits. A recovery and a
+ * passkey use this without an invite: the first member in their link then takes the place of the inviter.
  *
  * All keys here come from the same `Contacts` object, so they are compared by identity.
  */
@@ -50,7 +50,10 @@ export type Credentials = Pick<
 /** Returns what to show to the member that is asked. */
 export type CredentialsFor = (member: { isAdmin: boolean }) => Credentials;
 
-/** The members to ask: the inviter at its `addresses`, and the `helpers`. Each helper can also relay a connection to another. */
+/**
+ * The members to ask: the inviter at its `addresses`, and the `helpers`. Each helper can also relay a connection to
+ * another.
+ */
 export type Contacts = Pick<
   InviteToken,
   "genesisHash" | "inviter" | "addresses" | "helpers" | "membersAdmit" | "isEncrypted"
@@ -63,8 +66,9 @@ type Dials = Map<PubKey, Promise<Channel>>;
 type Failures = ReadonlyMap<PubKey, LatticeError>;
 
 /**
- * If nobody admits this node and one member has named one of these problems, only that is reported; the first counts most. A member
- * that knows of a readmission says more than one that does not. So does a keeper that names its own fault.
+ * If nobody admits this node and one member has named one of these problems, only that is reported; the first counts
+ * most. A member that knows of a readmission says more than one that does not. So does a keeper that names its own
+ * fault.
  */
 const DECISIVE_PROBLEMS = [
   "phrase-needed",
@@ -174,8 +178,9 @@ function isAdmin({ inviter, helpers = [] }: Contacts, peer: PubKey): boolean {
 }
 
 /**
- * Whether it is useless to ask others after this failure. Any refusal by the inviter is final. Another member may not have received
- * the invite yet, may run release 0.1, or may have a wrong clock. So it is believed only if it says that the invite is used or withdrawn.
+ * Whether it is useless to ask others after this failure. Any refusal by the inviter is final. Another member may not
+ * have received the invite yet, may run release 0.1, or may have a wrong clock. So it is believed only if it says that
+ * the invite is used or withdrawn.
  */
 function isFinal({ code, details }: LatticeError, { isInviter }: { isInviter: boolean }): boolean {
   return isInviter

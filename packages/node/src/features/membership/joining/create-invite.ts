@@ -3,8 +3,10 @@
  *
  * An invite is a random secret, which only the token carries. What the log gets depends on the level of the store:
  *
- * - Below level 3, it gets the hash of the secret. Every admin can then check a token, although none can make it again from the log.
- * - From level 3 on, the secret is the seed of a key, which the inviter admits. The newcomer signs its own admission with that key.
+ * - Below level 3, it gets the hash of the secret. Every admin can then check a token, although none can make it again
+ *   from the log.
+ * - From level 3 on, the secret is the seed of a key, which the inviter admits. The newcomer signs its own admission
+ *   with that key.
  * - From level 4 on, that key is a *ticket*, which only admits others, and can do so for a group.
  */
 import { advice, LatticeError, reason, type Clock, type Hash, type Random } from "@lattice/model";

@@ -1,9 +1,10 @@
 /**
- * What a newcomer shows to a member when it asks to join: that it has an invite, or a recovery phrase (people.md §3, §4).
+ * What a newcomer shows to a member when it asks to join: that it has an invite, or a recovery phrase
+ * (people.md §3, §4).
  *
- * In a store with people, the newcomer *enrols*: it signs its own admission, with the key of its invite or with the recovery key
- * that its phrase opens. The member first sends an *offer*, which names the person, the role and the place in the log. The member
- * may lie, so each `enrol` here checks the offer. It returns undefined for a forged one.
+ * In a store with people, the newcomer *enrols*: it signs its own admission, with the key of its invite or with the
+ * recovery key that its phrase opens. The member first sends an *offer*, which names the person, the role and the place
+ * in the log. The member may lie, so each `enrol` here checks the offer. It returns undefined for a forged one.
  */
 import type { Offered } from "@lattice/kernel";
 import { advice, coded, equalBytes, LatticeError, reason, type Hash, type PubKey } from "@lattice/model";
@@ -58,8 +59,8 @@ function enrolWithInvite(token: InviteToken, offer: Offer, newcomer: Newcomer): 
   if (isTicket && offer.isTicket !== true)
     throw new LatticeError("unavailable", coded("member-outdated", {}, OUTDATED));
 
-  // Every holder of the invite can sign its consent to another person, so the token decides, if it has this field. The field is
-  // empty if the newcomer founds a person, for which the invite's own key then stands.
+  // Every holder of the invite can sign its consent to another person, so the token decides, if it has this field. The
+  // field is empty if the newcomer founds a person, for which the invite's own key then stands.
   const { person = offer.person, genesisHash, role } = token;
   const isGenuine =
     equalBytes(offer.person, person.length > 0 ? person : invite.publicKey) &&
@@ -95,8 +96,8 @@ export function phraseCredentials(
 }
 
 /**
- * Whether the key that will admit the newcomer has agreed to belong to the person of the offer. The newcomer is about to agree
- * to that too. Without this check, the member could claim the newcomer as a device of its own.
+ * Whether the key that will admit the newcomer has agreed to belong to the person of the offer. The newcomer is about
+ * to agree to that too. Without this check, the member could claim the newcomer as a device of its own.
  */
 function hasConsented(
   key: PubKey,

@@ -1,8 +1,9 @@
 /**
- * The member's side of an *enrolment* (people.md §3, §4). In a store with people, a newcomer signs its own admission, with the key
- * of its invite or with a recovery key. That takes two requests:
+ * The member's side of an *enrolment* (people.md §3, §4). In a store with people, a newcomer signs its own admission,
+ * with the key of its invite or with a recovery key. That takes two requests:
  *
- * 1. The first has no enrolment. The member answers with an *offer*: the person, the role, and where in the log the enrolment goes.
+ * 1. The first has no enrolment. The member answers with an *offer*: the person, the role, and where in the log the
+ *    enrolment goes.
  * 2. The second has the signed intentions. The member checks them, and takes them into its log.
  */
 import { ID_BYTES, type IntentionId, type PubKey } from "@lattice/model";
@@ -16,8 +17,8 @@ import { isWholeEnrolment } from "./whole-enrolment.ts";
 const NOTHING = new Uint8Array(0);
 
 /**
- * Resolves with the offer, or with undefined once the enrolment is on disk. `key` is the invite or the recovery key, and `consent`
- * is its signed agreement to belong to its person.
+ * Resolves with the offer, or with undefined once the enrolment is on disk. `key` is the invite or the recovery key,
+ * and `consent` is its signed agreement to belong to its person.
  */
 export async function enrolNewcomer(
   attempt: JoinAttempt,
@@ -40,8 +41,8 @@ function offerOf({ store, request, clock }: JoinAttempt, key: PubKey, consent: w
   const { system, history } = store;
   const isTicket = system.isTicket(key);
   const isLevel3Invite = system.inviteTermOf(key) !== undefined && !isTicket;
-  // Such an invite must begin its chain again. A newcomer with release 0.3 builds on the end that it is offered, and would keep what
-  // another holder of the invite has written before.
+  // Such an invite must begin its chain again. A newcomer with release 0.3 builds on the end that it is offered, and
+  // would keep what another holder of the invite has written before.
   const restart = isLevel3Invite && { prev: history.genesis.intention.id, prevSeq: 0 };
   const end = { ...chainEndOf(store, key, clock.now()), ...restart };
   const lacksHeads = headsIn(request).some((id) => !history.has(id));
@@ -59,7 +60,10 @@ function offerOf({ store, request, clock }: JoinAttempt, key: PubKey, consent: w
   };
 }
 
-/** The latest changes of the members that the link of a recovery knows. The request has their ids in one string of bytes. */
+/**
+ * The latest changes of the members that the link of a recovery knows. The request has their ids in one string of
+ * bytes.
+ */
 function headsIn({ heads = NOTHING }: sync.JoinRequest): IntentionId[] {
   const length = Math.min(Math.floor(heads.length / ID_BYTES), LINK_HEADS_MAX);
   return Array.from({ length }, (_, at) => heads.slice(at * ID_BYTES, (at + 1) * ID_BYTES) as IntentionId);

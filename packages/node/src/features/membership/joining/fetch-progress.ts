@@ -1,8 +1,9 @@
 /**
- * Estimates how far this node has come with fetching stores, so that an app can show progress during a join or a recovery.
+ * Estimates how far this node has come with fetching stores, so that an app can show progress during a join or a
+ * recovery.
  *
- * A pruned store arrives in two steps: the parts of its snapshot, then the writes that follow it. Other stores have only the second step.
- * The totals are claims of peers, so they are only for display.
+ * A pruned store arrives in two steps: the parts of its snapshot, then the writes that follow it. Other stores have
+ * only the second step. The totals are claims of peers, so they are only for display.
  */
 import type { SessionPorts } from "../../../sessions/session-ports.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";

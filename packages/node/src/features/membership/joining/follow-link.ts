@@ -1,9 +1,10 @@
 /**
- * Finds a member that knows this node, among those that a link names. A *link* has the genesis of a store and the addresses of some
- * members, and grants nothing. A node follows one after it has lost its disk, or after another device of its person has admitted it.
+ * Finds a member that knows this node, among those that a link names. A *link* has the genesis of a store and the
+ * addresses of some members, and grants nothing. A node follows one after it has lost its disk, or after another device
+ * of its person has admitted it.
  *
- * All members are asked at once. The question is the first frame of a sync session, which a member accepts only from another member.
- * So the node needs no copy of the store yet, and leaves none behind if nobody knows it.
+ * All members are asked at once. The question is the first frame of a sync session, which a member accepts only from
+ * another member. So the node needs no copy of the store yet, and leaves none behind if nobody knows it.
  */
 import {
   advice,
@@ -36,7 +37,10 @@ export interface FollowOptions {
   readonly isNew?: boolean | undefined;
 }
 
-/** Resolves with the first member that accepts this node. If none does, throws `permission-denied` after a refusal, or else `unavailable`. */
+/**
+ * Resolves with the first member that accepts this node. If none does, throws `permission-denied` after a refusal, or
+ * else `unavailable`.
+ */
 export async function followLink(
   link: StoreLink & { genesisHash: Hash },
   { self, dialler, clock, signal, isNew }: FollowOptions,
@@ -44,8 +48,8 @@ export async function followLink(
   const members = otherMembers(link, self);
   const stillAsked = new Set(members);
   const refusing = new Set<Named>();
-  // A new device keeps asking a member that has refused it, for as long as another one has not answered. A dial to a dead member
-  // takes long, and the admission may arrive meanwhile.
+  // A new device keeps asking a member that has refused it, for as long as another one has not answered. A dial to a
+  // dead member takes long, and the admission may arrive meanwhile.
   const isRefusalFinal = (): boolean => isNew !== true || [...stillAsked].every((each) => refusing.has(each));
 
   const ask = async (member: Named, over: AbortSignal): Promise<Named> => {
@@ -58,8 +62,8 @@ export async function followLink(
         refusing.add(member);
         if (isRefusalFinal()) throw refusal();
       }
-      // A member closes the channel without a verdict if it is dialling this node at the same time, or if it prefers a recent session
-      // with an earlier run of this node. Both pass soon.
+      // A member closes the channel without a verdict if it is dialling this node at the same time, or if it prefers a
+      // recent session with an earlier run of this node. Both pass soon.
       await withTimeout({ clock, timeoutMs: SIMULTANEOUS_MS / 4, signal: over }, (pause) => nextAbort(pause));
     }
   };
@@ -83,7 +87,8 @@ export async function followLink(
 
 /** The members that a link names, except this node. Throws `failed-precondition` if there is none. */
 export function otherMembers(link: Pick<StoreLink, "members">, self: PubKey): [Named, ...Named[]] {
-  // The first member has made the link and given its own addresses, so their host names may lead anywhere, even to this machine.
+  // The first member has made the link and given its own addresses, so their host names may lead anywhere, even to this
+  // machine.
   const [first, ...others] = link.members
     .map((member, at): Named => (at === 0 ? { ...member, nameScope: "machine" } : member))
     .filter(({ peer }) => !equalBytes(peer, self));

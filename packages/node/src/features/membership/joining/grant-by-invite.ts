@@ -1,9 +1,12 @@
 /**
- * Answers a request to join that has shown a known invite (weaver.md §7, people.md §3, §5). The peer is admitted in one of three ways:
+ * Answers a request to join that has shown a known invite (weaver.md §7, people.md §3, §5). The peer is admitted in one
+ * of three ways:
  *
- * - If the invite is a key and the store has never seen the peer, the peer *enrols*: it signs its own admission with that key.
+ * - If the invite is a key and the store has never seen the peer, the peer *enrols*: it signs its own admission with
+ *   that key.
  * - Otherwise an admin writes the admission. That also promotes a present member, and readmits a former one.
- * - If the invite is not a key, a writer can *redeem* it: the peer is a reader until an admin's node gives it the invite's role.
+ * - If the invite is not a key, a writer can *redeem* it: the peer is a reader until an admin's node gives it the
+ *   invite's role.
  *
  * A former key has *gone alone* if it has left or was removed without its person, as a stolen or sold device is.
  */
@@ -26,8 +29,8 @@ import { refusal } from "./refusals.ts";
 const NOTHING = new Uint8Array(0);
 
 /**
- * Resolves with an offer if the peer must enrol first, and with undefined if this node has done what it can. The caller then checks
- * whether the peer is a member. Throws the refusal that the peer is told.
+ * Resolves with an offer if the peer must enrol first, and with undefined if this node has done what it can. The caller
+ * then checks whether the peer is a member. Throws the refusal that the peer is told.
  */
 export async function grantByInvite(
   attempt: JoinAttempt,
@@ -64,7 +67,9 @@ export async function grantByInvite(
   return undefined;
 }
 
-/** The inviter must still be able to grant the invite's role. So must this node, if it was shown the secret as an admin. */
+/**
+ * The inviter must still be able to grant the invite's role. So must this node, if it was shown the secret as an admin.
+ */
 function assertMayGrantRole({ store, request }: JoinAttempt, { inviter, role }: InviteState): void {
   const { roster, author } = store;
   const isAskedAsAdmin = request.proof === undefined;
@@ -93,7 +98,8 @@ function shouldUse(attempt: JoinAttempt, invite: InviteState): boolean {
   const isForGroup = (invite.uses ?? 1) > 1;
   if (roster.can(peer, "read") && (request.sparesInvite === true || isForGroup)) return false;
 
-  // Many people have seen an invite for a group. So it readmits only a person who has left, and only on the device that did that.
+  // Many people have seen an invite for a group. So it readmits only a person who has left, and only on the device that
+  // did that.
   if (isForGroup && system.admissionOf(peer) !== undefined && !hasLeftOn(system, peer))
     throw hasGoneAlone(system, peer) ? refusal("loneDevice") : askForReadmission(attempt, peer);
   return true;
@@ -110,8 +116,8 @@ function assertOpen(condition: InviteCondition, uses = 1): void {
 }
 
 /**
- * A new device of a former member must not found a second person, who could not edit the rows of the first. The request gives such
- * a device away by its `phraseTag`, a hash of the public key of its recovery phrase.
+ * A new device of a former member must not found a second person, who could not edit the rows of the first. The request
+ * gives such a device away by its `phraseTag`, a hash of the public key of its recovery phrase.
  */
 function assertNewPerson(attempt: JoinAttempt): void {
   const { system } = attempt.store;
@@ -132,8 +138,8 @@ async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: str
   const isFormer = system.isFormerMember(peer);
   const personKeys = isFormer ? keysToReadmit(system, peer) : presentKeys(system, peer);
 
-  // The peer comes back as a person of its own if it has gone alone. It also does if it no longer has its person's phrase, because
-  // that may have leaked, and brought the devices of a thief.
+  // The peer comes back as a person of its own if it has gone alone. It also does if it no longer has its person's
+  // phrase, because that may have leaked, and brought the devices of a thief.
   const isAlone = isFormer && (lacksPhrase(attempt, personKeys) || hasGoneAlone(system, peer));
   const keys = isAlone || personKeys.length === 0 ? [peer] : personKeys;
 
@@ -149,8 +155,9 @@ async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: str
 }
 
 /**
- * Whether a former member's person has had a phrase, but the request shows none of those that would return with `returningKeys`.
- * Throws if it shows only some of them, as after a move to another account. An admin must then decide about the others.
+ * Whether a former member's person has had a phrase, but the request shows none of those that would return with
+ * `returningKeys`. Throws if it shows only some of them, as after a move to another account. An admin must then decide
+ * about the others.
  */
 function lacksPhrase(attempt: JoinAttempt, returningKeys: readonly PubKey[]): boolean {
   const { store, peer, request } = attempt;
@@ -173,12 +180,13 @@ async function redeem({ store, peer }: JoinAttempt, proof: sync.InviteProof, nam
 }
 
 /**
- * Whether the member was revoked, or has stepped down, after the invite was made. The invite must not lift that, or a removed member
- * could return with a token that it has kept.
+ * Whether the member was revoked, or has stepped down, after the invite was made. The invite must not lift that, or a
+ * removed member could return with a token that it has kept.
  */
 function isRevokedSince(system: SystemState, { secretHash, key }: InviteState, member: PubKey): boolean {
   const revocations = system.standingOf(member)?.terms.flatMap((term) => term.revocations) ?? [];
-  // A binding only confirms the step down of a phrase, and can come at any later time. The step down itself is in this list too.
+  // A binding only confirms the step down of a phrase, and can come at any later time. The step down itself is in this
+  // list too.
   const ids = revocations.filter((each) => !isBinding(system, member, each)).map(({ id }) => id);
   if (ids.length === 0) return false;
 
@@ -187,7 +195,9 @@ function isRevokedSince(system: SystemState, { secretHash, key }: InviteState, m
   return ids.some((id) => compareBytes(id, madeId) > 0);
 }
 
-/** Notes for the admins that a former member asks to come back, and returns the refusal that tells it to wait for one. */
+/**
+ * Notes for the admins that a former member asks to come back, and returns the refusal that tells it to wait for one.
+ */
 function askForReadmission({ store, onAsksBack }: JoinAttempt, former: PubKey): LatticeError {
   onAsksBack?.(store, former);
   return refusal("former");

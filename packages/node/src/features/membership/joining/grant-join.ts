@@ -1,9 +1,11 @@
 /**
- * Decides one request to join a store, on the member or keeper that a newcomer has reached (weaver.md §7, people.md §3, §4).
+ * Decides one request to join a store, on the member or keeper that a newcomer has reached (weaver.md §7,
+ * people.md §3, §4).
  *
- * A request shows one of three things: an invite, the *tag* of a recovery phrase, or the claim of a passkey. A tag is a hash that finds
- * the phrase's recovery key in the log. A passkey admits nobody: it only gets its *box*, which holds a sealed copy of a phrase.
- * In a store with people, the newcomer then *enrols*: it gets an offer, and repeats its request with an admission that it has signed.
+ * A request shows one of three things: an invite, the *tag* of a recovery phrase, or the claim of a passkey. A tag is a
+ * hash that finds the phrase's recovery key in the log. A passkey admits nobody: it only gets its *box*, which holds a
+ * sealed copy of a phrase. In a store with people, the newcomer then *enrols*: it gets an offer, and repeats its
+ * request with an admission that it has signed.
  */
 import { STORE_LEVEL, type Store } from "@lattice/kernel";
 import { equalBytes, LatticeError, type PubKey } from "@lattice/model";
@@ -21,8 +23,8 @@ import { refusal } from "./refusals.ts";
 const NOTHING = new Uint8Array(0);
 
 /**
- * Admits the peer, or offers it an enrolment. Otherwise throws the reason, which the peer is told. The peer can repeat the request.
- * `store` is undefined if this node does not have it. That gets the same answer as a wrong invite.
+ * Admits the peer, or offers it an enrolment. Otherwise throws the reason, which the peer is told. The peer can repeat
+ * the request. `store` is undefined if this node does not have it. That gets the same answer as a wrong invite.
  */
 export async function grantJoin(
   store: Store | undefined,
@@ -70,8 +72,8 @@ function findInvite({ store, request, peer }: JoinAttempt): InviteState | undefi
   const { system, genesisHash } = store;
   const { proof, secret } = request;
   if (proof === undefined) {
-    // An invite that is a key has another id. Only older releases send the secret of such an invite, and they must hear that they
-    // are too old, not that it is unknown.
+    // An invite that is a key has another id. Only older releases send the secret of such an invite, and they must hear
+    // that they are too old, not that it is unknown.
     const plainId = inviteId({ secret });
     const keyId = inviteId({ secret, isKey: true });
     return system.invites().find(({ secretHash, key }) => equalBytes(secretHash, key ? keyId : plainId));
@@ -98,11 +100,15 @@ async function grantByPhrase(attempt: JoinAttempt, recovery: Recovery): Promise<
   }
 
   const offer = await enrolNewcomer(attempt, key, consent);
-  // The phrase opens `sealed`, which is the seed of the recovery key. `after` names the revocations that the admission lifts.
+  // The phrase opens `sealed`, which is the seed of the recovery key. `after` names the revocations that the admission
+  // lifts.
   return offer && { ...offer, sealed, after: system.revocationsOf(peer) ?? NOTHING };
 }
 
-/** A recovery key admits any unknown device. It admits a former one only if it need not lift a revocation, or is an admin. */
+/**
+ * A recovery key admits any unknown device. It admits a former one only if it need not lift a revocation, or is an
+ * admin.
+ */
 function mayAdmit({ store: { system, roster }, peer }: JoinAttempt, recoveryKey: PubKey): boolean {
   if (!system.isFormerMember(peer)) return system.admissionOf(peer) === undefined;
   return roster.can(recoveryKey, "admin") || system.revocationsOf(peer) === undefined;

@@ -1,6 +1,6 @@
 /**
- * Keeps peers from guessing the secrets of invites (weaver.md §7). A member notes each request to join that shows an invite or a
- * recovery phrase which it does not know. Five of those within a minute block that peer for ten minutes.
+ * Keeps peers from guessing the secrets of invites (weaver.md §7). A member notes each request to join that shows an
+ * invite or a recovery phrase which it does not know. Five of those within a minute block that peer for ten minutes.
  */
 import { bytesKey, type Clock, type PubKey } from "@lattice/model";
 import {
@@ -39,7 +39,8 @@ export class InviteRateLimiter {
     attempts.wrongMs = [...attempts.wrongMs.filter((ms) => ms > now - WRONG_SECRETS_WITHIN_MS), now];
     if (attempts.wrongMs.length >= WRONG_SECRETS_MAX) attempts.blockedUntilMs = now + INVITES_BLOCKED_MS;
 
-    // A map keeps the order of insertion. So the peer moves to the end, and a full map forgets the one with the oldest guess.
+    // A map keeps the order of insertion. So the peer moves to the end, and a full map forgets the one with the oldest
+    // guess.
     this.#attemptsByPeer.delete(key);
     this.#attemptsByPeer.set(key, attempts);
     if (this.#attemptsByPeer.size > LIMITED_PEERS_MAX) {

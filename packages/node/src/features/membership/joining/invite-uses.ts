@@ -1,9 +1,10 @@
 /**
- * Finds out from the log of a root store which invite has admitted a member, for two warnings. Members hear if an invite has admitted
- * more people than it should. A node that has just joined hears if its invite has admitted nobody, because it was a member before.
+ * Finds out from the log of a root store which invite has admitted a member, for two warnings. Members hear if an
+ * invite has admitted more people than it should. A node that has just joined hears if its invite has admitted nobody,
+ * because it was a member before.
  *
- * A *ticket* is an invite from level 4 on. Its row has `uses`, the number of people that it may admit, and lists its `users`.
- * Any other invite admits one, which its row names as `usedBy`.
+ * A *ticket* is an invite from level 4 on. Its row has `uses`, the number of people that it may admit, and lists its
+ * `users`. Any other invite admits one, which its row names as `usedBy`.
  */
 import { bytesKey, compareBytes, equalBytes, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
@@ -25,7 +26,10 @@ export interface SecondUse {
   readonly invite: InviteState;
 }
 
-/** Finds the members that an invite has admitted beyond its limit. That happens if two members accept it while they are apart. */
+/**
+ * Finds the members that an invite has admitted beyond its limit. That happens if two members accept it while they are
+ * apart.
+ */
 export function secondUses({ system }: Store): SecondUse[] {
   const invites = system.invites();
   return [...ofSingleInvites(system, invites), ...ofTickets(system, invites)];
@@ -54,7 +58,10 @@ function ofTickets(system: SystemState, invites: readonly InviteState[]): Second
   });
 }
 
-/** Returns a warning if this node was a member before it got this invite, because its user may expect to be somebody new. */
+/**
+ * Returns a warning if this node was a member before it got this invite, because its user may expect to be somebody
+ * new.
+ */
 export function whyInviteAdmitsNobody(
   { system, roster, author }: Store,
   tokenText: string,
@@ -79,7 +86,10 @@ export function whyInviteAdmitsNobody(
     : `${member}, ${oneOf(role)}: the invite was not used`;
 }
 
-/** Whether the member's person was readmitted after the invite was made. A new device has no readmission, but its recovery key has. */
+/**
+ * Whether the member's person was readmitted after the invite was made. A new device has no readmission, but its
+ * recovery key has.
+ */
 function isReadmittedSince(
   system: SystemState,
   { member, invite }: { member: PubKey; invite: PubKey },
@@ -89,7 +99,10 @@ function isReadmittedSince(
   return madeId !== undefined && backId !== undefined && compareBytes(backId, madeId) > 0;
 }
 
-/** The id of the invite that has first admitted a member. It is undefined or empty if there was none, as for the creator. */
+/**
+ * The id of the invite that has first admitted a member. It is undefined or empty if there was none, as for the
+ * creator.
+ */
 function firstInviteOf(system: SystemState, member: PubKey): Uint8Array | undefined {
   const admission = system.op(system.admissionOf(member)!);
   const admitter = admission?.author as PubKey | undefined;

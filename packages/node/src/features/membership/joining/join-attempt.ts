@@ -1,6 +1,6 @@
 /**
- * One request to join, as the member or keeper that answers it sees it, and the checks that apply both to an invite and to a
- * recovery phrase. Each check throws the refusal that the newcomer is told.
+ * One request to join, as the member or keeper that answers it sees it, and the checks that apply both to an invite and
+ * to a recovery phrase. Each check throws the refusal that the newcomer is told.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -38,8 +38,8 @@ export interface JoinAttempt extends GrantPorts {
 }
 
 /**
- * Refuses a newcomer whose software is below this level of the protocol, or whose clock is far behind. That does not use up an invite,
- * so the newcomer can try again after an update.
+ * Refuses a newcomer whose software is below this level of the protocol, or whose clock is far behind. That does not
+ * use up an invite, so the newcomer can try again after an update.
  */
 export function assertSupported({ store, request }: JoinAttempt, level: number): void {
   if (request.level < level) throw refusal("level");
@@ -47,9 +47,9 @@ export function assertSupported({ store, request }: JoinAttempt, level: number):
 }
 
 /**
- * Refuses a newcomer if the store was created more than a day ahead of the newcomer's clock. The store would stay empty there
- * until that time. If the newcomer's clock is behind, correcting it helps. If the creator's clock was ahead, only a copy of the
- * store helps.
+ * Refuses a newcomer if the store was created more than a day ahead of the newcomer's clock. The store would stay empty
+ * there until that time. If the newcomer's clock is behind, correcting it helps. If the creator's clock was ahead, only
+ * a copy of the store helps.
  */
 function assertBegun(store: Store, newcomerMs: number): void {
   const aheadMs = hlcToMs(store.history.genesis.intention.timestamp) - newcomerMs;
@@ -60,7 +60,10 @@ function assertBegun(store: Store, newcomerMs: number): void {
   );
 }
 
-/** A key that the store knows cannot join a person. So this refuses the peer, unless it is a device of `other`'s person already. */
+/**
+ * A key that the store knows cannot join a person. So this refuses the peer, unless it is a device of `other`'s person
+ * already.
+ */
 export function assertSamePerson({ store: { system }, peer }: JoinAttempt, other: PubKey): void {
   if (system.isMember(peer) && equalBytes(system.personOf(peer), system.personOf(other))) return;
   throw refusal(system.isFormerMember(peer) ? "removed" : "otherPerson");

@@ -1,9 +1,9 @@
 /**
- * Reads what a caller of `Node.join` asks for. The caller gives the text of a token and `JoinChoices`. Most of the choices apply to
- * only one kind of token, so this file turns both into a `JoinMethod`, on which the join then acts.
+ * Reads what a caller of `Node.join` asks for. The caller gives the text of a token and `JoinChoices`. Most of the
+ * choices apply to only one kind of token, so this file turns both into a `JoinMethod`, on which the join then acts.
  *
- * A token is an *invite*, whose secret admits a newcomer, or a *link*, which only says how to reach the members of a store. A
- * *recovery* makes this node a device of a person who is a member already, with that person's recovery phrase.
+ * A token is an *invite*, whose secret admits a newcomer, or a *link*, which only says how to reach the members of a
+ * store. A *recovery* makes this node a device of a person who is a member already, with that person's recovery phrase.
  */
 import {
   advice,
@@ -31,7 +31,10 @@ export interface JoinChoices {
   readonly sparesInvite?: boolean;
   /** With a link: a recovery phrase, which makes this node a device of its person. */
   readonly phrase?: string | undefined;
-  /** With an invite: the phrase of this node's person. If the store has readmitted that person, the join becomes a recovery. */
+  /**
+   * With an invite: the phrase of this node's person. If the store has readmitted that person, the join becomes a
+   * recovery.
+   */
   readonly ownPhrase?: string | undefined;
   /** With a phrase: accepts a member that lacks changes which the link knows. */
   readonly force?: boolean | undefined;
@@ -50,10 +53,15 @@ export type Link = StoreLink & { readonly genesisHash: Hash };
 
 export type JoinMethod =
   | ({ readonly kind: "invite" } & Invited)
-  /** A member finds its store again. `isNew` says that another device has only just admitted this node, or is about to. */
+  /**
+   * A member finds its store again. `isNew` says that another device has only just admitted this node, or is about to.
+   */
   | { readonly kind: "link"; readonly token: Link; readonly isNew: boolean }
   | ({ readonly kind: "recovery"; readonly token: Link } & Recovering)
-  /** The second attempt after an `invite`, if the store has readmitted this node's person. The invite only names whom to ask. */
+  /**
+   * The second attempt after an `invite`, if the store has readmitted this node's person. The invite only names whom to
+   * ask.
+   */
   | ({ readonly kind: "recovery-by-invite" } & Invited & Recovering);
 
 interface Invited {
@@ -64,7 +72,9 @@ interface Invited {
 
 export interface Recovering {
   readonly phrase: string;
-  /** The latest changes of the members that the link knows. A copy without them may hide a removal, so it is refused. */
+  /**
+   * The latest changes of the members that the link knows. A copy without them may hide a removal, so it is refused.
+   */
   readonly heads: readonly IntentionId[];
   /** Whether to remove unused devices afterwards, if the person has nearly as many as it may have. */
   readonly makesRoom: boolean;

@@ -1,12 +1,13 @@
 /**
- * Joins a store, on the side of the joining node (weaver.md §7). `Node.join` and accounts call it with an invite, with a link that
- * leads a member back to its store, or with a link and a recovery phrase. The *contact* is the member or keeper that accepts this node.
+ * Joins a store, on the side of the joining node (weaver.md §7). `Node.join` and accounts call it with an invite, with
+ * a link that leads a member back to its store, or with a link and a recovery phrase. The *contact* is the member or
+ * keeper that accepts this node.
  *
  *   asking → accepted → syncing → synced → (returning) → arriving → done
  *      └---→ alone ------------------------------------------┘
  *
- * Each state has one function, which returns the next state or throws. No state is saved: the store begins with its genesis
- * alone, and an ordinary session brings the rest. So a join that broke off can be repeated.
+ * Each state has one function, which returns the next state or throws. No state is saved: the store begins with its
+ * genesis alone, and an ordinary session brings the rest. So a join that broke off can be repeated.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
@@ -95,7 +96,9 @@ type Join = JoinOptions & Asker;
 
 type JoinState =
   | { kind: "asking" }
-  /** No member has answered a recovery, but this node has a copy. `error` is thrown if the copy does not help either. */
+  /**
+   * No member has answered a recovery, but this node has a copy. `error` is thrown if the copy does not help either.
+   */
   | { kind: "alone"; copy: Copy; recovery: Recovering; error: unknown }
   /** The contact has admitted this node, or knows it already. */
   | { kind: "accepted"; acceptance: Acceptance }
@@ -113,7 +116,9 @@ type TakeKeys = (() => Promise<void>) | undefined;
 /** This node's copy of the root store, which is open. */
 type Copy = Entry & { readonly store: Store };
 
-/** Yields each stage when it begins. Throws at once if the name is invalid. All else happens while the caller iterates. */
+/**
+ * Yields each stage when it begins. Throws at once if the name is invalid. All else happens while the caller iterates.
+ */
 export function startJoin(
   tokenText: string,
   { signal, name, sparesInvite, onLoss, ...choices }: JoinChoices,
@@ -243,7 +248,10 @@ async function unlock({ copy, contact, takeKeys }: In<"synced">, join: Join): Pr
   return isReturn ? { kind: "returning", copy, contact } : { kind: "arriving", copy, warnings: [] };
 }
 
-/** Fetches this node's lost writes in the root and its child stores: from the contact, then from all members that are reachable. */
+/**
+ * Fetches this node's lost writes in the root and its child stores: from the contact, then from all members that are
+ * reachable.
+ */
 async function fetchLostWrites({ copy, contact }: In<"returning">, join: Join): Promise<In<"arriving">> {
   const { catalog, membership, rebuilds, returns, signal } = join;
   const { store } = copy;
@@ -312,8 +320,8 @@ function expectKeys(root: Store, { encryption, nodeName: name, method }: Join): 
 }
 
 /**
- * A node holds back writes that are dated far ahead of its clock. If its clock is behind, that includes its own admission, without
- * which it has no keys. It gets them by itself when the clock is right.
+ * A node holds back writes that are dated far ahead of its clock. If its clock is behind, that includes its own
+ * admission, without which it has no keys. It gets them by itself when the clock is right.
  */
 function assertNotHeldBack(root: Store, { clocks, membership, self }: JoinPorts): void {
   const difference = clocks.checkOf(root)?.difference();
@@ -335,7 +343,9 @@ function hasHeads({ history }: Store, { heads }: Recovering): boolean {
   return heads.every((id) => history.has(id));
 }
 
-/** Gives a text the code `join-unfinished`, unless it has the code of its cause, such as a full disk, which says more. */
+/**
+ * Gives a text the code `join-unfinished`, unless it has the code of its cause, such as a full disk, which says more.
+ */
 function unfinished(text: Reason): Reason {
   return codeIn(text) ? text : coded("join-unfinished", {}, text);
 }

@@ -1,9 +1,9 @@
 /**
  * Tells admins that a former member asks to come back (people.md §5).
  *
- * An invite often cannot let a former member in again, because an admin must decide that. When this node refuses a join for that
- * reason, it notes the request here. If the node is an admin, its findings then advise a readmission. The requests are kept only in
- * memory, one for each person.
+ * An invite often cannot let a former member in again, because an admin must decide that. When this node refuses a join
+ * for that reason, it notes the request here. If the node is an admin, its findings then advise a readmission. The
+ * requests are kept only in memory, one for each person.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, bytesKey, coded, reason, toHex, type Clock, type PubKey, type Reason } from "@lattice/model";

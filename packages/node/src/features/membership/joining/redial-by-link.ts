@@ -1,6 +1,6 @@
 /**
- * Reconnects a node that has a store already to its members, at the addresses in a link. That helps if the members have moved, and the
- * addresses that the node knows no longer work. `Node.findByLink` calls it.
+ * Reconnects a node that has a store already to its members, at the addresses in a link. That helps if the members have
+ * moved, and the addresses that the node knows no longer work. `Node.findByLink` calls it.
  */
 import { SYNC_PROTOCOL } from "@lattice/sync";
 import type { StoreLink } from "@lattice/systemstore";
@@ -20,8 +20,8 @@ export async function redialByLink(
       relays: [],
       signal,
     });
-    // The channel only shows that the member is reachable. A hello on it would replace a session that works, so the connector
-    // starts the sessions itself.
+    // The channel only shows that the member is reachable. A hello on it would replace a session that works, so the
+    // connector starts the sessions itself.
     channel.abort();
     connector.redial(member.peer, { hasNewRoute: true });
   };

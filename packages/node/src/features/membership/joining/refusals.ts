@@ -1,9 +1,10 @@
 /**
- * The reasons for which a member refuses a join. The member throws a `refusal`, and the newcomer passes what it receives to
- * `explainRefusal`.
+ * The reasons for which a member refuses a join. The member throws a `refusal`, and the newcomer passes what it
+ * receives to `explainRefusal`.
  *
- * Only a general error code and a text travel between the two. So the newcomer looks the text up in the same table, to find the
- * *problem*, which is the code that apps act on, and the advice. Released members send these texts too, so they must not change.
+ * Only a general error code and a text travel between the two. So the newcomer looks the text up in the same table, to
+ * find the *problem*, which is the code that apps act on, and the advice. Released members send these texts too, so
+ * they must not change.
  */
 import {
   advice,
@@ -106,8 +107,8 @@ export function refusal(name: RefusalName): LatticeError {
 }
 
 /**
- * Adds the problem and the advice to a refusal that a newcomer has received. Other errors stay as they are. `shown` is what the
- * newcomer has shown to the member.
+ * Adds the problem and the advice to a refusal that a newcomer has received. Other errors stay as they are. `shown` is
+ * what the newcomer has shown to the member.
  */
 export function explainRefusal(error: unknown, shown: "invite" | "phrase"): unknown {
   const { code, message: text, details } = LatticeError.from(error);

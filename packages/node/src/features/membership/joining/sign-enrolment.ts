@@ -1,6 +1,7 @@
 /**
- * Signs a newcomer's *enrolment*: the intentions that admit it to a store with people (people.md §3, §4, §6). The newcomer signs them
- * with a key that the store knows already, and the member that it has asked takes them into its log. There are three such keys:
+ * Signs a newcomer's *enrolment*: the intentions that admit it to a store with people (people.md §3, §4, §6). The
+ * newcomer signs them with a key that the store knows already, and the member that it has asked takes them into its
+ * log. There are three such keys:
  *
  * - A *ticket* is an invite from level 4 on. It only admits others.
  * - An invite of level 3 becomes the first key of its user's person, and must step down afterwards.
@@ -25,12 +26,14 @@ import { signChain, systemStep, type Step } from "../people/key-chain.ts";
 import { newRecoveryKey } from "../people/phrase/phrase.ts";
 
 /**
- * What a member has offered, in the store with this genesis: the person, the role, and the `end` of the signing key's chain, where
- * the enrolment goes. An offer without an `end` is refused before it comes here.
+ * What a member has offered, in the store with this genesis: the person, the role, and the `end` of the signing key's
+ * chain, where the enrolment goes. An offer without an `end` is refused before it comes here.
  */
 export type Offer = sync.Enrol & { readonly genesisId: IntentionId };
 
-/** A ticket admits exactly one key: the device, or a new recovery key, which then admits the device and so outranks it. */
+/**
+ * A ticket admits exactly one key: the device, or a new recovery key, which then admits the device and so outranks it.
+ */
 export function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer): Offered[] {
   const { signer: device, name, phraseKey, random } = newcomer;
   const seat = seatOf(offer);
@@ -61,7 +64,10 @@ export function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer):
   return [...use, ...signChain(recovery.signer, steps, { storeId, end: start })];
 }
 
-/** An invite of level 3 admits a recovery key if there is a phrase, then the device. It names a new person, and steps down. */
+/**
+ * An invite of level 3 admits a recovery key if there is a phrase, then the device. It names a new person, and steps
+ * down.
+ */
 export function enrolByInvite(invite: Signer, offer: Offer, newcomer: Newcomer): Offered[] {
   const { signer: device, name, phraseKey, random } = newcomer;
   const seat = seatOf(offer);
@@ -80,15 +86,15 @@ export function enrolByInvite(invite: Signer, offer: Offer, newcomer: Newcomer):
   const stepDown = { member: invite.publicKey, role: Role.UNSPECIFIED, nonce, signature: new Uint8Array(0) };
   steps.push(systemStep({ oneofKind: "stepDown", stepDown }));
 
-  // The steps begin the invite's chain, whatever the offer says. The revocation that later closes the invite keeps one chain, so it
-  // then cuts all that another holder of the token has written.
+  // The steps begin the invite's chain, whatever the offer says. The revocation that later closes the invite keeps one
+  // chain, so it then cuts all that another holder of the token has written.
   const start = { ...offer.end!, prev: offer.genesisId, prevSeq: 0 };
   return signChain(invite, steps, { storeId: storeIdOf(seat.genesisHash), end: start });
 }
 
 /**
- * `heads` are the latest changes of the members that the newcomer's link knows. The admission cites them, so the device is a member
- * only in a log that has them.
+ * `heads` are the latest changes of the members that the newcomer's link knows. The admission cites them, so the device
+ * is a member only in a log that has them.
  */
 export function enrolByRecoveryKey(
   recovery: Signer,

@@ -1,6 +1,7 @@
 /**
- * Chooses the other members and keepers that an invite or a link names, and their addresses. The holder of the token can then join
- * while the token's maker is offline or unreachable. A token has room for only a few of each, so the most useful come first.
+ * Chooses the other members and keepers that an invite or a link names, and their addresses. The holder of the token
+ * can then join while the token's maker is offline or unreachable. A token has room for only a few of each, so the most
+ * useful come first.
  */
 import type { Store } from "@lattice/kernel";
 import type { PubKey } from "@lattice/model";
@@ -23,8 +24,8 @@ interface ContactPorts {
 }
 
 /**
- * The contacts of an invite for this role: all that can admit its holder, and the first few in any case, because they can relay.
- * `membersAdmit` says that writers can admit the holder too.
+ * The contacts of an invite for this role: all that can admit its holder, and the first few in any case, because they
+ * can relay. `membersAdmit` says that writers can admit the holder too.
  */
 export function helpersOfInvite(
   root: Store,
@@ -45,7 +46,10 @@ export function helpersOfInvite(
     );
 }
 
-/** All peers of a store: the keepers first, then those with a public address that has worked, then those that were seen last. */
+/**
+ * All peers of a store: the keepers first, then those with a public address that has worked, then those that were seen
+ * last.
+ */
 export function contactsOf(root: Store, { membership, reach: { book }, lastSeen }: ContactPorts): Named[] {
   const peers = membership.peersOf(root).map((peer) => ({
     peer,
@@ -66,7 +70,10 @@ export function contactsOf(root: Store, { membership, reach: { book }, lastSeen 
   }));
 }
 
-/** A few addresses for nodes, and a few for pages. One that has worked comes first, then public ones before private ones. */
+/**
+ * A few addresses for nodes, and a few for pages. One that has worked comes first, then public ones before private
+ * ones.
+ */
 function bestAddresses(peer: PubKey, book: Reach["book"]): string[] {
   const nearness = (address: string): number => SCOPES.indexOf(scopeOf(address));
   const known = [...book.candidates(peer), ...book.addresses(peer)].sort((a, b) => nearness(a) - nearness(b));

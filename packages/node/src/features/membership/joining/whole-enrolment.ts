@@ -1,9 +1,10 @@
 /**
- * Checks an *enrolment* before a member takes it into its log (people.md §3, §6). An enrolment is the few intentions with which a
- * newcomer admits itself, signed with the key of its invite or with a recovery key.
+ * Checks an *enrolment* before a member takes it into its log (people.md §3, §6). An enrolment is the few intentions
+ * with which a newcomer admits itself, signed with the key of its invite or with a recovery key.
  *
- * The newcomer is not trusted, and a part of an enrolment would leave the invite open, with a key in it that somebody else has
- * chosen. So the log must be able to take all steps at once, each step must be valid, and together they must have the expected shape.
+ * The newcomer is not trusted, and a part of an enrolment would leave the invite open, with a key in it that somebody
+ * else has chosen. So the log must be able to take all steps at once, each step must be valid, and together they must
+ * have the expected shape.
  */
 import { decodeOps, type Store } from "@lattice/kernel";
 import {
@@ -53,7 +54,8 @@ interface Step {
  *   r  admits a new recovery key     n  sets a name
  *   d  admits the newcomer's device  s  the invite steps down
  *
- * A capital is the *use* of a ticket: an admission that the admitted key has signed too. A ticket is an invite from level 4 on.
+ * A capital is the *use* of a ticket: an admission that the admitted key has signed too. A ticket is an invite from
+ * level 4 on.
  */
 const SHAPES = {
   ticket: /^(D|Rdn?)$/,
@@ -83,7 +85,8 @@ export function isWholeEnrolment(
   assert(grant !== undefined, "only a key with a grant enrols a newcomer");
   // An op has no effect if it is dated before the grant of its author.
   if (compareBytes(first.intention.id, grant.id) < 0) return false;
-  // The revocation that closes an invite of level 3 keeps the enrolment, and with it all that comes earlier in the invite's chain.
+  // The revocation that closes an invite of level 3 keeps the enrolment, and with it all that comes earlier in the
+  // invite's chain.
   const mustBeginChain = shape === SHAPES.level3Invite || shape === SHAPES.level3DeviceInvite;
   if (mustBeginChain && first.intention.seq !== 1) return false;
 

@@ -1,9 +1,13 @@
 /**
- * Archives, restores, destroys and deletes stores, and chooses the children that this node keeps (weaver.md §7). Service.
+ * Archives, unarchives, destroys and deletes stores, and chooses the children that this node keeps (weaver.md §7).
+ * Service.
+ *
+ * Archiving and destroying set a *status*, which holds for all members. An admin can unarchive a store, but destruction
+ * is final. Deleting removes only this node's copy.
  *
  * The root records the status of all stores below it, so members learn it even for children that they do not hold. An
- * archived or destroyed store refuses all calls but still syncs. So members that were offline hear of it, and their last
- * writes are not lost.
+ * archived or destroyed store refuses all calls but still syncs. So members that were offline hear of it, and their
+ * last writes are not lost.
  */
 import {
   advice,
@@ -36,13 +40,18 @@ import type { NodeFeature } from "../../../feature.ts";
 
 /** Why a store is not in use. */
 export interface Closure {
-  /** `cut`: an admin created it beyond the cut of its revocation. */
+  /**
+   * `cut`: an admin created it, but was removed as of an earlier time. Its parent no longer lists it, so it counts as
+   * archived.
+   */
   readonly kind: "archived" | "destroyed" | "cut";
-  /** The store itself, or one above it. */
+  /** The store that has this status: the store itself, or one above it. */
   readonly origin: Entry;
+  /** The member that has set the status, or has created the `cut` store. */
   readonly by: PubKey;
 }
 
+/** A child that a store lists. A pattern of names chooses the children that this node wants to have. */
 export interface ChildChoice {
   readonly genesisHash: Hash;
   /** Its present name if this node holds it, and otherwise `firstName`. A pattern may match either. */
@@ -60,6 +69,7 @@ export interface LifecycleOptions {
   readonly membership: Membership;
   readonly holdings: Holdings;
   readonly copyGuard: CopyGuard;
+  /** `isOutside` says whether this node has left a root, or was removed from it. */
   readonly departures: { isOutside(root: Store): boolean };
 }
 
@@ -76,14 +86,19 @@ export class Lifecycle implements NodeFeature {
     this.#options = options;
   }
 
-  /** Undefined if the store is in use. Destruction comes before the other reasons. */
+  /**
+   * Undefined if the store is in use. Destruction comes before the other reasons. Of those, the one nearest to the root
+   * counts.
+   */
   closureOf(entry: Entry): Closure | undefined {
     const { catalog } = this.#options;
-    const members = catalog.rootAbove(entry.row)?.store?.system;
-    if (members?.hasLevelOps() !== true) return undefined;
+    const rootSystem = catalog.rootAbove(entry.row)?.store?.system;
+    // A root without ops that are newer than release 0.1 has neither a status nor a revocation.
+    if (rootSystem?.hasLevelOps() !== true) return undefined;
+
     let found: Closure | undefined;
     for (let origin: Entry | undefined = entry; origin !== undefined; origin = catalog.parentOf(origin.row)) {
-      const row = members.statusOf(origin.row.genesisHash);
+      const row = rootSystem.statusOf(origin.row.genesisHash);
       if (row?.status === STATUS.destroyed) return { kind: "destroyed", origin, by: row.by as PubKey };
       if (row?.status === STATUS.archived) found = { kind: "archived", origin, by: row.by as PubKey };
       const cut = this.#cutCreation(origin.row);
@@ -96,22 +111,22 @@ export class Lifecycle implements NodeFeature {
     return this.closureOf(entry)?.kind === "destroyed";
   }
 
-  /** Works for a store that is not open, too. */
+  /** The block with which a store that is not in use refuses calls. This works for a store that is not open, too. */
   blockOf(entry: Entry): BlockOf<"archived"> | undefined {
     const closure = this.closureOf(entry);
     if (closure === undefined) return undefined;
+
     const { catalog } = this.#options;
     const { kind: cause, origin, by } = closure;
-    const byName = catalog.rootAbove(entry.row)!.store!.system.memberName(by);
+    // There is a closure only if the root is open.
+    const root = catalog.rootAbove(entry.row)!.store!;
+    const byName = root.system.memberName(by);
     const above = origin.row === entry.row ? undefined : catalog.nameOf(origin);
-    const { system } = catalog.rootAbove(entry.row)!.store!;
-    const id = cause === "archived" ? system.statusOf(origin.row.genesisHash)?.id : undefined;
-    const op = id && system.op(id as IntentionId)?.op?.op;
-    const successor = op?.oneofKind === "setStatus" ? op.setStatus.successor : undefined;
-    const movedTo = successor && isHash(successor) ? formatStoreId(storeIdOf(successor)) : undefined;
+    const movedTo = cause === "archived" ? successorOf(root, origin) : undefined;
     return { kind: "archived", cause, by, byName, above, ...(movedTo && { movedTo }) };
   }
 
+  /** The change may be that of a status, which also applies to the stores below. */
   onMembersChanged(store: Store): void {
     for (const each of [store, ...this.#options.catalog.below(store)]) this.attach(each);
   }
@@ -119,46 +134,54 @@ export class Lifecycle implements NodeFeature {
   attach(store: Store): void {
     const entry = this.#options.catalog.entryOf(store);
     if (entry === undefined) return;
-    // Every read asks the gate, so the block is computed here.
+    // Every read asks the gate, so the block is computed once here, and not at each question.
     const block = this.blockOf(entry);
     store.gate.set("archived", block && (() => block));
   }
 
-  /** Changes the status of a store and those below it, for all members. Resolves when that is on disk. */
+  /**
+   * Changes the status of a store and those below it, for all members. Resolves when that is on disk. An archived root
+   * can name a `successor`, which is the root that its team has moved to.
+   */
   async setStatus(entry: Entry, status: LifecycleStatus, successor?: Entry): Promise<void> {
-    const { catalog } = this.#options;
-    const root = catalog.openRootAbove(entry.row);
+    const root = this.#options.catalog.openRootAbove(entry.row);
     assertMaySet(root, status);
-    if (
-      successor &&
-      (successor.row.id === entry.row.id || [entry, successor].some(({ row }) => row.parentHash))
-    )
-      throw new LatticeError("invalid-argument", "a team moves from one root store to another root store");
+    if (successor) assertMayMove(entry, successor);
+
     const closure = this.closureOf(entry);
-    const isOwn = closure?.origin.row === entry.row;
-    if (closure?.kind === "destroyed" && status === "destroyed") return;
-    if (closure?.kind === "destroyed" || (closure !== undefined && !isOwn && status === "active"))
-      throw blockError(this.blockOf(entry)!);
+    const isDestroyed = closure?.kind === "destroyed";
+    if (isDestroyed && status === "destroyed") return;
+    // Destruction is final, and a store cannot be in use while one above it is not.
+    const isInherited = closure !== undefined && closure.origin.row !== entry.row;
+    if (isDestroyed || (isInherited && status === "active")) throw blockError(this.blockOf(entry)!);
     if (closure?.kind === "cut" && status === "active") await this.#addAgain(entry.row);
+
     const { genesisHash } = entry.row;
-    if ((root.system.statusOf(genesisHash)?.status ?? STATUS.active) === STATUS[status] && !successor) return;
+    const present = root.system.statusOf(genesisHash)?.status ?? STATUS.active;
+    if (present === STATUS[status] && !successor) return;
     const setStatus = {
       genesisHash,
       status: STATUS[status],
       ...(successor && { successor: successor.row.genesisHash }),
     };
-    assertEffect(root, await root.submitSystem({ oneofKind: "setStatus", setStatus }));
+    const submitted = await root.submitSystem({ oneofKind: "setStatus", setStatus });
+    assertEffect(root, submitted);
   }
 
-  /** Removes this node's copy of a store and of those below it. Without `force`, members must confirm that they hold it. */
+  /**
+   * Removes this node's copy of a store and of those below it. Without `force`, members must confirm that they hold it.
+   */
   async delete(entry: Entry, { force, signal }: { force: boolean; signal?: AbortSignal }): Promise<void> {
     const { catalog, stores, copyGuard, departures } = this.#options;
     const root = catalog.openRootAbove(entry.row);
     const isDestroyed = this.isDestroyed(entry);
     if (!isDestroyed) this.#assertUnused(entry, root);
+
+    // If this node is leaving, the members may have confirmed already that they hold all that it had.
     const isHandedOver = catalog.entryOf(root)!.row.leaving?.isHandedOver === true;
+    // The guard calls this only if no write would be lost. Otherwise it returns the risks.
     const letGo = async (): Promise<void> => {
-      // This comes last, so that nobody adds `--force` without having seen the risks.
+      // This check comes last, so that nobody forces the deletion because of it without having seen the risks.
       if (!force) this.#assertAnnounced(catalog.get(entry.row.id) ?? entry, root);
       await stores.remove(catalog.subtree(entry));
     };
@@ -168,6 +191,7 @@ export class Lifecycle implements NodeFeature {
       signal,
     });
     if (risks.length === 0) return;
+
     const remedy = departures.isOutside(root)
       ? reason`this node is no longer a member, so it cannot ask: ${advice("export", "export them")}`
       : reason`let a member that is online keep the store (see ${advice("show-children", "its chosen children")}) and ${advice("await-copy", "wait for a second copy")}, ${advice("export", "export them")}`;
@@ -177,14 +201,17 @@ export class Lifecycle implements NodeFeature {
     );
   }
 
+  /**
+   * A root is in use while this node is a member that is not leaving. A child is in use while the node wants it, and
+   * would fetch it again.
+   */
   #assertUnused(entry: Entry, root: Store): void {
     const isRoot = entry.store === root;
-    if (
-      isRoot
-        ? entry.row.leaving !== undefined || this.#options.departures.isOutside(root)
-        : !this.#isWanted(entry.row)
-    )
-      return;
+    const isUnused = isRoot
+      ? entry.row.leaving !== undefined || this.#options.departures.isOutside(root)
+      : !this.#isWanted(entry.row);
+    if (isUnused) return;
+
     const first = isRoot
       ? advice("end-root", "leave or destroy it")
       : advice("end-child", "destroy it, or stop syncing it in its parent,");
@@ -194,21 +221,27 @@ export class Lifecycle implements NodeFeature {
   /** Refuses to delete a root while no other member knows that it is destroyed, or that this node has left it. */
   #assertAnnounced({ row, store }: Entry, root: Store): void {
     if (store !== root) return;
+    const { membership, holdings } = this.#options;
+
     const ending = root.system.statusOf(row.genesisHash);
-    const isDestroyed = ending?.status === STATUS.destroyed;
-    const isUnannounced = isDestroyed
-      ? this.#options.membership.holdersOf(root).length > 1 && this.#options.holdings.hasUnsentWrites(root)
-      : row.leaving !== undefined && row.leaving.leftMs === undefined;
-    if (!isUnannounced) return;
-    const news = !isDestroyed
-      ? "no member has confirmed yet that this node leaves"
-      : equalBytes(ending.by, root.author)
+    if (ending?.status === STATUS.destroyed) {
+      const hasOtherHolders = membership.holdersOf(root).length > 1;
+      if (!hasOtherHolders || !holdings.hasUnsentWrites(root)) return;
+      const problem = equalBytes(ending.by, root.author)
         ? "no other member knows yet that the store is destroyed"
         : "no other copy is known to have this node's last writes";
-    throw new LatticeError(
-      "failed-precondition",
-      reason`${news}: let it sync first, or ${advice("force", "force it")}${isDestroyed ? " if the others have deleted their copies" : ""}`,
-    );
+      throw new LatticeError(
+        "failed-precondition",
+        reason`${problem}: let it sync first, or ${advice("force", "force it")} if the others have deleted their copies`,
+      );
+    }
+
+    const isLeavingUnconfirmed = row.leaving !== undefined && row.leaving.leftMs === undefined;
+    if (isLeavingUnconfirmed)
+      throw new LatticeError(
+        "failed-precondition",
+        reason`no member has confirmed yet that this node leaves: let it sync first, or ${advice("force", "force it")}`,
+      );
   }
 
   /** Chooses the children of a store that this node fetches. Copies that are here already stay. */
@@ -228,33 +261,59 @@ export class Lifecycle implements NodeFeature {
     });
   }
 
+  /** While a child's parent is not open, that cannot be known, so the child counts as wanted. */
   #isWanted(row: StoreRow): boolean {
-    const parent = this.#options.catalog.parentOf(row);
-    const alias = parent?.store?.system.child(row.genesisHash)?.alias;
-    const name = this.#options.catalog.nameOf(this.#options.catalog.get(row.id)!);
-    return parent?.store === undefined || (alias !== undefined && isWanted(parent.row.children, alias, name));
+    const { catalog } = this.#options;
+    const parent = catalog.parentOf(row);
+    const firstName = parent?.store?.system.child(row.genesisHash)?.alias;
+    const name = catalog.nameOf(catalog.get(row.id)!);
+    if (parent?.store === undefined) return true;
+    return firstName !== undefined && isWanted(parent.row.children, firstName, name);
   }
 
-  /** A child that its parent does not list for another reason, such as a restored backup, stays in use. */
+  /**
+   * Finds the op that has added a child to its parent, if a revocation has cut that op. A child that its parent does
+   * not list for another reason, such as a restored backup, stays in use.
+   */
   #cutCreation(row: StoreRow): CutCreation | undefined {
     const system = this.#options.catalog.parentOf(row)?.store?.system;
     return system && cutCreation(system, row.genesisHash);
   }
 
+  /** Repeats the op that a revocation has cut, so that the parent lists the child again. */
   async #addAgain(row: StoreRow): Promise<void> {
     const parent = this.#options.catalog.parentOf(row)!.store!;
     const { childAdd: cut } = this.#cutCreation(row)!;
+    // In an encrypted store, the old op has the name in encrypted form, but a new op is given it in plain text.
     const childAdd = { ...cut, alias: parent.system.openName(cut.alias) };
-    assertEffect(parent, await parent.submitSystem({ oneofKind: "childAdd", childAdd }));
+    const submitted = await parent.submitSystem({ oneofKind: "childAdd", childAdd });
+    assertEffect(parent, submitted);
   }
 }
 
+/**
+ * The id of the root that a team has moved to. Only the op that has archived the store names it, not the row of the
+ * status.
+ */
+function successorOf({ system }: Store, archived: Entry): string | undefined {
+  const id = system.statusOf(archived.row.genesisHash)?.id;
+  const op = id && system.op(id as IntentionId)?.op?.op;
+  const successor = op?.oneofKind === "setStatus" ? op.setStatus.successor : undefined;
+  return successor && isHash(successor) ? formatStoreId(storeIdOf(successor)) : undefined;
+}
+
+function assertMayMove(entry: Entry, successor: Entry): void {
+  const areRoots = [entry, successor].every(({ row }) => row.parentHash === undefined);
+  if (!areRoots || successor.row.id === entry.row.id)
+    throw new LatticeError("invalid-argument", "a team moves from one root store to another root store");
+}
+
 function assertMaySet({ roster, author }: Store, status: LifecycleStatus): void {
-  if (roster.can(author, status === "destroyed" ? "own" : "admin")) return;
-  const [verb, who] =
-    status === "destroyed"
-      ? ["destroy", "an owner"]
-      : [status === "active" ? "unarchive" : "archive", "an admin or an owner"];
+  const needsOwner = status === "destroyed";
+  if (roster.can(author, needsOwner ? "own" : "admin")) return;
+
+  const verb = { active: "unarchive", archived: "archive", destroyed: "destroy" }[status];
+  const who = needsOwner ? "an owner" : "an admin or an owner";
   throw new LatticeError(
     "permission-denied",
     `${oneOf(roster.roleOf(author))} cannot ${verb} a store: ask ${who}`,

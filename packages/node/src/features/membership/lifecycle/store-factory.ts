@@ -1,4 +1,14 @@
-/** Creates new stores: root stores, and children of other stores. */
+/**
+ * Creates new stores: root stores, and children of other stores (weaver.md §7). Service.
+ *
+ * A store begins with its genesis, and a child also needs an op in its parent that lists it. There are two special
+ * cases:
+ *
+ * - A *draft* is hidden until it is complete, so a failure or a crash leaves nothing behind. Every new root is one, and
+ *   so are the stores of a copy.
+ * - A *derived* child has a genesis that follows from its parent, name and type. So admins who create it while apart
+ *   get the same store.
+ */
 import { assertAdmin, cipherOf } from "@lattice/kernel/internal";
 import {
   decodeIntention,
@@ -17,7 +27,7 @@ import {
   type Signer,
   type StoreId,
 } from "@lattice/model";
-import { createGenesis, type Store } from "@lattice/kernel";
+import { createGenesis, type Offered, type Store } from "@lattice/kernel";
 import { weaver } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
 import { describeVoid } from "@lattice/systemstore";
@@ -36,6 +46,8 @@ import type { Stores } from "../../../stores/stores.ts";
 import type { Upgrades } from "../../health/upgrade/upgrade.ts";
 import type { ClockWarnings } from "../../health/clocks/clock-warnings.ts";
 
+const FIRST_LAYOUT_SCHEMA = 1;
+
 export interface StoreFactoryOptions {
   readonly clock: Clock;
   readonly random: Random;
@@ -49,10 +61,15 @@ export interface StoreFactoryOptions {
   readonly upgrades: Upgrades;
   readonly name: NodeName;
   readonly people: { readonly newcomer: Newcomer; readonly firstLevel: number };
-  /** See `Encryption`. */
   readonly encryption: {
+    /** Returns the encrypted form of a store type. */
     typeOf(plain: StoreType): StoreType;
+    /**
+     * Returns a text that all members derive alike from a name, with the root's first key. Nobody else can confirm a
+     * guess of it.
+     */
     disguise(parent: Store, name: string): string;
+    /** Gives a new root its level and its first key. */
     found(root: Store): Promise<void>;
   };
   readonly account: { isRoot(store: Store): boolean };
@@ -60,8 +77,10 @@ export interface StoreFactoryOptions {
   readonly clockWarnings: ClockWarnings;
 }
 
-/** With a `founding`, the caller has made the genesis of a root. */
-type Wanted = NewStore & { readonly founding?: Founding };
+/** With a `founding`, the caller has made the genesis of a root, which a recovery key has signed. */
+type Wanted = NewStore & { readonly founding?: Founding | undefined };
+
+type NewChild = NewStore & { readonly parent: Store };
 
 export type CreateStore = (wanted: Wanted) => Promise<Entry>;
 
@@ -79,53 +98,36 @@ export class StoreFactory {
     return await this.draft((create) => create(wanted));
   }
 
-  /** Returns the child with a derived id, and creates it unless the parent lists it. See `derivedGenesis`. */
-  async ensureChild({
-    name,
-    type: typeName,
-    parent,
-    windowMs,
-  }: NewStore & { readonly parent: Store }): Promise<Entry> {
-    const { catalog, stores, adoption, upgrades, clockRepair } = this.#options;
+  /** Returns the derived child with this name, and creates it unless the parent lists it. */
+  async ensureChild({ name, type: typeName, parent, windowMs }: NewChild): Promise<Entry> {
+    const { adoption, upgrades, clockRepair } = this.#options;
     checkStoreName(name);
     parent.gate.assert("use");
     await clockRepair.notice();
-    const encryption = cipherOf(parent) && this.#options.encryption;
-    const child = {
-      parent: parent.history.genesis.intention,
-      // Two devices can found one account while apart, each with another first key.
-      name: encryption && !this.#options.account.isRoot(parent) ? encryption.disguise(parent, name) : name,
-      type: encryption?.typeOf(stores.type(typeName)) ?? stores.type(typeName),
-      generation: 0,
-      windowMs,
-    };
-    let genesis = derivedGenesis(child);
-    while (isDestroyed(catalog.rootOf(parent)?.store, genesis.hash))
-      genesis = derivedGenesis({ ...child, generation: ++child.generation });
+
+    const { genesis, type } = this.#deriveChild({ name, type: typeName, parent, windowMs });
     const isListed = (): boolean => parent.system.child(genesis.hash) !== undefined;
     const isNew = !isListed();
     if (isNew) {
       assertAdmin(parent, "create a child store");
-      const childAdd = { genesisBody: genesis.body, genesisSignature: genesis.signature!, alias: name };
-      const submitted = await parent.submitSystem({ oneofKind: "childAdd", childAdd });
+      const submitted = await parent.submitSystem(childAddOf(genesis, name));
       // If another call was first, this op has no effect, which is fine.
       if (!isListed()) assertAccepted(parent, submitted);
     }
-    // Unlike a new store, this one may have earlier writes of this node.
+
+    // Unlike a new store, this one may have earlier writes of this node. So it is adopted like a child that a peer has
+    // made.
     const entry = await adoption.adopt(parent, genesis);
     await upgrades.followRoots();
+
+    // A derived genesis always has the first layout of its type, so that a newer layout does not change the id.
     const { store } = entry;
-    if (
-      isNew &&
-      store !== undefined &&
-      !store.gate.check("system-write") &&
-      !upgrades.needsFirstLayout(parent, child.type)
-    )
-      await upgrades.raiseLayout(store);
+    const mayUpgrade = isNew && store !== undefined && !store.gate.check("system-write");
+    if (mayUpgrade && !upgrades.needsFirstLayout(parent, type)) await upgrades.raiseLayout(store);
     return entry;
   }
 
-  /** The stores that `build` creates appear when it resolves, or never. */
+  /** The stores that `build` creates are drafts: they appear when it resolves, or never. */
   async draft<T>(build: (create: CreateStore) => Promise<T>): Promise<T> {
     const { drafts, listings } = this.#options;
     const ids: StoreId[] = [];
@@ -135,63 +137,108 @@ export class StoreFactory {
       return entry;
     };
     const built = await drafts.build((mark) => build((wanted) => create(wanted, mark)));
+    // Only now may a parent that other members have list its new child.
     for (const id of ids) await listings.complete(id);
     return built;
   }
 
-  async #create(given: Wanted, mark?: MarkDraft): Promise<Entry> {
-    const { name, type: typeName, parent, windowMs } = given;
-    const { signer, random, stores, upgrades, clockRepair, catalog, listings } = this.#options;
-    const encryption = isEncrypted(given) ? this.#options.encryption : undefined;
-    const type = encryption?.typeOf(stores.type(typeName)) ?? stores.type(typeName);
+  /** With `mark`, the store is a draft. That function notes it as one, which must happen before the store has files. */
+  async #create(wanted: Wanted, mark?: MarkDraft): Promise<Entry> {
+    const { name, parent, windowMs } = wanted;
+    const { stores, upgrades, clockRepair, catalog, listings } = this.#options;
+    const encryption = isEncrypted(wanted) ? this.#options.encryption : undefined;
+    const plainType = stores.type(wanted.type);
+    const type = encryption?.typeOf(plainType) ?? plainType;
     parent?.gate.assert("use");
     await clockRepair.notice();
     if (parent !== undefined) assertAdmin(parent, "create a child store");
-    const hlc = this.#clockOfGenesis(parent);
-    const schema = parent && upgrades.needsFirstLayout(parent, type) ? 1 : undefined;
-    const wanted = { type, hlc, random, parent: parent?.genesisHash, windowMs, schema };
-    const { phraseKey, ...founder } = this.#options.people.newcomer;
-    const founding =
-      given.founding === undefined && parent === undefined && phraseKey
-        ? foundWithPhrase(wanted, {
-            ...founder,
-            phraseKey,
-            level: this.#options.people.firstLevel,
-            ...(encryption && { name: "", personName: "" }),
-          })
-        : given.founding;
-    const genesis = founding?.genesis ?? createGenesis({ ...wanted, signer });
+
+    const { genesis, admit } = this.#makeGenesis(type, {
+      parent,
+      windowMs,
+      founding: wanted.founding,
+      isEncrypted: encryption !== undefined,
+    });
     const id = storeIdOf((decodeIntention(genesis.body) as Intention).hash);
+
     // Other members must not see a draft, so a parent that they have lists it only when it is complete.
     const isListedLater = mark !== undefined && parent !== undefined && !catalog.isDraft(parent.id);
+    const isListedNow = parent !== undefined && !isListedLater;
     if (isListedLater) parent.gate.assert("system-write");
     if (mark !== undefined) await mark(id);
     if (isListedLater) await listings.defer(id, name);
-    else if (parent !== undefined) {
-      const { body, signature } = genesis;
-      const childAdd = { genesisBody: body, genesisSignature: signature!, alias: name };
+    if (isListedNow) {
       // The parent comes first: other nodes would never find a child that it does not list.
-      assertAccepted(parent, await parent.submitSystem({ oneofKind: "childAdd", childAdd }));
+      const submitted = await parent.submitSystem(childAddOf(genesis, name));
+      assertAccepted(parent, submitted);
     }
+
     const entry = await stores.begin(genesis, { inviter: undefined }).catch((error: unknown) => {
-      // The parent lists the child already, so a retry would create a second one.
-      throw parent === undefined || isListedLater
-        ? error
-        : withOutcome(
-            error,
-            "written",
-            reason`the store is created, but not open here yet: ${reasonOf(error)}`,
-          );
+      if (!isListedNow) throw error;
+      // The parent lists the child already, so the error must say that a retry would create a second one.
+      throw withOutcome(
+        error,
+        "written",
+        reason`the store is created, but not open here yet: ${reasonOf(error)}`,
+      );
     });
-    if (founding !== undefined) await founding.admit(entry.store!);
-    if (parent === undefined && encryption !== undefined) await encryption.found(entry.store!);
-    if (parent === undefined && name !== "") {
-      await entry.store!.submitSystem({ oneofKind: "setName", setName: { name } });
+    const store = entry.store!;
+    if (admit !== undefined) await admit(store);
+
+    if (parent === undefined) {
+      if (encryption !== undefined) await encryption.found(store);
+      if (name !== "") await store.submitSystem({ oneofKind: "setName", setName: { name } });
+      await this.#options.name.publish(store);
+    } else {
+      // A child must have the level of its root. The new one gets it at once, because it cannot have earlier writes to
+      // wait for.
+      await Promise.all([upgrades.followRoot(store), upgrades.followRoots()]);
     }
-    if (parent === undefined) await this.#options.name.publish(entry.store!);
-    // The new store does not wait like the others, because it cannot have earlier writes.
-    else await Promise.all([upgrades.followRoot(entry.store!), upgrades.followRoots()]);
     return entry;
+  }
+
+  /**
+   * If this node has a recovery phrase, a new recovery key signs the genesis of a root, so that it outranks this
+   * device. `admit` then makes the device a member. Otherwise the node signs the genesis itself.
+   */
+  #makeGenesis(
+    type: StoreType,
+    wanted: Omit<Wanted, "name" | "type">,
+  ): { genesis: Offered; admit?: Founding["admit"] } {
+    const { parent, windowMs, founding } = wanted;
+    const { signer, random, upgrades, people } = this.#options;
+    const hlc = this.#clockOfGenesis(parent);
+    // A member may lack the newest layout of the type.
+    const schema = parent && upgrades.needsFirstLayout(parent, type) ? FIRST_LAYOUT_SCHEMA : undefined;
+    const fields = { type, hlc, random, parent: parent?.genesisHash, windowMs, schema };
+    if (founding !== undefined) return founding;
+
+    const { phraseKey, ...founder } = people.newcomer;
+    if (parent !== undefined || phraseKey === undefined)
+      return { genesis: createGenesis({ ...fields, signer }) };
+    // An encrypted root has no key yet, and must not have names in plain text.
+    const hiddenNames = wanted.isEncrypted && { name: "", personName: "" };
+    return foundWithPhrase(fields, { ...founder, phraseKey, level: people.firstLevel, ...hiddenNames });
+  }
+
+  /** A destroyed store stays destroyed, so its name passes to the next *generation*, which has another id. */
+  #deriveChild({ name, type: typeName, parent, windowMs }: NewChild): {
+    genesis: Offered & { hash: Hash };
+    type: StoreType;
+  } {
+    const { catalog, stores, account } = this.#options;
+    const encryption = cipherOf(parent) && this.#options.encryption;
+    // The id would let a keeper confirm a guess of the name, so it follows from a disguise. That does not work in an
+    // account: two devices can found one account while apart, each with another first key.
+    const idName = encryption && !account.isRoot(parent) ? encryption.disguise(parent, name) : name;
+    const plainType = stores.type(typeName);
+    const type = encryption?.typeOf(plainType) ?? plainType;
+
+    const child = { parent: parent.history.genesis.intention, name: idName, type, windowMs };
+    for (let generation = 0; ; generation++) {
+      const genesis = derivedGenesis({ ...child, generation });
+      if (!isDestroyed(catalog.rootOf(parent)?.store, genesis.hash)) return { genesis, type };
+    }
   }
 
   #clockOfGenesis(parent: Store | undefined): HybridClock {
@@ -203,18 +250,24 @@ export class StoreFactory {
         now: () => clock.now() - aheadMs,
         after: (ms, callback) => clock.after(ms, callback),
       });
+
     const above = parent && catalog.entryOf(parent);
-    // A new root store does not share the clock of another one, which may be far ahead.
+    // A child shares the clock of its root. A new root does not share that of another one, which may be far ahead.
     return above ? clocks.of(above.row).hlc : new HybridClock(clock);
   }
 }
 
+/** The window is how long a store keeps its writes before it may prune them. */
 export function checkWindow({ parent, windowMs }: Partial<Pick<NewStore, "parent" | "windowMs">>): void {
   if (parent !== undefined || windowMs === undefined) return;
   throw new LatticeError(
     "invalid-argument",
     "a root store keeps its whole history: give the window to a child store",
   );
+}
+
+function childAddOf({ body, signature }: Offered, alias: string): weaver.SystemOp["op"] {
+  return { oneofKind: "childAdd", childAdd: { genesisBody: body, genesisSignature: signature!, alias } };
 }
 
 function isDestroyed(root: Store | undefined, child: Hash): boolean {
@@ -225,7 +278,8 @@ function isDestroyed(root: Store | undefined, child: Hash): boolean {
 
 function isEncrypted({ parent, isEncrypted: isWanted = false }: NewStore): boolean {
   if (parent === undefined) return isWanted;
-  if (!isWanted || cipherOf(parent) !== undefined) return cipherOf(parent) !== undefined;
+  if (cipherOf(parent) !== undefined) return true;
+  if (!isWanted) return false;
   throw new LatticeError(
     "invalid-argument",
     "a child is encrypted only if its root is: create an encrypted root",

@@ -1,4 +1,9 @@
-/** The key with which this node changes the members: its own, or the recovery key of its person. */
+/**
+ * An `Actor` is a key with which this node changes the members of a root store. It is the node's own key, or another
+ * one whose secret the node has for a moment, such as the recovery key that the user's phrase opens (people.md §4).
+ * That key is usually the oldest of its person, so it can remove devices that the node's own key cannot. Callers plan
+ * their ops once, and write them with either.
+ */
 import type { Store } from "@lattice/kernel";
 import {
   assert,
@@ -16,7 +21,9 @@ import { keysOfPhrase, openBox } from "./phrase/phrase.ts";
 
 export interface Actor {
   readonly key: PubKey;
-  /** The steps are in the log when this returns. Resolves with their ids when they are on disk. */
+  /**
+   * The steps are in the log as soon as this returns its promise. That resolves with their ids when they are on disk.
+   */
   write(steps: readonly Step[]): Promise<IntentionId[]>;
 }
 
@@ -28,6 +35,10 @@ export function ownActor(root: Store): Actor {
   return { key: root.author, write: (steps) => Promise.all(steps.map(write)) };
 }
 
+/**
+ * The kernel signs only with the node's key. So this signs the steps itself, and adds them to the log as if a peer had
+ * sent them.
+ */
 export function keyActor(root: Store, signer: Signer, clock: Pick<Clock, "now">): Actor {
   const key = signer.publicKey;
   return {
@@ -40,14 +51,19 @@ export function keyActor(root: Store, signer: Signer, clock: Pick<Clock, "now">)
   };
 }
 
-/** Throws `permission-denied` if the phrase is not that of this node's person. */
+/**
+ * The recovery key that the phrase opens, or this node's key if no phrase is given. Throws `permission-denied` for a
+ * wrong phrase.
+ */
 export function actorOf(root: Store, phrase: string | undefined, clock: Clock): Actor {
   if (phrase === undefined) return ownActor(root);
   const keys = keysOfPhrase(phrase);
-  const all = recoveryKeysOf(root.system, root.author);
-  if (all.length === 0)
+  const recoveries = recoveryKeysOf(root.system, root.author);
+  if (recoveries.length === 0)
     throw new LatticeError("permission-denied", "this node's person has no recovery phrase in this store");
-  for (const { key, sealed } of all) {
+
+  for (const { key, sealed } of recoveries) {
+    // Anybody who knows the public key of the phrase can seal a box for it, so the seed must be that of this very key.
     const signer = openBox(keys, sealed, root.genesisHash);
     if (signer !== undefined && equalBytes(signer.publicKey, key)) return keyActor(root, signer, clock);
   }

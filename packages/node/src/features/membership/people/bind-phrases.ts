@@ -1,14 +1,32 @@
-/** Makes the step down of a replaced phrase binding (people.md §4). */
+/**
+ * Makes the step down of a recovery key binding (people.md §4).
+ *
+ * When a recovery phrase is replaced, or its person leaves, its key steps down. But a step down applies only to ops
+ * with a later date, so a thief with the old phrase could still admit a device with an earlier one. Therefore any node
+ * that outranks the key writes a *binding*: a revocation whose cut ends at the step down. A `Term` is one grant of a
+ * role to a key, and lists steps down as revocations without a cut.
+ */
 import type { Store } from "@lattice/kernel";
 import { revocationOp } from "@lattice/kernel/internal";
-import { bytesKey, compareBytes, defined, equalBytes, type PubKey, type Random } from "@lattice/model";
+import {
+  bytesKey,
+  compareBytes,
+  defined,
+  equalBytes,
+  type IntentionId,
+  type PubKey,
+  type Random,
+} from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { CUT_TIPS_MAX, KeyKind, mayEndGrant, NONCE_BYTES, Role } from "@lattice/systemstore";
 import { ownActor } from "./actor.ts";
 import { systemStep, type Step } from "./key-chain.ts";
 import { writeOf } from "./write-of.ts";
 
-/** A recovery key that has given up its role could still date an enrolment back. So any key that outranks it cuts it there. */
+/**
+ * Writes a binding for each former recovery key that needs one, and that this node outranks. Only stores of level 4 get
+ * them.
+ */
 export async function bindRetiredPhrases(root: Store, random: Random): Promise<void> {
   const { system } = root;
   const isDue = (key: PubKey): boolean =>
@@ -19,38 +37,8 @@ export async function bindRetiredPhrases(root: Store, random: Random): Promise<v
   await ownActor(root).write(due.map((key) => binding(root, key, random)));
 }
 
-/** The grants that only a step down has ended, and that this node can cut. */
-function unboundTerms({ system, author }: Store, key: PubKey): weaver.Term[] {
-  const isUnbound = (term: weaver.Term): boolean =>
-    endingsOf(term).length > 0 && endingsOf(term).every(({ cut }) => cut === undefined);
-  return system
-    .standingOf(key)!
-    .terms.filter((term) => !term.isTicket && isUnbound(term) && mayEndGrant(system, author, key, term));
-}
-
-function endingsOf({ revocations }: weaver.Term): weaver.Revocation[] {
-  return revocations.filter(({ role }) => role === Role.UNSPECIFIED);
-}
-
-/** Keeps what counts now, and has arrived up to its end. Any other op is a thief's, whose date could be false. */
 function binding(root: Store, member: PubKey, random: Random): Step {
-  const { system } = root;
-  const terms = unboundTerms(root, member);
-  // A readmission begins anew. A grant from its own person could be a thief's, to move the end.
-  const isReadmission = ({ by }: weaver.Term): boolean =>
-    !equalBytes(system.personOf(by as PubKey), system.personOf(member));
-  const last = terms.findLast(isReadmission) ?? defined(terms[0], "only an unbound phrase is bound");
-  const end = Math.min(...endingsOf(last).map(({ id }) => writeOf(root, id).ordinal));
-  const kept = [...system.ops()]
-    .filter(({ author, void: reason }) => equalBytes(author, member) && reason === "")
-    .map(({ id }) => writeOf(root, id))
-    .filter(({ ordinal }) => ordinal <= end)
-    .map(({ intention }) => intention);
-  const inner = new Set(kept.map(({ storePrev }) => bytesKey(storePrev)));
-  const tips = kept
-    .flatMap(({ id }) => (inner.has(bytesKey(id)) ? [] : [id]))
-    .slice(0, CUT_TIPS_MAX)
-    .sort(compareBytes);
+  const tips = keptTips(root, member);
   const revocation = {
     member,
     role: Role.UNSPECIFIED,
@@ -59,4 +47,54 @@ function binding(root: Store, member: PubKey, random: Random): Step {
     isOfDevice: true,
   };
   return systemStep(revocationOp(root, revocation, tips), tips);
+}
+
+/**
+ * The cut keeps the key's ops that count now, and that have arrived on this node no later than its step down. Any other
+ * op is a thief's, whose date could be false.
+ */
+function keptTips(root: Store, member: PubKey): IntentionId[] {
+  const lastOrdinal = ordinalOfStepDown(root, member);
+  const kept = [...root.system.ops()]
+    .filter(({ author, void: voidReason }) => equalBytes(author, member) && voidReason === "")
+    .map(({ id }) => writeOf(root, id))
+    .filter(({ ordinal }) => ordinal <= lastOrdinal)
+    .map(({ intention }) => intention);
+
+  // A cut names only the last write of each branch.
+  const continued = new Set(kept.map(({ storePrev }) => bytesKey(storePrev)));
+  const tips = kept.map(({ id }) => id).filter((id) => !continued.has(bytesKey(id)));
+  return tips.slice(0, CUT_TIPS_MAX).sort(compareBytes);
+}
+
+/**
+ * The position of the key's step down in this node's order of arrival. If there are several, the first to arrive
+ * counts.
+ */
+function ordinalOfStepDown(root: Store, member: PubKey): number {
+  const { system } = root;
+  const terms = unboundTerms(root, member);
+  // After a readmission by another person, the step down from that grant counts. A later grant from the key's own
+  // person does not move the end, because it could be a thief's.
+  const isReadmission = ({ by }: weaver.Term): boolean =>
+    !equalBytes(system.personOf(by as PubKey), system.personOf(member));
+  const term = terms.findLast(isReadmission) ?? defined(terms[0], "only an unbound phrase is bound");
+  return Math.min(...endingsOf(term).map(({ id }) => writeOf(root, id).ordinal));
+}
+
+/**
+ * The grants that only a step down has ended, and that this node can cut. A key's grants as an invite's ticket have
+ * closings instead.
+ */
+function unboundTerms({ system, author }: Store, key: PubKey): weaver.Term[] {
+  const isUnbound = (term: weaver.Term): boolean =>
+    endingsOf(term).length > 0 && endingsOf(term).every(({ cut }) => cut === undefined);
+  return system
+    .standingOf(key)!
+    .terms.filter((term) => !term.isTicket && isUnbound(term) && mayEndGrant(system, author, key, term));
+}
+
+/** The revocations and steps down that leave no role. */
+function endingsOf({ revocations }: weaver.Term): weaver.Revocation[] {
+  return revocations.filter(({ role }) => role === Role.UNSPECIFIED);
 }

@@ -1,4 +1,10 @@
-/** Finds the sealed seeds of recovery keys in a root store (people.md §4). */
+/**
+ * Finds the recovery keys in a root store, with their boxes (people.md §4).
+ *
+ * No device holds a recovery key. The op that admits the key has a *box* instead: the key's seed, sealed so that only
+ * the person's recovery phrase opens it, and a *tag*, by which the holder of the phrase finds it. A key may have been
+ * admitted several times, also by a hostile admin, so this file chooses the admission to trust.
+ */
 import {
   bytesKey,
   equalBytes,
@@ -13,34 +19,42 @@ import { KeyKind, type SystemState } from "@lattice/systemstore";
 
 export interface Recovery {
   readonly key: PubKey;
+  /** The signed agreement of the key to belong to its person. */
   readonly consent: weaver.Consent;
   readonly tag: Uint8Array;
   readonly sealed: Uint8Array;
 }
 
-/** The maps are by the `bytesKey` of a recovery key. */
-interface Found {
+/** What was found in one version of the system ops. The maps are by the `bytesKey` of a recovery key. */
+interface Cache {
   readonly version: number | undefined;
   readonly recoveries: Map<string, Recovery | undefined>;
+  /** See `readBoxIds`. It is read when it is first needed. */
   boxIds?: ReadonlyMap<string, IntentionId>;
 }
 
-/** Anybody can ask for a tag, so only the first request after a change may search the ops. */
-const found = new WeakMap<SystemState, Found>();
+/** Any stranger can ask for a tag, so only the first request after a change may search the ops. */
+const caches = new WeakMap<SystemState, Cache>();
 
 const TAG_CONTEXT = utf8("lattice/box-tag/1");
 
-/** It differs in each store, so it does not show that two members are one person. */
+/**
+ * `phraseKey` is the public key of a phrase. The tag differs in each store, so it does not show that two members are
+ * one person.
+ */
 export function boxTag(phraseKey: Uint8Array, genesisHash: Hash): Uint8Array {
   return sha256Parts(TAG_CONTEXT, genesisHash, phraseKey);
 }
 
-/** The present ones of the key's person, oldest first. */
+/** The present recovery keys of the key's person, oldest first. */
 export function recoveryKeysOf(system: SystemState, key: PubKey): Recovery[] {
   return system.recoveryKeysOf(key).flatMap((each) => recoveryOf(system, each) ?? []);
 }
 
-/** Oldest first. Any member can copy a tag, so only the phrase shows which is the true one. */
+/**
+ * The present recovery keys with this tag, oldest first. Any member can copy a tag, so only the phrase shows which is
+ * the true one.
+ */
 export function recoveryKeysWith(system: SystemState, tag: Uint8Array): Recovery[] {
   const all = system.recoveryKeys().flatMap((key) => recoveryOf(system, key) ?? []);
   return all.filter((each) => equalBytes(each.tag, tag));
@@ -48,29 +62,36 @@ export function recoveryKeysWith(system: SystemState, tag: Uint8Array): Recovery
 
 /** Undefined unless the key is a recovery key with a box. It need not be present. */
 export function recoveryOf(system: SystemState, key: PubKey): Recovery | undefined {
-  const { recoveries } = foundIn(system);
+  const { recoveries } = cacheOf(system);
   const name = bytesKey(key);
   if (!recoveries.has(name)) recoveries.set(name, readRecovery(system, key));
   return recoveries.get(name);
 }
 
 function readRecovery(system: SystemState, key: PubKey): Recovery | undefined {
-  const terms = system.standingOf(key)!.terms.filter(({ kind }) => kind === KeyKind.RECOVERY);
-  const counting = terms.flatMap(({ id }) => admitIn(system.op(id as IntentionId)?.op) ?? []);
-  const first = admitIn(system.op(system.admissionOf(key)!)?.op);
-  const own = counting.find(({ box }) => box !== undefined) ?? counting[0];
-  // The admission with the box need not count, if an admin has admitted the key again.
-  const box = own?.box ?? (own && boxByPerson(system, key)) ?? first?.box;
-  const consent = (own ?? first)?.consent;
+  const grants = system.standingOf(key)!.terms.filter(({ kind }) => kind === KeyKind.RECOVERY);
+  const counting = grants.flatMap(({ id }) => admitIn(system.op(id as IntentionId)?.op) ?? []);
+  const trusted = counting.find(({ box }) => box !== undefined) ?? counting[0];
+  // The earliest admission is the last resort, because any former admin can date one of its own before the true one.
+  const earliest = admitIn(system.op(system.admissionOf(key)!)?.op);
+
+  // If the admission with the box was cut and an admin has admitted the key again, the one that counts has no box.
+  const box = trusted?.box ?? (trusted && boxFromOwnPerson(system, key)) ?? earliest?.box;
+  const consent = (trusted ?? earliest)?.consent;
   return box && consent && { key, consent, ...box };
 }
 
-/** Any former admin can date another admission of the key before the true one. */
-function boxByPerson(system: SystemState, key: PubKey): weaver.Admit["box"] {
-  const id = (foundIn(system).boxIds ??= readBoxIds(system)).get(bytesKey(key));
+function boxFromOwnPerson(system: SystemState, key: PubKey): weaver.Admit["box"] {
+  const cache = cacheOf(system);
+  cache.boxIds ??= readBoxIds(system);
+  const id = cache.boxIds.get(bytesKey(key));
   return id && admitIn(system.op(id)?.op)?.box;
 }
 
+/**
+ * For each recovery key, finds the first admission with a box that a key of the same person has written. It need not
+ * count.
+ */
 function readBoxIds(system: SystemState): Map<string, IntentionId> {
   const ids = new Map<string, IntentionId>();
   for (const { id, author, op } of system.ops()) {
@@ -82,11 +103,12 @@ function readBoxIds(system: SystemState): Map<string, IntentionId> {
   return ids;
 }
 
-function foundIn(system: SystemState): Found {
+/** A storage without versions cannot show that the ops are unchanged, so it gets an empty cache each time. */
+function cacheOf(system: SystemState): Cache {
   const version = system.opsVersion();
-  if (version === undefined || found.get(system)?.version !== version)
-    found.set(system, { version, recoveries: new Map() });
-  return found.get(system)!;
+  const isCurrent = version !== undefined && caches.get(system)?.version === version;
+  if (!isCurrent) caches.set(system, { version, recoveries: new Map() });
+  return caches.get(system)!;
 }
 
 function admitIn(op: weaver.SystemOp | undefined): weaver.Admit | undefined {

@@ -1,4 +1,11 @@
-/** The ops that admit a key to a person, and those with which a phrase founds a store (people.md §1, §4). */
+/**
+ * Builds the ops that admit a key to a person, and those with which a recovery phrase founds a root store
+ * (people.md §1, §4).
+ *
+ * An older key outranks the younger ones of its person. So if the creator of a store has a phrase, a new recovery key
+ * signs the genesis, and then admits the creator's device. The phrase can then remove that device if it is stolen. The
+ * ops are returned unsigned, as `Step`s.
+ */
 import { createGenesis, type NewGenesis, type Offered, type Store } from "@lattice/kernel";
 import { agreementOps } from "@lattice/kernel/internal";
 import type { Hash, Random, Signer } from "@lattice/model";
@@ -9,24 +16,26 @@ import { boxTag } from "./boxes.ts";
 import { systemStep, type Step } from "./key-chain.ts";
 import { newRecoveryKey } from "./phrase/phrase.ts";
 
+const NOTHING = new Uint8Array(0);
+
 /** A device, and what it knows of its person. */
 export interface Newcomer {
   readonly signer: Signer;
   readonly random: Random;
+  /** The name of the device. */
   readonly name: string;
+  /** Empty if the person has no name. */
   readonly personName: string;
   /** The public key of the phrase; undefined if there is none. */
   readonly phraseKey: Uint8Array | undefined;
 }
 
-/** Where a key is admitted. */
+/** Where a key is admitted: the store, the person, which is named by its first key, and the role. */
 export interface Seat {
   readonly genesisHash: Hash;
   readonly person: Uint8Array;
   readonly role: Role;
 }
-
-const NOTHING = new Uint8Array(0);
 
 /** The genesis of a root store that a recovery key has signed. `admit` must be called once that store is open. */
 export interface Founding {
@@ -34,16 +43,23 @@ export interface Founding {
   readonly admit: (root: Store) => Promise<unknown>;
 }
 
+/** `level` is the level of the protocol at which the store starts. */
 type Founder = Newcomer & { readonly phraseKey: Uint8Array; readonly level: number };
 
 export function foundWithPhrase(wanted: Omit<NewGenesis, "signer">, founder: Founder): Founding {
   const recovery = newRecoveryKey(founder.phraseKey, wanted.random);
   const genesis = createGenesis({ ...wanted, signer: recovery.signer, isByRecoveryKey: true });
   const steps = foundingSteps(genesis.hash, recovery, founder);
-  // The steps follow the genesis, whose time is one that other members accept.
+  // With a time of 0, the steps are dated right after the genesis. Other members accept that time, even if this node's
+  // clock is ahead.
   return { genesis, admit: (root) => keyActor(root, recovery.signer, { now: () => 0 }).write(steps) };
 }
 
+/**
+ * What the recovery key writes after the genesis. It raises the level, so that the store has people. It is the owner
+ * already, but admits itself, because only an admission can say that it is a recovery key, and hold its sealed seed.
+ * Then it admits the device.
+ */
 export function foundingSteps(
   genesisHash: Hash,
   recovery: ReturnType<typeof newRecoveryKey>,
@@ -58,6 +74,10 @@ export function foundingSteps(
   ];
 }
 
+/**
+ * Admits a recovery key with its *box*: its seed, which only the phrase opens, and the tag by which the phrase finds
+ * it.
+ */
 export function recoveryAdmission(
   { signer, seal }: ReturnType<typeof newRecoveryKey>,
   seat: Seat,
@@ -67,6 +87,10 @@ export function recoveryAdmission(
   return admission(signer, seat, { kind: KeyKind.RECOVERY, box });
 }
 
+/**
+ * Admits the key of `signer`, which here signs only its consent to belong to the person. By default, the key is a
+ * device.
+ */
 export function admission(
   signer: Signer,
   { genesisHash, person, role }: Seat,
@@ -77,8 +101,8 @@ export function admission(
   return systemStep({ oneofKind: "admit", admit });
 }
 
+/** Names the person of the key that signs it. An empty name needs no step. */
 export function naming(name: string): Step[] {
-  return name === ""
-    ? []
-    : [systemStep({ oneofKind: "setMemberName", setMemberName: { name, isOfPerson: true } })];
+  if (name === "") return [];
+  return [systemStep({ oneofKind: "setMemberName", setMemberName: { name, isOfPerson: true } })];
 }

@@ -1,4 +1,11 @@
-/** Gives a role to all keys of a person (people.md §5). */
+/**
+ * Lists the keys of a person, and makes the op that gives one of them a role (people.md §1, §5).
+ *
+ * A person is a group of keys in a root store: devices, recovery keys and invites. Each key has its own role, so a
+ * promotion or a readmission takes one grant for each. A grant keeps a key in its person only if it repeats the key's
+ * *consent*, which is its signed agreement to belong to that person. The system table calls a grant that counts a
+ * `Term`.
+ */
 import { equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { DEVICES_MAX, KeyKind, leadingTerm, Role, type SystemState } from "@lattice/systemstore";
@@ -11,18 +18,18 @@ export function presentKeys(system: SystemState, member: PubKey): PubKey[] {
   return lastingKeys(system, member).filter((key) => system.roleNow(key) !== Role.UNSPECIFIED);
 }
 
-/** The present and former keys of a person, without invites. */
+/** The present and former devices and recovery keys of a person, oldest first. */
 export function lastingKeys(system: SystemState, member: PubKey): PubKey[] {
   return system.keysOf(member).filter((key) => system.kindOf(key) !== KeyKind.INVITE);
 }
 
 interface Granting extends Partial<Pick<weaver.Admit, "secretHash" | "name" | "after">> {
   readonly role: Role;
-  /** Default: the one with which the key is in its person. */
+  /** Default: the consent with which the key is in its person now. */
   readonly consent?: weaver.Consent | undefined;
-  /** The key becomes a person of its own. */
+  /** The grant has no consent, so the key becomes a person of its own. */
   readonly isAlone?: boolean;
-  /** Its revocations apply to this grant too. */
+  /** The key's revocations so far apply to this grant too. By default, the grant lifts them. */
   readonly liftsNothing?: boolean;
 }
 
@@ -31,6 +38,7 @@ export function grantStep(
   member: PubKey,
   { isAlone, liftsNothing, consent: given, ...fields }: Granting,
 ): Step {
+  // `after` names the revocations that do not apply to this grant.
   const after = liftsNothing === true ? undefined : system.revocationsOf(member);
   const consent = isAlone === true ? undefined : (given ?? consentOf(system, member));
   const admit = {
@@ -44,11 +52,13 @@ export function grantStep(
   return systemStep({ oneofKind: "admit", admit });
 }
 
+/** Finds the consent in an earlier admission of the key. A device that is its own person needs none. */
 function consentOf(system: SystemState, key: PubKey): weaver.Consent | undefined {
-  const standing = system.standingOf(key);
-  const { person = key, kind } = (standing && leadingTerm(standing)) ?? {};
+  // A term has no `person` if the key is its own person, and no `kind` if the key is a device.
+  const { person = key, kind } = leadingTermOf(system, key) ?? {};
   if (kind === undefined && equalBytes(person, key)) return undefined;
-  for (const term of standing!.terms) {
+
+  for (const term of system.standingOf(key)!.terms) {
     const op = system.op(term.id as IntentionId)?.op?.op;
     if (op?.oneofKind === "admit" && term.kind === kind && equalBytes(term.person ?? key, person))
       return op.admit.consent;
@@ -56,13 +66,21 @@ function consentOf(system: SystemState, key: PubKey): weaver.Consent | undefined
   return undefined;
 }
 
-/** Whether only its own person can give the key a role in that person. */
+/**
+ * Whether the key has joined its person with an invite that no key of that person has closed yet. Anybody who has seen
+ * the invite could have done that, so only its own person can give the key a further role.
+ */
 export function isUnconfirmed(system: SystemState, key: PubKey): boolean {
-  const standing = system.standingOf(key);
-  return (standing && leadingTerm(standing))?.isUnconfirmed === true;
+  return leadingTermOf(system, key)?.isUnconfirmed === true;
 }
 
-/** How many more devices of this node's person would sync. With tickets, recovery keys take places too. */
+/** The grant that gives the key its rank, or else its last one. */
+function leadingTermOf(system: SystemState, key: PubKey): weaver.Term | undefined {
+  const standing = system.standingOf(key);
+  return standing && leadingTerm(standing);
+}
+
+/** How many more devices of this node's person would get sessions. From level 4 on, recovery keys take places too. */
 export function freePlaces({ system, author }: { system: SystemState; author: PubKey }): number {
   const phraseCount = system.hasTickets() ? system.recoveryKeysOf(author).length : 0;
   return DEVICES_MAX - system.devicesOf(author).length - phraseCount;

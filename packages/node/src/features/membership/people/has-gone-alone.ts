@@ -1,10 +1,26 @@
-/** Reads from the log how a key has gone: alone or with its person, and by whose will (people.md §5). */
+/**
+ * Reads from the log how a former key has gone: alone or with its whole person, and by whose will (people.md §5). That
+ * decides which keys a readmission brings back. A key that has gone *alone* may be a stolen or sold device, or a phrase
+ * that has leaked.
+ *
+ * A key loses its role by a `Revoke` from another key, or by its own step down. The system table lists both as a
+ * `Revocation` of one of the key's grants, which it calls terms. This file calls those that leave no role *endings*. A
+ * recovery key is a *phrase* here.
+ */
 import { compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, Role, type SystemState } from "@lattice/systemstore";
 import { lastingKeys, presentKeys } from "./grants.ts";
 
-/** A device that has gone alone, and may be stolen or sold, returns only if it is named. */
+/** A revocation or a step down, by the id of its op. */
+interface Change {
+  readonly id: Uint8Array;
+}
+
+/**
+ * The keys that the readmission of this member brings back. A key that has gone alone returns only if it is the one
+ * that is named.
+ */
 export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
   if (hasGoneAlone(system, member)) return [member];
   return lastingKeys(system, member).filter(
@@ -12,67 +28,83 @@ export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
   );
 }
 
-/** A key whose readmission brings the whole person back. Undefined if the person is present, or all its keys have gone alone. */
+/**
+ * A key whose readmission brings the whole person back, preferably a device. Undefined if the person is present, or if
+ * all its keys have gone alone.
+ */
 export function returningKeyOf(system: SystemState, member: PubKey): PubKey | undefined {
   if (presentKeys(system, member).length > 0) return undefined;
   const keys = lastingKeys(system, member).filter((key) => !hasGoneAlone(system, key));
   return keys.find((key) => !isPhrase(system, key)) ?? keys[0];
 }
 
-/** Whether the key has left or was removed without its person. That may also have come after the removal of its person. */
+/** Whether the key has left or was removed without its person. */
 export function hasGoneAlone(system: SystemState, key: PubKey): boolean {
   const change = system.isFormerMember(key) ? system.lastChangeOf(key) : undefined;
   if (change?.kind !== "revocation") return false;
-  const isRemovedAlone = [change, ...endingsOf(system, key)].some(
-    (each) => revokeOf(system, each)?.isOfDevice === true && !isBinding(system, key, each),
-  );
-  if (isRemovedAlone) return true;
-  const hasSteppedDown = revokeOf(system, change) === undefined || isBinding(system, key, change);
+
+  // Every ending counts, because a device may be reported stolen after its person was removed.
+  const removesItAlone = (each: Change): boolean =>
+    revokeOf(system, each)?.isOfDevice === true && !isBinding(system, key, each);
+  if ([change, ...endingsOf(system, key)].some(removesItAlone)) return true;
+
+  const hasSteppedDown = isStepDown(system, change) || isBinding(system, key, change);
   return hasSteppedDown && isOutlasted(system, key);
 }
 
-/** Whether the key has gone with its whole person, and nobody else has removed any of their keys. */
+/** Whether the key has gone with its whole person, and no other person has removed any of their keys. */
 export function hasLeft(system: SystemState, member: PubKey): boolean {
+  if (endingsOf(system, member).length === 0 || hasGoneAlone(system, member)) return false;
+
+  const person = system.personOf(member);
   const isOwnWill = (key: PubKey, ending: weaver.Revocation): boolean =>
-    revokeOf(system, ending) === undefined ||
+    isStepDown(system, ending) ||
     isBinding(system, key, ending) ||
-    equalBytes(system.personOf(ending.by as PubKey), system.personOf(member));
-  return (
-    endingsOf(system, member).length > 0 &&
-    !hasGoneAlone(system, member) &&
-    lastingKeys(system, member).every(
-      (key) => system.isFormerMember(key) && endingsOf(system, key).every((each) => isOwnWill(key, each)),
-    )
+    equalBytes(system.personOf(ending.by as PubKey), person);
+  return lastingKeys(system, member).every(
+    (key) => system.isFormerMember(key) && endingsOf(system, key).every((each) => isOwnWill(key, each)),
   );
 }
 
-/** Whether its person has left on this device. Leaving revokes the other devices, and any of those may be stolen. */
+/**
+ * Whether the person has left, and has done so on this device. Leaving revokes the other devices, and any of those may
+ * be stolen.
+ */
 export function hasLeftOn(system: SystemState, device: PubKey): boolean {
-  return hasLeft(system, device) && endingsOf(system, device).every((each) => !revokeOf(system, each));
+  return hasLeft(system, device) && endingsOf(system, device).every((each) => isStepDown(system, each));
 }
 
 /**
- * When a person leaves, the last two keys step down: the phrase, and then one device. So a phrase that another phrase has
- * outlasted was replaced, and a device that any key has outlasted has signed out.
+ * Whether a key that has stepped down did so without its person. When a person leaves, the last two keys step down: the
+ * phrase, and then one device. So a phrase that another phrase has outlasted was replaced, and a device that any key
+ * has outlasted has signed out.
  */
 function isOutlasted(system: SystemState, key: PubKey): boolean {
   const [end] = endingsOf(system, key);
-  return lastingKeys(system, key).some((other) => {
-    if (end === undefined || !system.isFormerMember(other)) return true;
-    const [otherEnd] = endingsOf(system, other);
+  const outlasts = (other: PubKey): boolean => {
+    const isPresent = !system.isFormerMember(other);
+    if (end === undefined || isPresent) return true;
     if (isPhrase(system, key) && !isPhrase(system, other)) return false;
-    // A step down that is dated back can cancel the admission of the next phrase.
+
+    // A former key without an ending has no grant that counts. A backdated step down can cancel the admission of the
+    // next phrase.
+    const [otherEnd] = endingsOf(system, other);
     if (otherEnd === undefined) return isPhrase(system, key);
     return compareBytes(otherEnd.id, end.id) > 0;
-  });
+  };
+  return lastingKeys(system, key).some(outlasts);
 }
 
-/** Whether a revocation only holds a phrase to its own step down; see `bindRetiredPhrases`. */
-export function isBinding(system: SystemState, key: PubKey, revocation: { id: Uint8Array }): boolean {
+/**
+ * Whether a revocation is a *binding*. Nodes write one after a phrase has stepped down, with the cut at that step down,
+ * so that the phrase cannot backdate an admission. It looks like the removal of a single key, but nobody has decided
+ * anything by it.
+ */
+export function isBinding(system: SystemState, key: PubKey, revocation: Change): boolean {
   const revoke = revokeOf(system, revocation);
   if (revoke?.isOfDevice !== true || !isPhrase(system, key)) return false;
   return endingsOf(system, key).some(
-    (each) => revokeOf(system, each) === undefined && revoke.tips.some((tip) => equalBytes(tip, each.id)),
+    (each) => isStepDown(system, each) && revoke.tips.some((tip) => equalBytes(tip, each.id)),
   );
 }
 
@@ -80,13 +112,17 @@ function isPhrase(system: SystemState, key: PubKey): boolean {
   return system.kindOf(key) === KeyKind.RECOVERY;
 }
 
-/** What has ended the key's last grant, earliest first. */
+/** The endings of the key's last grant, earliest first. */
 function endingsOf(system: SystemState, key: PubKey): weaver.Revocation[] {
   const { revocations = [] } = system.standingOf(key)?.terms.at(-1) ?? {};
   return revocations.filter(({ role }) => role === Role.UNSPECIFIED).sort((a, b) => compareBytes(a.id, b.id));
 }
 
-function revokeOf(system: SystemState, { id }: { id: Uint8Array }): weaver.Revoke | undefined {
+function isStepDown(system: SystemState, change: Change): boolean {
+  return revokeOf(system, change) === undefined;
+}
+
+function revokeOf(system: SystemState, { id }: Change): weaver.Revoke | undefined {
   const op = system.op(id as IntentionId)?.op?.op;
   return op?.oneofKind === "revoke" ? op.revoke : undefined;
 }

@@ -1,4 +1,7 @@
-/** What a caller asks of a new invite, and what it gets. Joining makes invites, and `People` asks it for one to add a device. */
+/**
+ * What a caller asks of a new invite, and what it gets. Joining makes invites, and `People` asks it for one to add a
+ * device.
+ */
 import type { Hash, PubKey } from "@lattice/model";
 import type { Scope } from "@lattice/net";
 import type { Role } from "@lattice/systemstore";
@@ -25,6 +28,9 @@ export interface MadeInvite {
   readonly isForPages: boolean;
   /** The widest scope of the addresses in the token. Undefined if it has none. */
   readonly scope?: Scope | undefined;
-  /** The other members that fit in the token. One with `canAdmit` admits the newcomer once it has the invite. The rest only relay. */
+  /**
+   * The other members that fit in the token. One with `canAdmit` admits the newcomer once it has the invite. The rest
+   * only relay.
+   */
   readonly helpers: readonly { peer: PubKey; addresses: readonly string[]; canAdmit: boolean }[];
 }

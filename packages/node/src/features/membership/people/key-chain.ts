@@ -1,4 +1,10 @@
-/** Writes to a root store with a key that is not this node's: that of an invite, or a recovery key (people.md §3). */
+/**
+ * Writes to a root store with a key that is not this node's: that of an invite, or a recovery key (people.md §3, §4).
+ *
+ * The kernel signs only with the node's own key. So these functions find the end of the other key's chain, sign
+ * intentions that continue it, and add them to the log as if a peer had sent them. In a join, the member does the first
+ * and the last, and the newcomer signs.
+ */
 import type { Offered, Store } from "@lattice/kernel";
 import {
   bytesKey,
@@ -20,7 +26,7 @@ import { weaver, type sync } from "@lattice/proto";
 /** One intention that is still to be signed. */
 export interface Step {
   readonly op: weaver.Ops["op"];
-  /** They become its parents. */
+  /** Further intentions that it must have as parents, such as the tips that a revocation keeps. */
   readonly cites?: readonly IntentionId[];
 }
 
@@ -28,20 +34,27 @@ export function systemStep(op: weaver.SystemOp["op"], cites: readonly IntentionI
   return { op: { oneofKind: "system", system: { schema: 1, op } }, cites };
 }
 
+/** Says where the key's next intention goes. */
 export function chainEndOf({ history, system }: Store, key: PubKey, nowMs: number): sync.ChainEnd {
+  // A chain begins at the genesis. If it has forked, the latest branch goes on.
   const genesis = history.genesis.intention;
   const last = history.local.tips(key).reduce((a, b) => (compareBytes(a.id, b.id) > 0 ? a : b), genesis);
+
+  // Changes of the members take effect in the order of their dates, so the new ones must follow all that this node has.
   const latest = history.local
     .tips()
     .reduce((most, { id }) => (idTimestamp(id) > most ? idTimestamp(id) : most), hlcFromMs(nowMs));
-  const grants =
-    system
-      .standingOf(key)
-      ?.terms.slice(-1)
-      .map(({ id }) => id) ?? [];
+
+  // The chain cites the key's last grant, so that a node which has the chain also has that.
+  const lastGrant = system.standingOf(key)?.terms.at(-1);
+  const grants = lastGrant === undefined ? [] : [lastGrant.id];
   return { prev: last.id, prevSeq: last.seq, grants, timestamp: latest + 1n };
 }
 
+/**
+ * Signs one intention for each step. The first continues the chain at `end`, and each further one follows one tick
+ * later.
+ */
 export function signChain(
   signer: Signer,
   steps: readonly Step[],
@@ -50,14 +63,16 @@ export function signChain(
   let storePrev = end.prev as IntentionId;
   return steps.map(({ op, cites = [] }, at) => {
     const parents = [...(at === 0 ? (end.grants as IntentionId[]) : []), ...cites];
+    // The format wants the other parents in ascending order, each once.
     const distinct = [...new Map(parents.map((id) => [bytesKey(id), id])).values()];
+    const condition = distinct.filter((each) => !equalBytes(each, storePrev)).sort(compareBytes);
     const { id, hash, body } = encodeIntention({
       storeId,
       author: signer.publicKey,
       seq: end.prevSeq + at + 1,
       timestamp: (end.timestamp + BigInt(at)) as Hlc,
       storePrev,
-      condition: distinct.filter((each) => !equalBytes(each, storePrev)).sort(compareBytes),
+      condition,
       ops: weaver.Ops.toBinary({ op }),
     });
     storePrev = id;
@@ -65,19 +80,26 @@ export function signChain(
   });
 }
 
-/** Throws `unavailable` if this node's time is too doubtful for a chain, which nobody could redate. */
+/**
+ * Throws `unavailable` if this node's clock is so far ahead that peers would hold the chain back. A node can later
+ * redate its own writes, but not those of another key.
+ */
 export function assertMayDateChain({ history: { unsent }, gate }: Store): void {
   if (unsent.waitMs() > 0)
     throw new LatticeError(
       "unavailable",
       "this node's clock is ahead of the other members: correct it first",
     );
+  // `ingestChain` releases this node's unsent writes to its peers, so the node must be allowed to write.
   if (!unsent.isEmpty) gate.assert("device-write");
 }
 
-/** The chain is in the log when this returns. Resolves with the ids that were accepted, once they are on disk. */
+/**
+ * The chain is in the log as soon as this returns its promise. That resolves with the accepted ids, once they are on
+ * disk.
+ */
 export async function ingestChain(root: Store, chain: readonly Offered[]): Promise<IntentionId[]> {
-  // The chain may cite writes of this node, which must then keep their ids.
+  // The chain may cite unsent writes of this node. They are released, because redating them would change their ids.
   const [, { witnessed }] = await Promise.all([root.history.unsent.releaseAll(), root.ingest(chain)]);
   return witnessed.map(({ id }) => id);
 }

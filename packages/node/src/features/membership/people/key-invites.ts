@@ -1,4 +1,11 @@
-/** Makes the invites that are keys (people.md §3). */
+/**
+ * Makes and reads the invites that are keys (people.md §3, §6).
+ *
+ * From level 3 on, the secret in an invite's token is the seed of a key. The inviter admits that key with the invite's
+ * role, and the newcomer signs its own admission with it. Like any key, it signs a *consent* to its person. That is the
+ * inviter's person if the invite adds a device. Otherwise the invite's key is its own person, and its user founds a new
+ * one.
+ */
 import type { Store } from "@lattice/kernel";
 import { assert, defined, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
@@ -6,6 +13,7 @@ import { inviteSigner, KeyKind, type Role, type InviteState, type SystemState } 
 import { admission } from "./enrolment.ts";
 import type { Step } from "./key-chain.ts";
 
+/** The admission that creates an invite. With `uses`, it is a ticket, which needs level 4. */
 export function inviteStep(
   { system, genesisHash, author }: Store,
   invite: {
@@ -26,7 +34,7 @@ export function inviteStep(
   return admission(signer, { genesisHash, person, role: invite.role }, fields);
 }
 
-/** The key must be that of an invite which counts. */
+/** The key must be that of an invite which the system table lists. */
 export function consentOfInvite(system: SystemState, key: PubKey): weaver.Consent {
   const { id } = defined(system.inviteTermOf(key), "a listed invite has a grant");
   const { op } = defined(system.op(id as IntentionId)?.op, "the op of a grant is kept");
@@ -34,11 +42,18 @@ export function consentOfInvite(system: SystemState, key: PubKey): weaver.Consen
   return defined(op.admit.consent, "a key becomes an invite only with its consent");
 }
 
+/**
+ * Whether the invite adds a device to its maker's person. The grant of a key has a `person` only if that is not the key
+ * itself.
+ */
 export function isForDevice(system: SystemState, { key }: Pick<InviteState, "key">): boolean {
   return key !== undefined && system.inviteTermOf(key as PubKey)?.person !== undefined;
 }
 
-/** Below level 4, an expired invite gets the keys of an encrypted store until it is withdrawn. */
+/**
+ * The unused invites that have expired, and must still be withdrawn. Below level 4, such an invite gets the new keys of
+ * an encrypted store until then.
+ */
 export function expiredInvites(system: SystemState, nowMs: number): InviteState[] {
   if (system.hasTickets()) return [];
   return system

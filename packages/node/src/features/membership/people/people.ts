@@ -1,4 +1,12 @@
-/** The person that this node belongs to: its name, its phrase and its devices (people.md). Service. */
+/**
+ * The person that this node belongs to (people.md). Service.
+ *
+ * A person is a group of keys in a root store: devices, invites, and the *recovery keys* that a recovery phrase opens.
+ * This feature saves two facts about its person, for all stores: the name, and the public key of the phrase, but not
+ * the phrase itself. A phrase *covers* a store while it has a recovery key there. Without being asked, this feature
+ * also writes the name and a recovery key to stores that lack them, and ends the invites that are over. The rules
+ * depend on a store's level: it has people from level 3 on, and *tickets*, a safer kind of invite, from level 4 on.
+ */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
 import {
@@ -39,7 +47,8 @@ import { freePlaces } from "./grants.ts";
 import { systemStep } from "./key-chain.ts";
 import { expiredInvites } from "./key-invites.ts";
 import { bindRetiredPhrases } from "./bind-phrases.ts";
-import { closingSteps, dueInvites } from "./closings.ts";
+import { closingSteps } from "./closings.ts";
+import { dueInvites } from "./due-invites.ts";
 import { keysOfPhrase, newPhrase } from "./phrase/phrase.ts";
 import { addPhrase, UPGRADE, isKnownPhrase, recoveryKeysFor, mayAddPhrase } from "./phrases.ts";
 import { strangeKeys } from "./strange-keys.ts";
@@ -56,14 +65,14 @@ export interface PeopleOptions {
   readonly admissions: { invite(root: Store, invite: NewInvite): Promise<MadeInvite> };
   readonly upgrades: Upgrades;
   readonly account: { readonly exists: boolean };
-  /** See `NodeOptions`. */
+  /** The level at which a root with people starts. Default: the level of tickets. */
   readonly firstLevel?: number | undefined;
 }
 
 export interface NewPerson {
   readonly phrase: string;
   readonly name?: string | undefined;
-  /** Replaces another phrase. */
+  /** Allows it even if the node has another phrase. The stores that have the other one keep it. */
   readonly force?: boolean | undefined;
 }
 
@@ -74,7 +83,7 @@ export class People implements NodeFeature {
     this.#options = options;
   }
 
-  /** Empty if none was set. */
+  /** The name of the person. Empty if none was set. */
   get name(): string {
     return this.#options.inventory.setting("person") ?? "";
   }
@@ -94,49 +103,56 @@ export class People implements NodeFeature {
     return { signer, random, name: name.value, personName: this.name, phraseKey: this.#phraseKey };
   }
 
+  /** Draws a phrase. The node does not use it until it is given to `create`. */
   async newPhrase(): Promise<string> {
     return newPhrase(this.#options.random);
   }
 
   /**
-   * Gives a recovery key to the stores that this node creates or joins from now on, and to those without one, which it returns.
-   * Keeps only the phrase's public key.
+   * Makes this the node's phrase. It will cover the stores that the node creates or joins from now on. It also covers
+   * the present stores that have no phrase, if they allow that, and returns those.
    */
   async create({ phrase, name, force }: NewPerson): Promise<Store[]> {
     if (name) checkName(name, "person");
     const { publicKey } = keysOfPhrase(phrase);
     this.assertMayUse(publicKey);
-    if (force !== true && !equalBytes(this.#phraseKey ?? publicKey, publicKey))
+    if (force !== true && this.#hasOtherPhrase(publicKey))
       throw new LatticeError(
         "failed-precondition",
         reason`this node has another recovery phrase, which its stores keep: ${advice("force", "force it")} to use the new one for new stores`,
       );
+
     await this.usePhrase(publicKey);
     if (name) await this.rename(name);
+
     const covered = [];
-    for (const root of this.uncovered()) if (await this.cover(root)) covered.push(root);
+    for (const root of this.uncovered()) {
+      const isCovered = await this.cover(root);
+      if (isCovered) covered.push(root);
+    }
     return covered;
   }
 
-  /** An account follows from its phrase, so the node cannot have another one. */
+  /** The id of an account follows from its phrase, so a node with an account cannot take another phrase. */
   assertMayUse(phraseKey: Uint8Array): void {
-    if (this.#options.account.exists && !equalBytes(this.#phraseKey ?? phraseKey, phraseKey))
+    if (this.#options.account.exists && this.#hasOtherPhrase(phraseKey))
       throw new LatticeError(
         "failed-precondition",
         reason`the phrase of an account cannot be replaced in place: ${advice("new-phrase", "move to an account with a new phrase")}`,
       );
   }
 
-  /** Like `useName`, this changes no store. */
+  /** Saves the public key of the phrase, or forgets it. This changes no store. */
   usePhrase(phraseKey: Uint8Array | undefined): Promise<void> {
     return this.#options.inventory.putSetting("phrase-key", phraseKey ? toHex(phraseKey) : "");
   }
 
+  /** Saves the name of the person. Unlike `rename`, this changes no store. */
   useName(name: string): Promise<void> {
     return this.#options.inventory.putSetting("person", name);
   }
 
-  /** Adds this node's phrase to its person. Returns false if the store does not allow that. */
+  /** Adds this node's phrase, which must exist, to its person. Returns false if the store does not allow that. */
   async cover(root: Store): Promise<boolean> {
     if (!mayAddPhrase(root) || !root.system.isMember(root.author) || root.gate.check("device-write"))
       return false;
@@ -148,7 +164,7 @@ export class People implements NodeFeature {
     return true;
   }
 
-  /** Whether this node has that recovery key's phrase. Undefined if it has none. */
+  /** Whether a recovery key belongs to this node's phrase. Undefined if the node has no phrase. */
   isOwnPhrase(root: Store, key: PubKey): boolean | undefined {
     const phraseKey = this.#phraseKey;
     return phraseKey && recoveryKeysFor(root, phraseKey).some((each) => equalBytes(each, key));
@@ -165,30 +181,22 @@ export class People implements NodeFeature {
     return this.roots().filter(({ system, author }) => system.recoveryKeyOf(author) === undefined);
   }
 
-  /** Makes an invite to this node's own person. */
+  /** The open root stores in which this node has a role. */
+  roots(): Store[] {
+    const isOwnRoot = ({ parent, roster, author }: Store): boolean =>
+      parent === undefined && roster.can(author, "read");
+    return this.#options.catalog.open().filter(isOwnRoot);
+  }
+
+  /** Makes an invite with which another device joins this node's person. */
   async addDevice(store: Store): Promise<MadeInvite> {
     const { catalog, admissions, upgrades } = this.#options;
     const root = catalog.openRootOf(store);
-    const { system, roster, author, gate } = root;
-    gate.assert("use");
-    if (!roster.can(author, "read")) gate.assert("system-write");
-    if (!system.hasPeople() && !(roster.can(author, "admin") && system.memberKeys().length === 1))
-      throw new LatticeError(
-        "failed-precondition",
-        reason`devices need level ${String(PEOPLE_LEVEL)} of the store: once all members are updated, an admin can ${advice("upgrade", "upgrade the store")}`,
-      );
-    if (freePlaces(root) <= 0)
-      throw new LatticeError(
-        "failed-precondition",
-        coded(
-          "too-many-devices",
-          {},
-          reason`a person can have ${String(DEVICES_MAX)} devices and phrases: remove one first; ${advice("list-devices", "see the list of devices")}`,
-        ),
-      );
-    if (!system.hasPeople()) await upgrades.raiseFence(root, this.firstLevel);
+    assertMayAddDevice(root);
+
+    if (!root.system.hasPeople()) await upgrades.raiseFence(root, this.firstLevel);
     return await admissions.invite(root, {
-      role: roster.roleOf(),
+      role: root.roster.roleOf(),
       expiresInMs: DEVICE_INVITE_MS,
       isForDevice: true,
     });
@@ -201,34 +209,14 @@ export class People implements NodeFeature {
 
   findings(root: Store): Reason[] {
     if (!root.system.hasPeople()) return [];
-    const expired = this.#expiredInvites(root, this.#options.clock.now() - EXPIRED_INVITE_WARNING_MS);
-    return [
-      ...strangeKeys(root),
-      ...this.#lowerDevices(root),
-      ...(expired.length === 0
-        ? []
-        : [
-            reason`an expired invite still opens new writes, until an admin or its inviter is online: to end that, ${UPGRADE}`,
-          ]),
-    ];
-  }
+    const findings = [...strangeKeys(root), ...devicesWithLowerRole(root)];
 
-  /** A promotion misses a device that is added at the same time. That may be a thief's, so an admin decides. */
-  #lowerDevices({ system, roster, author }: Store): Reason[] {
-    if (!roster.can(author, "admin")) return [];
-    return system.members().flatMap(({ key, name, role }) => {
-      if (roster.changeTo(system.devicesOf(key)[0]!, role) !== "lower") return [];
-      const person = system.personName(key);
-      return reason`${name} has a lower role than the first device of ${person}: give ${person} that role again, or ${advice("remove-device", "remove the device", name)}`;
-    });
-  }
-
-  onAdmitted(root: Store): Promise<unknown> {
-    return this.#closeInvites(root, { isSynced: false });
-  }
-
-  onSessionSame({ store }: SyncSession): Promise<unknown> {
-    return this.#closeInvites(store, { isSynced: true });
+    const longExpired = leakingInvites(root, this.#options.clock.now() - EXPIRED_INVITE_WARNING_MS);
+    if (longExpired.length > 0)
+      findings.push(
+        reason`an expired invite still opens new writes, until an admin or its inviter is online: to end that, ${UPGRADE}`,
+      );
+    return findings;
   }
 
   onStarted(): Promise<unknown> {
@@ -239,88 +227,144 @@ export class People implements NodeFeature {
     return Promise.all(this.roots().map((root) => this.#withdrawExpired(root)));
   }
 
-  /** This cuts nothing, so it needs no sync first. */
-  async #withdrawExpired(root: Store): Promise<unknown> {
-    const mayWithdraw = ({ inviter }: InviteState): boolean =>
-      root.roster.can(root.author, "admin") || equalBytes(inviter, root.author);
-    const due = this.#expiredInvites(root, this.#options.clock.now()).filter(mayWithdraw);
-    if (due.length === 0 || !this.#mayWriteUnasked(root)) return;
-    return await ownActor(root).write(
-      due.map(({ secretHash }) => systemStep({ oneofKind: "uninvite", uninvite: { secretHash } })),
-    );
+  /** This node has let a newcomer in, which may have used up an invite. */
+  onAdmitted(root: Store): Promise<unknown> {
+    return this.#closeInvites(root, { isSynced: false });
   }
 
-  #expiredInvites(root: Store, nowMs: number): InviteState[] {
-    return cipherOf(root) === undefined ? [] : expiredInvites(root.system, nowMs);
+  /** A peer has turned out to hold the same writes as this node. */
+  onSessionSame({ store }: SyncSession): Promise<unknown> {
+    return this.#closeInvites(store, { isSynced: true });
   }
 
-  /** After an upgrade. */
-  #lacksPhrase(root: Store): boolean {
-    const { system, author } = root;
-    const phraseKey = this.#phraseKey;
-    if (!system.hasTickets() || phraseKey === undefined) return false;
-    return (
-      system.keysOf(author).every((key) => system.kindOf(key) !== KeyKind.RECOVERY) &&
-      !isKnownPhrase(root, phraseKey)
-    );
-  }
-
-  /** A store lacks the name of this person if it had no people before, or if a revocation has cut it. */
   async onSystemChanged(store: Store): Promise<void> {
-    const { system, author } = store;
-    if (!this.#mayWriteUnasked(store)) return;
-    const isUnnamed = !system.isPersonNamed(author);
+    if (!mayWriteUnasked(store)) return;
+
+    // Both checks come before the first write. If one threw between two writes, nobody would handle an error of the
+    // first. A store lacks the person's name if it had no people before, or if a revocation has cut the op that set it.
+    const lacksName = !store.system.isPersonNamed(store.author);
     const lacksPhrase = this.#lacksPhrase(store);
     await Promise.all([
-      isUnnamed && this.#publishName(store),
+      lacksName && this.#publishName(store),
       lacksPhrase && this.cover(store),
       this.#closeInvites(store, { isSynced: false }),
     ]);
   }
 
-  /** Right after a sync, no earlier closing and no use is likely to be on its way. An invite with a use needs no wait. */
+  /** A withdrawal cuts no use of the invite, so it needs no sync first. */
+  async #withdrawExpired(root: Store): Promise<unknown> {
+    const mayWithdraw = ({ inviter }: InviteState): boolean =>
+      root.roster.can(root.author, "admin") || equalBytes(inviter, root.author);
+    const due = leakingInvites(root, this.#options.clock.now()).filter(mayWithdraw);
+    if (due.length === 0 || !mayWriteUnasked(root)) return;
+    return await ownActor(root).write(
+      due.map(({ secretHash }) => systemStep({ oneofKind: "uninvite", uninvite: { secretHash } })),
+    );
+  }
+
+  /**
+   * Revokes the keys of the invites that are over, so that no holder of a token can backdate a use. That cuts the uses
+   * which this node has not seen, so most invites wait until it has just synced. So do replaced phrases, which are
+   * revoked for the same reason.
+   */
   async #closeInvites(root: Store, { isSynced }: { isSynced: boolean }): Promise<unknown> {
     const { clock, random, connector, membership } = this.#options;
-    if (!this.#mayWriteUnasked(root)) return;
+    if (!mayWriteUnasked(root)) return;
+
     const lacksKeeper = membership
       .keepersOf(root)
       .some((key) => connector.session(root, key)?.isSame !== true);
-    const due = dueInvites(root, isSynced ? clock.now() : 0, { lacksKeeper });
+    const due = dueInvites(root, isSynced ? clock.now() : undefined, { lacksKeeper });
     const closing = ownActor(root).write(due.flatMap((key) => closingSteps(root, key, random)));
     return await Promise.all([closing, isSynced && bindRetiredPhrases(root, random)]);
   }
 
+  /**
+   * Whether the store allows adding a phrase, and this node's person has never had one there. That happens after an
+   * upgrade.
+   */
+  #lacksPhrase(root: Store): boolean {
+    const { system, author } = root;
+    const phraseKey = this.#phraseKey;
+    if (!system.hasTickets() || phraseKey === undefined) return false;
+    const hasHadPhrase = system.keysOf(author).some((key) => system.kindOf(key) === KeyKind.RECOVERY);
+    return !hasHadPhrase && !isKnownPhrase(root, phraseKey);
+  }
+
+  /** Writes the person's name to a store, unless the store has it already, or takes no name now. */
   async #publishName(root: Store): Promise<void> {
-    const { system, author, gate } = root;
+    const { system, gate } = root;
     const { name } = this;
-    // A name that is cut may still show.
-    const counts =
-      system.isPersonNamed(author) || system.keysOf(author).some((key) => system.deviceName(key) === name);
-    if (
-      name === "" ||
-      !system.hasPeople() ||
-      gate.check("device-write") ||
-      (counts && system.personName(author) === name)
-    )
-      return;
+    if (name === "" || !system.hasPeople() || gate.check("device-write") || hasName(root, name)) return;
     await root.submitSystem({ oneofKind: "setMemberName", setMemberName: { name, isOfPerson: true } });
   }
 
-  #mayWriteUnasked({ system, gate, author }: Store): boolean {
-    return (
-      system.hasPeople() && system.isMember(author) && !gate.check("device-write") && !gate.find("restored")
-    );
-  }
-
-  /** The open root stores in which this node has a role. */
-  roots(): Store[] {
-    const isMember = ({ parent, roster, author }: Store): boolean =>
-      parent === undefined && roster.can(author, "read");
-    return this.#options.catalog.open().filter(isMember);
+  #hasOtherPhrase(phraseKey: Uint8Array): boolean {
+    const own = this.#phraseKey;
+    return own !== undefined && !equalBytes(own, phraseKey);
   }
 
   get #phraseKey(): Uint8Array | undefined {
     const hex = this.#options.inventory.setting("phrase-key");
     return hex ? fromHex(hex) : undefined;
   }
+}
+
+function assertMayAddDevice(root: Store): void {
+  const { system, roster, author, gate } = root;
+  gate.assert("use");
+  // A reader may add a device. For a node without any role, the gate has the right error.
+  if (!roster.can(author, "read")) gate.assert("system-write");
+
+  // An admin that is the only member can raise the level at once, because that pauses nobody else's software.
+  const mayRaiseLevel = roster.can(author, "admin") && system.memberKeys().length === 1;
+  if (!system.hasPeople() && !mayRaiseLevel)
+    throw new LatticeError(
+      "failed-precondition",
+      reason`devices need level ${String(PEOPLE_LEVEL)} of the store: once all members are updated, an admin can ${advice("upgrade", "upgrade the store")}`,
+    );
+
+  if (freePlaces(root) <= 0) {
+    const text = reason`a person can have ${String(DEVICES_MAX)} devices and phrases: remove one first; ${advice("list-devices", "see the list of devices")}`;
+    throw new LatticeError("failed-precondition", coded("too-many-devices", {}, text));
+  }
+}
+
+/**
+ * A promotion misses a device that is added at the same time. That may be a thief's, so an admin is told, and decides.
+ */
+function devicesWithLowerRole({ system, roster, author }: Store): Reason[] {
+  if (!roster.can(author, "admin")) return [];
+  return system.members().flatMap(({ key, name, role }) => {
+    const firstDevice = system.devicesOf(key)[0]!;
+    if (roster.changeTo(firstDevice, role) !== "lower") return [];
+    const person = system.personName(key);
+    return reason`${name} has a lower role than the first device of ${person}: give ${person} that role again, or ${advice("remove-device", "remove the device", name)}`;
+  });
+}
+
+/**
+ * The invites that had expired at this time, but still get the new keys of an encrypted store. That happens only at
+ * level 3.
+ */
+function leakingInvites(root: Store, atMs: number): InviteState[] {
+  return cipherOf(root) === undefined ? [] : expiredInvites(root.system, atMs);
+}
+
+/**
+ * Whether this node's person shows under this name, and an op that counts has given it to the person or to one of its
+ * devices.
+ */
+function hasName({ system, author }: Store, name: string): boolean {
+  // The name may also show although its op is cut. It is then written again.
+  const counts =
+    system.isPersonNamed(author) || system.keysOf(author).some((key) => system.deviceName(key) === name);
+  return counts && system.personName(author) === name;
+}
+
+/** After the restore of a backup, the node may lack some of its own writes, and a new one would fork its chain. */
+function mayWriteUnasked({ system, gate, author }: Store): boolean {
+  return (
+    system.hasPeople() && system.isMember(author) && !gate.check("device-write") && !gate.find("restored")
+  );
 }

@@ -1,4 +1,10 @@
-/** Replaces the recovery phrase of this node's person (people.md §4). Service. */
+/**
+ * Replaces the recovery phrase of this node's person in all its root stores (people.md §4). Service.
+ *
+ * A phrase has a *recovery key* in each store, and *covers* the store while that key has a role. In each store, the new
+ * phrase gets a key first, and then the old keys end. This node can revoke only a key that it outranks. Any other must
+ * step down itself, which needs the old phrase. A store in which that fails does not stop the others.
+ */
 import { writeRevocation, type Store } from "@lattice/kernel";
 import {
   advice,
@@ -26,6 +32,12 @@ interface PhraseReplacementOptions {
   readonly people: People;
 }
 
+interface OldPhrase {
+  readonly phrase: string;
+  /** Its public key. */
+  readonly phraseKey: Uint8Array;
+}
+
 export class PhraseReplacement {
   readonly #options: PhraseReplacementOptions;
 
@@ -33,68 +45,79 @@ export class PhraseReplacement {
     this.#options = options;
   }
 
-  /** Makes this the only phrase of the person in all its stores. The old one is needed wherever it outranks this node. Returns what is left to do. */
+  /** Makes `phrase` the only one of the person. Returns a line for each thing that is left to do. */
   async run({ phrase, oldPhrase }: { phrase: string; oldPhrase?: string | undefined }): Promise<Reason[]> {
-    const { catalog, clock, random, people } = this.#options;
+    const { catalog, people } = this.#options;
     const { publicKey: phraseKey } = keysOfPhrase(phrase);
-    const old = oldPhrase && keysOfPhrase(oldPhrase);
+    const old = oldPhrase ? { phrase: oldPhrase, phraseKey: keysOfPhrase(oldPhrase).publicKey } : undefined;
     people.assertMayUse(phraseKey);
-    const roots = people.roots();
-    if (old && !roots.some((root) => isCovered(root, old.publicKey)))
+    const ownRoots = people.roots();
+    if (old && !ownRoots.some((root) => isCovered(root, old.phraseKey)))
       throw new LatticeError("permission-denied", "the old phrase covers none of this node's stores");
+
     await people.usePhrase(phraseKey);
-    const replaceIn = async (root: Store): Promise<Reason[]> => {
-      if (!root.system.hasTickets())
-        return isCovered(root, phraseKey) ? [] : [reason`it keeps its phrase, if it has one: ${UPGRADE}`];
-      root.gate.assert("device-write");
-      const actor = actorOf(root, old && isCovered(root, old.publicKey) ? oldPhrase : undefined, clock);
-      await addPhrase(root, { actor, phraseKey, random });
-      return await retirePhrases(root, { actor, phraseKey, random });
-    };
-    const kept = (why: Reason): Reason[] => [reason`it may keep the old phrase: ${why}`];
-    const open: Reason[] = [];
-    for (const entry of catalog.entries().filter(({ row }) => row.parentHash === undefined)) {
+
+    const mayKeepOld = (why: Reason): Reason[] => [reason`it may keep the old phrase: ${why}`];
+    const rootEntries = catalog.entries().filter(({ row }) => row.parentHash === undefined);
+    const leftToDo: Reason[] = [];
+    for (const entry of rootEntries) {
       const { store, problem } = entry;
-      if (store !== undefined && !roots.includes(store)) continue;
+      // This node has no role in such a store. A store that is not open is reported, because the node may have one
+      // there.
+      if (store !== undefined && !ownRoots.includes(store)) continue;
       const lines = store
-        ? await replaceIn(store).catch((error: unknown) => kept(reasonOf(error)))
-        : kept(problem);
-      open.push(...lines.map((line) => reason`store ${catalog.nameOf(entry)}: ${line}`));
+        ? await this.#replaceIn(store, phraseKey, old).catch((error: unknown) => mayKeepOld(reasonOf(error)))
+        : mayKeepOld(problem);
+      leftToDo.push(...lines.map((line) => reason`store ${catalog.nameOf(entry)}: ${line}`));
     }
-    return open;
+    return leftToDo;
+  }
+
+  async #replaceIn(root: Store, phraseKey: Uint8Array, old: OldPhrase | undefined): Promise<Reason[]> {
+    const { clock, random } = this.#options;
+    // Below level 4, a person cannot have a second recovery key.
+    if (!root.system.hasTickets())
+      return isCovered(root, phraseKey) ? [] : [reason`it keeps its phrase, if it has one: ${UPGRADE}`];
+
+    root.gate.assert("device-write");
+    const isOldUsable = old !== undefined && isCovered(root, old.phraseKey);
+    const actor = actorOf(root, isOldUsable ? old.phrase : undefined, clock);
+    await addPhrase(root, { actor, phraseKey, random });
+    return await retirePhrases(root, { actor, phraseKey, random });
   }
 }
 
-/** Ends the other phrases of this node's person. `actor` is the old phrase, if that was given. Returns what is left to do. */
+/**
+ * Ends the recovery keys of this node's person, except those of `phraseKey`. `actor` is the key of the old phrase if
+ * that was given, and otherwise this node's. Returns what is left to do.
+ */
 async function retirePhrases(root: Store, { actor, phraseKey, random }: Adding): Promise<Reason[]> {
   const { system, roster, author } = root;
-  const kept = recoveryKeysFor(root, phraseKey);
-  const open: Reason[] = [];
-  for (const key of system
+  const newKeys = recoveryKeysFor(root, phraseKey);
+  const oldKeys = system
     .recoveryKeysOf(author)
-    .filter((each) => !kept.some((own) => equalBytes(own, each)))) {
-    const name = shortForm(key);
-    const nonce = random.bytes(NONCE_BYTES);
-    if (roster.mayRevoke(author, key))
-      await writeRevocation(root, {
-        member: key,
-        role: Role.UNSPECIFIED,
-        nonce,
-        children: [],
-        isOfDevice: true,
-      });
-    else if (!equalBytes(actor.key, key))
-      open.push(
-        reason`the old phrase ${name} still works, because it outranks this node: ${advice("give-old-phrase", "give it too")}, or let an admin ${advice("remove-device", "remove it", name)} and keep your devices`,
-      );
-    else {
-      const stepDown = { member: key, role: Role.UNSPECIFIED, nonce, signature: new Uint8Array(0) };
+    .filter((key) => !newKeys.some((each) => equalBytes(each, key)));
+
+  const leftToDo: Reason[] = [];
+  for (const key of oldKeys) {
+    const ending = { member: key, role: Role.UNSPECIFIED, nonce: random.bytes(NONCE_BYTES) };
+    if (roster.mayRevoke(author, key)) {
+      // `isOfDevice` says that the key goes alone, and stays out if its person is ever readmitted.
+      await writeRevocation(root, { ...ending, children: [], isOfDevice: true });
+    } else if (equalBytes(actor.key, key)) {
+      const stepDown = { ...ending, signature: new Uint8Array(0) };
       await actor.write([systemStep({ oneofKind: "stepDown", stepDown })]);
+      // Only a revocation keeps a key from backdating its ops, and no key outranks the one that has signed the genesis.
       if (equalBytes(key, root.history.genesis.intention.author))
-        open.push(
+        leftToDo.push(
           reason`the old phrase has created the store, so modified software can still use it: if it has leaked, ${advice("copy-store", "copy the store")}`,
         );
+    } else {
+      const name = shortForm(key);
+      leftToDo.push(
+        reason`the old phrase ${name} still works, because it outranks this node: ${advice("give-old-phrase", "give it too")}, or let an admin ${advice("remove-device", "remove it", name)} and keep your devices`,
+      );
     }
   }
-  return open;
+  return leftToDo;
 }

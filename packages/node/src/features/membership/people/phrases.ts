@@ -1,4 +1,11 @@
-/** Adds a recovery phrase to a person (people.md §4). */
+/**
+ * Adds a recovery phrase to this node's person in a root store, and finds the keys that a phrase has there
+ * (people.md §4).
+ *
+ * A phrase has a *recovery key* of its own in each store. That key's admission holds its seed, sealed for the
+ * `phraseKey`, which is the public key of the phrase. It also holds a *tag*, a hash by which it is found. A phrase
+ * *covers* a store while its recovery key has a role there.
+ */
 import { assertEffect, type Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
 import { advice, equalBytes, reason, type PubKey, type Random } from "@lattice/model";
@@ -8,18 +15,24 @@ import { boxTag, recoveryOf } from "./boxes.ts";
 import { recoveryAdmission } from "./enrolment.ts";
 import { newRecoveryKey } from "./phrase/phrase.ts";
 
+/** The advice for a store whose level is too low. */
 export const UPGRADE = reason`an admin must ${advice("upgrade", "upgrade the store")}`;
 
 export interface Adding {
+  /** The key that admits the new recovery key. */
   readonly actor: Actor;
   readonly phraseKey: Uint8Array;
   readonly random: Random;
 }
 
-/** Below level 4, release 0.3 takes a recovery key for one only if the first key of its person has admitted it. */
+/**
+ * From level 4 on, any device can add a phrase. At level 3, only the first key of a person can, and only one: release
+ * 0.3 would take any other recovery key for a device.
+ */
 export function mayAddPhrase({ system, author }: Store): boolean {
   if (system.hasTickets()) return true;
-  return system.hasPeople() && equalBytes(system.personOf(author), author) && !system.recoveryKeyOf(author);
+  const isFirstKey = equalBytes(system.personOf(author), author);
+  return system.hasPeople() && isFirstKey && !system.recoveryKeyOf(author);
 }
 
 /** The recovery keys of this node's person, present or not, that belong to the phrase. */
@@ -31,9 +44,13 @@ export function recoveryKeysFor({ system, author, genesisHash }: Store, phraseKe
   });
 }
 
-/** Whether any person has ever had the phrase here. It may have been removed because it has leaked, so no node adds it unasked. */
+/**
+ * Whether any person has ever had the phrase here. It may have been removed because it has leaked, so no node adds it
+ * unasked.
+ */
 export function isKnownPhrase({ system, genesisHash }: Store, phraseKey: Uint8Array): boolean {
   const tag = boxTag(phraseKey, genesisHash);
+  // Most keys have no tag. The key itself then fills in, as bytes that differ from the tag.
   return system.allKeys().some((key) => equalBytes(recoveryOf(system, key)?.tag ?? key, tag));
 }
 
@@ -41,14 +58,20 @@ export function isCovered(root: Store, phraseKey: Uint8Array): boolean {
   return recoveryKeysFor(root, phraseKey).some((key) => root.roster.can(key, "read"));
 }
 
-/** The new key ranks like a new device, because a thief could claim any higher rank too. */
+/**
+ * Does nothing if the phrase covers the store already. The new key ranks like a new device, because a thief could claim
+ * any higher rank too.
+ */
 export async function addPhrase(root: Store, { actor, phraseKey, random }: Adding): Promise<void> {
   const recovery = newRecoveryKey(phraseKey, random);
   if (isCovered(root, phraseKey)) return;
+
   const { genesisHash, system, author } = root;
   const seat = { genesisHash, person: system.personOf(author), role: system.roleNow(actor.key) };
-  for (const id of await actor.write([recoveryAdmission(recovery, seat, phraseKey)]))
-    assertEffect(root, { id });
-  // The phrase opens an encrypted store only through a key that is made after it.
+  const ids = await actor.write([recoveryAdmission(recovery, seat, phraseKey)]);
+  for (const id of ids) assertEffect(root, { id });
+
+  // The phrase opens an encrypted store only through an encryption key that is made after its admission. This waits for
+  // that key.
   await cipherOf(root)?.whenReady();
 }

@@ -1,8 +1,9 @@
 /**
  * Recognizes people who come back to a root store after they have left or were removed (people.md §5).
  *
- * A former member may ask to join on a device that the store has never seen. It is then known only by the *tag* of its recovery
- * phrase: a hash that the request carries, and that the log has beside each recovery key. A `Term` is one grant of a role to a key.
+ * A former member may ask to join on a device that the store has never seen. It is then known only by the *tag* of its
+ * recovery phrase: a hash that the request carries, and that the log has beside each recovery key. A `Term` is one
+ * grant of a role to a key.
  */
 import { equalBytes, type PubKey } from "@lattice/model";
 import { KeyKind, remainingRole, Role, type SystemState } from "@lattice/systemstore";
@@ -10,8 +11,8 @@ import { recoveryKeysWith, recoveryOf } from "./boxes.ts";
 import { hasGoneAlone } from "./has-gone-alone.ts";
 
 /**
- * The recovery key with this tag that a readmission of its person would bring back. Undefined if a present key has the tag.
- * Anybody can copy a tag, so it proves nothing.
+ * The recovery key with this tag that a readmission of its person would bring back. Undefined if a present key has the
+ * tag. Anybody can copy a tag, so it proves nothing.
  */
 export function formerPhraseWith(system: SystemState, tag: Uint8Array): PubKey | undefined {
   if (recoveryKeysWith(system, tag).length > 0) return undefined;

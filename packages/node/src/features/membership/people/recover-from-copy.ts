@@ -1,4 +1,11 @@
-/** Recovers without any other member, from a copy that this node has imported (people.md §4). */
+/**
+ * Recovers a person on this node without any other member, from a copy of the store that the node has imported
+ * (people.md §4).
+ *
+ * The user's recovery phrase opens a recovery key, whose sealed seed is in the log. That key admits this node as a
+ * device of its person, in this node's own copy. A join does this as a last resort, because the members know nothing of
+ * the new device until it reaches one of them.
+ */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, type Clock } from "@lattice/model";
 import { keyActor } from "./actor.ts";
@@ -6,7 +13,7 @@ import { boxTag, recoveryKeysOf, recoveryKeysWith } from "./boxes.ts";
 import { admission, type Newcomer } from "./enrolment.ts";
 import { keysOfPhrase, openBox } from "./phrase/phrase.ts";
 
-/** Returns false if the copy knows this node already, or has no present member with this phrase. */
+/** Resolves with whether the caller should go on, and take the keys of the store with the phrase. */
 export async function recoverFromCopy(
   root: Store,
   phrase: string,
@@ -14,14 +21,21 @@ export async function recoverFromCopy(
 ): Promise<boolean> {
   const { system, genesisHash } = root;
   const keys = keysOfPhrase(phrase);
-  if (system.admissionOf(root.author) !== undefined) {
-    // A crash may have come before it has kept the keys.
-    const own = root.gate.find("locked") ? recoveryKeysOf(system, root.author) : [];
-    return own.some(({ sealed }) => openBox(keys, sealed, genesisHash) !== undefined);
+  const isKnown = system.admissionOf(root.author) !== undefined;
+  if (isKnown) {
+    // Nothing is left to do, unless an earlier recovery crashed after the admission, and left an encrypted store
+    // without its keys.
+    if (!root.gate.find("locked")) return false;
+    return recoveryKeysOf(system, root.author).some(
+      ({ sealed }) => openBox(keys, sealed, genesisHash) !== undefined,
+    );
   }
+
+  // Anybody can copy the tag of a phrase, so each key with that tag is tried.
   for (const { key, consent, sealed } of recoveryKeysWith(system, boxTag(keys.publicKey, genesisHash))) {
     const recovery = openBox(keys, sealed, genesisHash);
     if (recovery === undefined || !equalBytes(recovery.publicKey, key)) continue;
+
     const seat = { genesisHash, person: consent.person, role: system.roleNow(key) };
     await keyActor(root, recovery, clock).write([admission(signer, seat, { name })]);
     return system.isMember(root.author);

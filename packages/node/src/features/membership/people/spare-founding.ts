@@ -1,17 +1,26 @@
-/** Keeps the time of a cut away from the writes that have created a team or an account (people.md §5). */
+/**
+ * Keeps the removal of a store's first device from undoing the creation of that store (people.md §5).
+ *
+ * A user can remove a device as of an earlier time, such as that of a theft, and its later writes then lose their
+ * effect. If that time is too early, it would also cut the *founding*: the first writes of the first device, which give
+ * a team or an account its name, level, encryption keys, child store and keeper. So the time moves to the end of the
+ * founding. The rules are strict, so that a thief can hide no write in it.
+ */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, hlcToMs, idTimestamp, type PubKey } from "@lattice/model";
 import { account, keepers, keys, weaver } from "@lattice/proto";
-import { KeyKind } from "@lattice/systemstore";
+import { KeyKind, type SystemOpAt } from "@lattice/systemstore";
 import { FOUNDING_MS } from "../../../limits.ts";
 import { writeOf } from "./write-of.ts";
 
+/** The kinds of op that a founding may have once. */
 const ONCE = new Set(["setName", "childAdd", "keeper"]);
+/** The kinds that it may have several times. Only the first of each kind moves its end. */
 const REPEATED = new Set(["key", "note", "setSchema", "setMemberName"]);
 
 /**
- * Returns `sinceMs`, or the end of the founding if that is later and one of the targets is the first device. The founding is the start
- * of that device's chain. Any other write ends it, so that a thief can hide none behind a later name or keeper.
+ * Returns the time as of which the `targets` are removed. That is `sinceMs`, or the end of the founding if that is
+ * later and one of them is the first device. An undefined time means that the removal keeps all writes so far.
  */
 export function spareFounding(
   root: Store,
@@ -20,28 +29,47 @@ export function spareFounding(
 ): number | undefined {
   if (sinceMs === undefined) return undefined;
   const ops = [...root.system.ops()];
-  const first = ops.find(({ author }) => root.system.kindOf(author) === KeyKind.UNSPECIFIED);
-  if (first === undefined || !targets.some((key) => equalBytes(key, first.author))) return sinceMs;
-  const latestMs = hlcToMs(idTimestamp(ops[0]!.id)) + FOUNDING_MS;
+  // A recovery key may have written before the first device. A device is a key of no special kind.
+  const firstDevice = ops.find(({ author }) => root.system.kindOf(author) === KeyKind.UNSPECIFIED)?.author;
+  if (firstDevice === undefined || !targets.some((key) => equalBytes(key, firstDevice))) return sinceMs;
+  return Math.max(sinceMs, foundingEndMs(root, ops, firstDevice));
+}
+
+/**
+ * The founding is the start of the device's chain, for at most `FOUNDING_MS` after the store's first op. Any other
+ * write ends it, so that a thief can hide none behind a later name or keeper. Returns the time just after it, or
+ * `-Infinity` if it is empty.
+ */
+function foundingEndMs(root: Store, ops: readonly SystemOpAt[], device: PubKey): number {
+  const deadlineMs = hlcToMs(idTimestamp(ops[0]!.id)) + FOUNDING_MS;
   const firstRaise = ops.find(({ op }) => op.op.oneofKind === "setSchema");
-  const seen = new Set<string>();
-  let endMs = sinceMs;
+  const deviceOps = ops.filter(({ author }) => equalBytes(author, device));
+
+  const seenKinds = new Set<string>();
+  let endMs = -Infinity;
   let nextSeq = 1;
-  for (const { id, op } of ops.filter(({ author }) => equalBytes(author, first.author))) {
-    const kind = kindOf(op);
-    const atMs = hlcToMs(idTimestamp(id));
-    const { seq } = writeOf(root, id).intention;
-    const fits = REPEATED.has(kind) || (ONCE.has(kind) && !seen.has(kind));
-    if (!fits || seq > nextSeq || atMs > latestMs) break;
-    if (!seen.has(kind)) endMs = Math.max(endMs, atMs + 1);
-    seen.add(kind);
-    // The first raise of the level also writes the fence, which is not a system op.
-    nextSeq = seq + (id === firstRaise?.id ? 2 : 1);
+  for (const each of deviceOps) {
+    const kind = kindOf(each.op);
+    const atMs = hlcToMs(idTimestamp(each.id));
+    const { seq } = writeOf(root, each.id).intention;
+    const isFirstOfKind = !seenKinds.has(kind);
+    const belongs = REPEATED.has(kind) || (ONCE.has(kind) && isFirstOfKind);
+    // The list has only system ops, so a gap in the sequence numbers is a write of another sort.
+    const followsOtherWrite = seq > nextSeq;
+    if (!belongs || followsOtherWrite || atMs > deadlineMs) break;
+
+    if (isFirstOfKind) endMs = Math.max(endMs, atMs + 1);
+    seenKinds.add(kind);
+    // The first raise of the level also writes the fence, which takes a sequence number but is not a system op.
+    nextSeq = seq + (each === firstRaise ? 2 : 1);
   }
   return endMs;
 }
 
-/** Keys, keepers and the notes of an account are of an unknown kind to the table of members. */
+/**
+ * Ops for encryption keys, keepers and the notes of an account are unknown fields of a `SystemOp`, so it is decoded
+ * again as each.
+ */
 function kindOf(op: weaver.SystemOp): string {
   if (op.op.oneofKind !== undefined) return op.op.oneofKind;
   const bytes = weaver.SystemOp.toBinary(op);

@@ -1,4 +1,10 @@
-/** Finds the keys that somebody who had seen an older invite has put into a person. Released logs must fold as before, so nodes only warn. */
+/**
+ * Warns of keys that an outsider may have put into a person (people.md §6).
+ *
+ * At level 3, an invite is a key that becomes the first key of its user's person. So everybody who has seen the token
+ * can admit keys to that person. Level 4 closes that hole, but existing logs must give the same members as before. So
+ * such keys count, and nodes can only warn. A `Term` is one grant of a role to a key, if that grant counts.
+ */
 import type { Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
 import {
@@ -19,8 +25,8 @@ import { writeOf } from "./write-of.ts";
 export function strangeKeys(root: Store): Reason[] {
   const { system } = root;
   const remove = (key: PubKey): Reason => advice("remove-device", "remove it", shortForm(key));
-  const phrases = system.recoveryKeys().filter((key) => isPlanted(root, key));
-  const devices = system.memberKeys().filter((key) => isSlippedIn(root, key));
+  const phrases = system.recoveryKeys().filter((key) => isPlantedPhrase(root, key));
+  const devices = system.memberKeys().filter((key) => isPlantedDevice(root, key));
   return [
     ...phrases.map(
       (key) =>
@@ -33,42 +39,59 @@ export function strangeKeys(root: Store): Reason[] {
   ];
 }
 
-/** In a whole enrolment, the device follows its recovery key directly, and by one tick. */
-function isPlanted(root: Store, key: PubKey): boolean {
+/**
+ * Whether an invite has admitted this recovery key without a device. An honest newcomer admits both in one go: the
+ * device follows the recovery key directly in the invite's chain, and one tick later.
+ */
+function isPlantedPhrase(root: Store, key: PubKey): boolean {
   const { system } = root;
-  const { id, by } = defined(system.standingOf(key)?.terms[0], "a present recovery key has a grant");
-  const invite = olderInviteOf(system, key);
-  if (invite === undefined || !equalBytes(by, invite)) return false;
-  const isNext = (term: weaver.Term): boolean => {
+  const grant = defined(system.standingOf(key)?.terms[0], "a present recovery key has a grant");
+  const invite = level3InviteOf(system, key);
+  if (invite === undefined || !equalBytes(grant.by, invite)) return false;
+
+  const followsGrant = (term: weaver.Term): boolean => {
     const { storePrev, timestamp } = writeOf(root, term.id).intention;
-    return equalBytes(storePrev, id) && timestamp === idTimestamp(id as IntentionId) + 1n;
+    return equalBytes(storePrev, grant.id) && timestamp === idTimestamp(grant.id as IntentionId) + 1n;
   };
-  const follows = (device: PubKey): boolean =>
-    system.kindOf(device) === KeyKind.UNSPECIFIED && system.standingOf(device)!.terms.some(isNext);
-  return system.devicesOf(key).length > 0 && !system.keysOf(key).some(follows);
+  const isItsDevice = (other: PubKey): boolean =>
+    system.kindOf(other) === KeyKind.UNSPECIFIED && system.standingOf(other)!.terms.some(followsGrant);
+  return system.devicesOf(key).length > 0 && !system.keysOf(key).some(isItsDevice);
 }
 
-function isSlippedIn(root: Store, key: PubKey): boolean {
+/**
+ * Whether only admins of other people have given this device its place in its person, and its first admission is
+ * suspect. At level 3, an admin can grant a role to any key that the person's keys have ever admitted, even if that
+ * admission does not count.
+ */
+function isPlantedDevice(root: Store, key: PubKey): boolean {
   const { system } = root;
   const person = system.personOf(key);
-  const { terms } = system.standingOf(key)!;
-  if (equalBytes(person, key) || terms.some(({ by }) => equalBytes(system.personOf(by as PubKey), person)))
-    return false;
-  // An admin that has used the invite itself counts as a key of the person.
-  const admitter = system.op(system.admissionOf(key)!)!.author as PubKey;
-  const places = system.standingOf(admitter)!.terms.map((term) => term.person ?? admitter);
-  if (places.length > 0 && !places.some((each) => equalBytes(each, person))) return true;
-  const invite = olderInviteOf(system, key);
-  const closings = (invite ? system.standingOf(invite)!.terms : []).flatMap(({ revocations }) => revocations);
-  const keepsOther = ({ cut, by }: (typeof closings)[number]): boolean =>
+  const isOfPerson = (other: Uint8Array): boolean => equalBytes(system.personOf(other as PubKey), person);
+  if (equalBytes(person, key) || system.standingOf(key)!.terms.some(({ by }) => isOfPerson(by))) return false;
+
+  // An admin that has used the invite for itself passes for a key of the person, although none of its grants there
+  // counts.
+  const admissionId = system.admissionOf(key)!;
+  const admitter = system.op(admissionId)!.author as PubKey;
+  const admitterPeople = system.standingOf(admitter)!.terms.map((term) => term.person ?? admitter);
+  if (admitterPeople.length > 0 && !admitterPeople.some((each) => equalBytes(each, person))) return true;
+
+  const invite = level3InviteOf(system, key);
+  if (invite === undefined) return false;
+  // A revocation closes an invite, and keeps one use. If an outsider's closing keeps none, it may just not have seen
+  // the honest one.
+  const rejectsDevice = ({ cut, by }: weaver.Revocation): boolean =>
     cut !== undefined &&
-    (cut.tips.length > 0 || equalBytes(system.personOf(by as PubKey), person)) &&
-    !isWithinCut(root, system.admissionOf(key)!, cut.tips as IntentionId[]);
-  return closings.some(keepsOther);
+    (cut.tips.length > 0 || isOfPerson(by)) &&
+    !isWithinCut(root, admissionId, cut.tips as IntentionId[]);
+  return system.standingOf(invite)!.terms.some(({ revocations }) => revocations.some(rejectsDevice));
 }
 
-/** The invite that has first admitted the key, unless it is a ticket. */
-function olderInviteOf(system: SystemState, key: PubKey): PubKey | undefined {
+/**
+ * The invite that has first admitted the key. Undefined if that was another kind of key, or an invite of level 4, which
+ * is a ticket.
+ */
+function level3InviteOf(system: SystemState, key: PubKey): PubKey | undefined {
   const author = system.op(system.admissionOf(key)!)?.author as PubKey | undefined;
   return author && system.kindOf(author) === KeyKind.INVITE && !system.isTicket(author) ? author : undefined;
 }

@@ -1,4 +1,14 @@
-/** Closes tickets (people.md §3). Their closings add up, so every key that outranks a ticket may write one. */
+/**
+ * Makes the revocations that close a ticket (people.md §3).
+ *
+ * A *ticket* is an invite that is a key, and only admits others. A *use* is one such admission. Any holder of the token
+ * could backdate a use, so members write a *closing*, which names the uses that count. Closings add up, so any key that
+ * outranks the ticket may write one.
+ *
+ * A `Term` is one grant of a role to a key. That of a ticket has a `person` only if the ticket adds a device to that
+ * person. The device is then *unconfirmed* until an older key of that person closes the ticket, and such a closing
+ * overrides all others.
+ */
 import type { Store } from "@lattice/kernel";
 import { revocationOp } from "@lattice/kernel/internal";
 import {
@@ -24,12 +34,17 @@ import { writeOf } from "./write-of.ts";
 
 interface Use {
   readonly id: IntentionId;
+  /** The key that it admits. */
   readonly member: PubKey;
   readonly admit: weaver.Admit;
+  /** False if it is invalid, or if the closings so far have not kept it. */
   readonly counts: boolean;
 }
 
-/** Keeps the uses that have arrived first, up to the limit, because their dates could be false. It also keeps those of `spared`. */
+/**
+ * Keeps the uses that have arrived first on this node, up to the ticket's limit, because their dates could be false. It
+ * also keeps those that admit the `spared` keys.
+ */
 export function ticketClosing(
   root: Store,
   ticket: PubKey,
@@ -37,38 +52,50 @@ export function ticketClosing(
 ): Step[] {
   const { system } = root;
   const arrival = ({ id }: Use): number => writeOf(root, id).ordinal;
-  const all = usesOf(system, ticket).sort((a, b) => arrival(a) - arrival(b));
+  const allUses = usesOf(system, ticket).sort((a, b) => arrival(a) - arrival(b));
+  const isSpared = ({ member }: Use): boolean => spared.some((key) => equalBytes(key, member));
+
   const kept = ticketTermsOf(system, ticket).flatMap((term) => {
-    const uses = all.filter((use) => isUnder(use, term));
-    const firsts = [
-      ...Map.groupBy(
-        uses.filter(({ counts }) => counts),
-        ({ member }) => bytesKey(member),
-      ).values(),
-    ].map(([first]) => first!);
-    const allowed = allowedUses(root, { ticket, term, uses, firsts });
-    return firsts.filter((use) => allowed.includes(use) || spared.some((key) => equalBytes(key, use.member)));
+    const uses = allUses.filter((use) => isUnder(use, term));
+    const counting = firstOfEachMember(uses.filter(({ counts }) => counts));
+    const allowed = allowedUses(root, { ticket, term, uses, counting });
+    return counting.filter((use) => allowed.includes(use) || isSpared(use));
   });
-  return closingThatKeeps(root, ticket, { ids: [...new Set(kept)].map(({ id }) => id), random });
+  const ids = [...new Set(kept)].map(({ id }) => id);
+  return closingThatKeeps(root, ticket, { ids, random });
 }
 
-/** `firsts` are the first uses of each key that count now. */
+function firstOfEachMember(uses: readonly Use[]): Use[] {
+  const usesByMember = Map.groupBy(uses, ({ member }) => bytesKey(member));
+  return [...usesByMember.values()].map(([first]) => first!);
+}
+
+/**
+ * `uses` are all under this grant of the ticket. `counting` are those that count now, one for each key. Both are in the
+ * order of arrival.
+ */
 function allowedUses(
   root: Store,
-  { ticket, term, uses, firsts }: { ticket: PubKey; term: weaver.Term; uses: Use[]; firsts: Use[] },
+  { ticket, term, uses, counting }: { ticket: PubKey; term: weaver.Term; uses: Use[]; counting: Use[] },
 ): Use[] {
   const { system, genesisHash } = root;
   const closings = term.revocations.filter(({ role }) => role === Role.UNSPECIFIED);
   const { uses: limit } = defined(system.invite(keyInviteId(ticket)), "a ticket is listed as an invite");
-  if (closings.length === 0) return firsts.slice(0, term.person ? 1 : limit);
-  if (!owesClosing(root, term)) return firsts;
-  // This closing confirms the device, so no single admin may have chosen it.
+  const isForDevice = term.person !== undefined;
+  if (closings.length === 0) return counting.slice(0, isForDevice ? 1 : limit);
+  // The earlier closings have chosen the uses that count.
+  if (!owesClosing(root, term)) return counting;
+
+  // This closing confirms the device, so no single admin may have chosen it. It must be the first valid use, and all
+  // must have kept it.
   const first = uses.find(({ id, admit }) => verifyUse(admit, { genesisHash, ticket, id }));
-  const keeps = ({ cut }: weaver.Revocation): boolean =>
-    defined(cut, "no step down ends a ticket").tips.some((tip) => equalBytes(tip, first!.id));
-  return first && closings.every(keeps) ? [first] : [];
+  if (first === undefined) return [];
+  const keepsFirst = ({ cut }: weaver.Revocation): boolean =>
+    defined(cut, "no step down ends a ticket").tips.some((tip) => equalBytes(tip, first.id));
+  return closings.every(keepsFirst) ? [first] : [];
 }
 
+/** One cut can name only so many uses, so this may take several closings. It takes one even if it keeps no use. */
 export function closingThatKeeps(
   root: Store,
   ticket: PubKey,
@@ -88,23 +115,28 @@ export function closingThatKeeps(
   });
 }
 
-/** The use with which the key, or the recovery key that has admitted it, has joined. Undefined unless only a closing has cut it. */
+/**
+ * Finds the use with which a key has joined, if that use does not count, as after a closing that had not seen it.
+ * Another closing can then keep it. The use has admitted the key itself, or the recovery key that has admitted it.
+ */
 export function cutUseOf(system: SystemState, key: PubKey): { ticket: PubKey; id: IntentionId } | undefined {
-  const admitterOf = (member: PubKey): PubKey | undefined => {
-    const id = system.standingOf(member)?.terms.length === 0 ? system.admissionOf(member) : undefined;
-    return id && (system.op(id)?.author as PubKey | undefined);
-  };
-  const first = admitterOf(key);
-  const member = first && !system.isTicket(first) ? first : key;
-  const ticket = admitterOf(member);
-  const id =
-    ticket && system.isTicket(ticket)
-      ? usesOf(system, ticket).find((use) => equalBytes(use.member, member))?.id
-      : undefined;
-  return ticket && id && { ticket, id };
+  const admitter = admitterIfCut(system, key);
+  const user = admitter && !system.isTicket(admitter) ? admitter : key;
+  const ticket = admitterIfCut(system, user);
+  if (ticket === undefined || !system.isTicket(ticket)) return undefined;
+
+  const use = usesOf(system, ticket).find(({ member }) => equalBytes(member, user));
+  return use && { ticket, id: use.id };
 }
 
-/** A holder that is a member can make the key a ticket of its own too. */
+/** The author of the key's first admission. Undefined unless the key is known, but none of its grants counts. */
+function admitterIfCut(system: SystemState, key: PubKey): PubKey | undefined {
+  if (system.standingOf(key)?.terms.length !== 0) return undefined;
+  const id = system.admissionOf(key);
+  return id && (system.op(id)?.author as PubKey | undefined);
+}
+
+/** There can be several, because a holder that is a member can make the key a ticket of its own too. */
 export function ticketTermsOf(system: SystemState, key: PubKey): weaver.Term[] {
   return system.standingOf(key)!.terms.filter(({ isTicket }) => isTicket);
 }
@@ -117,30 +149,35 @@ export function lacksOwnClosing(system: SystemState, ticket: weaver.Term): boole
   );
 }
 
-/** Whether this node can write the closing that `lacksOwnClosing` misses. */
+/** Whether the ticket lacks the closing that confirms its device, and this node is a key that can write it. */
 export function owesClosing({ system, author }: Store, ticket: weaver.Term): boolean {
   return lacksOwnClosing(system, ticket) && isSenior(system, author, ticket);
 }
 
+/** Whether the key has a grant in the ticket's person that is older than the ticket, and at least as high. */
 function isSenior(system: SystemState, key: PubKey, { person, id, role }: weaver.Term): boolean {
   const isOlder = (term: weaver.Term): boolean =>
     equalBytes(term.person ?? key, person!) && compareBytes(term.id, id) < 0 && term.role >= role;
   return system.standingOf(key)!.terms.some(isOlder);
 }
 
+/**
+ * Whether the use fits this grant of the ticket: it joins the grant's person, or founds its own if the grant has none.
+ */
 function isUnder({ admit, member }: Use, { person = member }: weaver.Term): boolean {
   return admit.consent !== undefined && equalBytes(admit.consent.person, person);
 }
 
+/** All admissions by the ticket that claim to be uses, whether they count or not. */
 function usesOf(system: SystemState, ticket: PubKey): Use[] {
-  return [...system.ops()].flatMap(({ id, author, op: { op }, void: reason }) =>
-    equalBytes(author, ticket) && op.oneofKind === "admit" && op.admit.useSignature
-      ? {
-          id: id.slice() as IntentionId,
-          member: op.admit.member.slice() as PubKey,
-          admit: op.admit,
-          counts: reason === "",
-        }
-      : [],
-  );
+  return [...system.ops()].flatMap(({ id, author, op: { op }, void: voidReason }) => {
+    if (!equalBytes(author, ticket) || op.oneofKind !== "admit" || !op.admit.useSignature) return [];
+    const { admit } = op;
+    return {
+      id: id.slice() as IntentionId,
+      member: admit.member.slice() as PubKey,
+      admit,
+      counts: voidReason === "",
+    };
+  });
 }

@@ -1,42 +1,63 @@
+/**
+ * Tells admins that the invite for a group has ended without their doing (people.md §3). Users know such an invite as a
+ * link for a group.
+ *
+ * Every removal of a key ends all those invites, because the removed could use one to return under new keys. An admin
+ * that removes somebody has done that itself. But a member also causes it, by leaving or by removing an old device.
+ * Newcomers are then refused, and nobody would know why.
+ */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, compareBytes, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
-import { KeyKind, Role } from "@lattice/systemstore";
+import type { weaver } from "@lattice/proto";
+import { KeyKind, Role, type SystemState } from "@lattice/systemstore";
 import { CUT_WARNING_MS } from "../../../limits.ts";
 import { timeOf } from "../members/revocations.ts";
 import { closingsOf } from "../people/closings.ts";
 import { presentKeys } from "../people/grants.ts";
 import { isBinding } from "../people/has-gone-alone.ts";
 
-/** Every removal of a key ends the links for groups. Admins hear of that if a member has caused it, by leaving or by removing a device. */
+/** Returns at most one warning. */
 export function endedLinks({ system, roster, author }: Store, nowMs: number): Reason[] {
   if (!roster.can(author, "admin")) return [];
+
+  // These invites are for groups, have places left, and have not expired. While one of them is open, nobody lacks a
+  // link.
   const links = system
     .invites()
     .filter(({ uses = 1, usedBy, expiresMs }) => uses > 1 && usedBy.length === 0 && expiresMs > nowMs);
   if (links.length === 0 || links.some(({ revoked }) => !revoked)) return [];
-  const wasOpen = (key: PubKey, id: Uint8Array): boolean =>
-    compareBytes(system.inviteTermOf(key)?.id ?? id, id) < 0 &&
-    closingsOf(system, key).every((each) => compareBytes(each.id, id) > 0);
-  const hasEndedOne = (member: PubKey): boolean =>
-    system
-      .standingOf(member)!
-      .terms.flatMap(({ kind, revocations }) => (kind === KeyKind.INVITE ? [] : revocations))
-      .some(
-        ({ id, by, cut, role }) =>
-          cut !== undefined &&
-          role === Role.UNSPECIFIED &&
-          nowMs - timeOf(id) < CUT_WARNING_MS &&
-          (equalBytes(system.personOf(by as PubKey), system.personOf(member)) ||
-            isBinding(system, member, { id })) &&
-          links.some(({ key }) => wasOpen(key as PubKey, id)),
-      );
-  const cause = system.allKeys().find(hasEndedOne);
+
+  const endsLink = ({ id }: weaver.Revocation): boolean =>
+    links.some(({ key }) => wasOpenAt(system, key as PubKey, id));
+  const cause = system.allKeys().find((key) => recentOwnRemovals(system, key, nowMs).some(endsLink));
   if (cause === undefined) return [];
+
   const member = system.personName(cause);
-  const why =
-    presentKeys(system, cause).length > 0
-      ? `an old device of ${member} was removed`
-      : `${member || "a member"} has left`;
+  const isStillMember = presentKeys(system, cause).length > 0;
+  const why = isStillMember ? `an old device of ${member} was removed` : `${member || "a member"} has left`;
   const text = reason`the link for a group has ended, because ${why}: if more people should join, ${advice("invite", "make a new one")}`;
   return [coded("group-link-ended", { member }, text)];
+}
+
+/** The recent removals of a device or a recovery key that its own person has caused. */
+function recentOwnRemovals(system: SystemState, key: PubKey, nowMs: number): weaver.Revocation[] {
+  // The revocation of an invite only closes it, and a step down has no cut. Neither ends a link.
+  const removals = system
+    .standingOf(key)!
+    .terms.flatMap(({ kind, revocations }) => (kind === KeyKind.INVITE ? [] : revocations))
+    .filter(({ cut, role }) => cut !== undefined && role === Role.UNSPECIFIED);
+
+  // After a recovery key has stepped down, any node may revoke it to make that binding. The cause is still the key's
+  // own person.
+  const isOwnWill = (removal: weaver.Revocation): boolean =>
+    equalBytes(system.personOf(removal.by as PubKey), system.personOf(key)) ||
+    isBinding(system, key, removal);
+  return removals.filter((removal) => nowMs - timeOf(removal.id) < CUT_WARNING_MS && isOwnWill(removal));
+}
+
+/** Whether the invite with this key was made before the op with this id, and was not closed before it. */
+function wasOpenAt(system: SystemState, invite: PubKey, id: Uint8Array): boolean {
+  const grant = system.inviteTermOf(invite);
+  const isMadeBefore = grant !== undefined && compareBytes(grant.id, id) < 0;
+  return isMadeBefore && closingsOf(system, invite).every((closing) => compareBytes(closing.id, id) > 0);
 }

@@ -1,7 +1,11 @@
 /**
- * Keeps room for a person's next recovery (people.md §4). Service.
+ * Keeps room for a person's next recovery, by *retiring* unused devices: removing them without being asked
+ * (people.md §4). Service.
  *
- * Each recovery may leave a dead device, and one beyond the limit cannot sync to make room. So the recoveries before it do that.
+ * A recovery adds a device with the person's recovery phrase, and often leaves a dead one behind, such as a browser
+ * whose data was cleared. Only `DEVICES_MAX` keys of a person get sessions, so a device beyond that limit cannot sync,
+ * not even to remove another. Therefore each recovery makes room for the next ones, while the user has given the
+ * phrase. This feature also warns a person who has many devices.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
@@ -28,6 +32,28 @@ interface Recovery {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** One call of `makeRoom`. */
+interface Round {
+  readonly phrase: string;
+  readonly signal: AbortSignal;
+  readonly roots: readonly Store[];
+  /**
+   * The roots that have just synced. Only these lose a device, because a removal cuts the writes that this node has not
+   * seen.
+   */
+  readonly syncedRoots: readonly Store[];
+  /** What to tell the user about each removed device, by its key in hex. */
+  readonly lineByDevice: Map<string, Reason>;
+  /** Logs an error, unless the caller has aborted. */
+  readonly failed: (error: unknown) => undefined;
+}
+
+interface HeardDevice {
+  readonly key: PubKey;
+  /** When it was admitted, wrote or signed a receipt last. */
+  readonly heardMs: number;
+}
+
 export class Retirements implements NodeFeature {
   readonly #options: RetirementsOptions;
 
@@ -35,38 +61,28 @@ export class Retirements implements NodeFeature {
     this.#options = options;
   }
 
-  /** A device goes from all these roots together. Returns a line for each. A failure is left to the next recovery. */
+  /**
+   * Removes unused devices until each root has room. A device goes from all these roots together. Returns a line for
+   * each removed device. A failure is only logged, and left to the next recovery.
+   */
   async makeRoom(
     roots: readonly Store[],
     { phrase, signal = new AbortController().signal }: Recovery,
   ): Promise<Reason[]> {
-    const isCrowded = (root: Store): boolean => root.isOpen && freePlaces(root) < SPARE_PLACES;
     if (!roots.some(isCrowded)) return [];
     const failed = (error: unknown): undefined => {
       signal.throwIfAborted();
       this.#options.logged("remove an unused device")(error);
     };
-    // A removal cuts the writes that this node has not seen.
-    const areCurrent = await Promise.all(
+
+    const areSynced = await Promise.all(
       roots.map((root) => catchUp(root, { ...this.#options, signal }).catch(failed)),
     );
-    const current = roots.filter((_, at) => areCurrent[at]);
-    const lines = new Map<string, Reason>();
-    const retireIn = async (root: Store): Promise<void> => {
-      while (isCrowded(root)) {
-        const member = this.#leastUsed(root, roots, phrase);
-        if (member === undefined || lines.has(toHex(member))) return;
-        const line = retired(root, member);
-        // The device cannot hand over a file that it has never sent, so this needs force.
-        const request = { member, device: { keep: [] }, phrase, force: true, signal };
-        for (const each of current.filter((other) => isOwnDevice(other, member)))
-          if (await new RoleChanges(this.#options).remove(each, request).catch(failed))
-            lines.set(toHex(member), line);
-        if (root.system.isMember(member)) return;
-      }
-    };
-    for (const root of current) await retireIn(root).catch(failed);
-    return [...lines.values()];
+    const syncedRoots = roots.filter((_, at) => areSynced[at]);
+
+    const round = { phrase, signal, roots, syncedRoots, lineByDevice: new Map<string, Reason>(), failed };
+    for (const root of syncedRoots) await this.#makeRoomIn(root, round).catch(failed);
+    return [...round.lineByDevice.values()];
   }
 
   findings(root: Store): Reason[] {
@@ -74,16 +90,19 @@ export class Retirements implements NodeFeature {
     return [...this.crowding(root), ...endedLinks(root, this.#options.clock.now())];
   }
 
-  /** An account warns for all its teams. */
+  /** Warns if this node's person has many devices in a root, and suggests one to remove. */
   crowding(root: Store): Reason[] {
     const devices = root.system.devicesOf(root.author);
     const count = devices.length;
     if (count < MANY_DEVICES || !root.system.isMember(root.author)) return [];
+
+    // If a team has only devices of the account, the account's own warning is enough.
     const account = this.#options.account.root;
     const isInAccount = (key: PubKey): boolean => account?.system.isMember(key) === true;
     if (root !== account && devices.every(isInAccount)) return [];
-    const quiet = this.#bySilence(root, devices);
-    const { key } = quiet.find((each) => !hasAddedKeys(root, each.key)) ?? quiet[0]!;
+
+    const others = this.#bySilence(root, devices);
+    const { key } = others.find((each) => !hasAddedKeys(root, each.key)) ?? others[0]!;
     const kind = isInAccount(key) ? "remove-from-account" : "remove-device";
     const outlook =
       freePlaces(root) > 0 ? `only ${DEVICES_MAX - 1} fit beside a phrase` : "a recovery has no room";
@@ -91,36 +110,63 @@ export class Retirements implements NodeFeature {
     return [coded("many-devices", { count }, text)];
   }
 
-  /** Only the devices that the phrase has admitted count, or a thief's flood would push the honest ones out. */
-  #leastUsed(root: Store, roots: readonly Store[], phrase: string): PubKey | undefined {
-    const { system, author } = root;
-    const { clock, connector } = this.#options;
-    const phraseKey = actorOf(root, phrase, clock).key;
-    const recovered = system
-      .devicesOf(author)
-      .filter((key) => equalBytes(system.standingOf(key)!.terms[0]!.by, phraseKey));
-    const isIdle = (key: PubKey): boolean =>
-      connector.sessionsWith(key).length === 0 && !roots.some((each) => hasAddedKeys(each, key));
-    // A laptop that was used for a year is more likely to return than a browser that was used once.
-    return this.#bySilence(root, recovered)
-      .slice(0, -RECENT_DEVICES)
-      .filter(({ key }) => isIdle(key))
-      .slice(0, QUIET_DEVICES)
-      .map(({ key, heardMs }) => ({ key, usedMs: heardMs - timeOf(system.admissionOf(key)!) }))
-      .sort((a, b) => a.usedMs - b.usedMs)[0]?.key;
+  async #makeRoomIn(root: Store, round: Round): Promise<void> {
+    const { phrase, signal, syncedRoots, lineByDevice, failed } = round;
+    while (isCrowded(root)) {
+      const member = this.#leastUsed(root, round);
+      // A device that has a line already was removed elsewhere, so its removal here has failed.
+      if (member === undefined || lineByDevice.has(toHex(member))) return;
+
+      const line = retirementNotice(root, member);
+      // A file that the device has never sent would block the removal. The device is silent and cannot send it, so this
+      // needs force.
+      const request = { member, device: { keep: [] }, phrase, force: true, signal };
+      const rootsWithDevice = syncedRoots.filter((each) => isOwnDevice(each, member));
+      for (const each of rootsWithDevice) {
+        const outcome = await new RoleChanges(this.#options).remove(each, request).catch(failed);
+        if (outcome) lineByDevice.set(toHex(member), line);
+      }
+
+      // If the removal has failed here, the next pass would choose the same device.
+      if (root.system.isMember(member)) return;
+    }
   }
 
-  /** The other devices, the longest silent first. One that only reads still signs receipts. */
-  #bySilence(root: Store, devices: readonly PubKey[]): { key: PubKey; heardMs: number }[] {
+  /** Chooses the device to remove. Undefined if all are spared. */
+  #leastUsed(root: Store, { roots, phrase }: Round): PubKey | undefined {
+    const { system, author } = root;
+    const { clock, connector } = this.#options;
+    // Only the devices that the phrase has admitted count. A thief could add many others, and so push the honest ones
+    // out.
+    const recoveryKey = actorOf(root, phrase, clock).key;
+    const recovered = system
+      .devicesOf(author)
+      .filter((key) => equalBytes(system.standingOf(key)!.terms[0]!.by, recoveryKey));
+
+    // The devices that were heard last are spared, and so are connected ones, and those whose removal would take others
+    // along.
+    const isDispensable = ({ key }: HeardDevice): boolean =>
+      connector.sessionsWith(key).length === 0 && !roots.some((each) => hasAddedKeys(each, key));
+    const notRecent = this.#bySilence(root, recovered).slice(0, -RECENT_DEVICES);
+    const candidates = notRecent.filter(isDispensable).slice(0, QUIET_DEVICES);
+
+    // A laptop that was used for a year is more likely to return than a browser that was used once.
+    const usedMs = ({ key, heardMs }: HeardDevice): number => heardMs - timeOf(system.admissionOf(key)!);
+    return candidates.sort((a, b) => usedMs(a) - usedMs(b))[0]?.key;
+  }
+
+  /**
+   * The devices except this node, the longest silent first. A device that only reads is heard too, because it signs
+   * receipts.
+   */
+  #bySilence(root: Store, devices: readonly PubKey[]): HeardDevice[] {
     const { catalog, receipts } = this.#options;
     const stores = [root, ...catalog.below(root)];
     const timesOf = (key: PubKey): number[] =>
       stores.flatMap((store) => {
         const receipt = receipts.of(store, key);
-        return [
-          receipt ? receipts.signedMs(receipt) : 0,
-          ...store.history.local.tips(key).map(({ id }) => timeOf(id)),
-        ];
+        const receiptTimes = receipt ? [receipts.signedMs(receipt)] : [];
+        return [...receiptTimes, ...store.history.local.tips(key).map(({ id }) => timeOf(id))];
       });
     return devices
       .filter((key) => !equalBytes(key, root.author))
@@ -129,7 +175,11 @@ export class Retirements implements NodeFeature {
   }
 }
 
-function retired({ system }: Store, key: PubKey): Reason {
+function isCrowded(root: Store): boolean {
+  return root.isOpen && freePlaces(root) < SPARE_PLACES;
+}
+
+function retirementNotice({ system }: Store, key: PubKey): Reason {
   const device = system.deviceName(key) || shortForm(key);
   const text = `the long silent device ${device} was removed, to keep room for recoveries; what it has synced stays`;
   return coded("device-retired", { device }, text);
@@ -139,9 +189,8 @@ function isOwnDevice({ system, author }: Store, key: PubKey): boolean {
   return system.devicesOf(author).some((each) => equalBytes(each, key));
 }
 
-/** Those would go with it. */
+/** Whether the device has admitted keys that still have a role, directly or not. Removing it would remove them too. */
 function hasAddedKeys({ system, roster }: Store, device: PubKey): boolean {
-  return deviceAndOffspring(system, device, [])
-    .slice(1)
-    .some((key) => roster.can(key, "read"));
+  const [, ...added] = deviceAndOffspring(system, device, []);
+  return added.some((key) => roster.can(key, "read"));
 }

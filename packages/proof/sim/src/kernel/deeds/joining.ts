@@ -124,11 +124,11 @@ async function closeInvites(turn: Turn): Promise<void> {
   if (user !== undefined) await closeDue(turn, user, turn.cast.clock.now());
 }
 
-/** With a time of 0, closes only its own invites that are used. */
-export async function closeDue({ cast, random }: Turn, user: Key, nowMs: number): Promise<void> {
+/** Without a time, the node counts as not synced, and closes only its own invites that are used. */
+export async function closeDue({ cast, random }: Turn, user: Key, syncedMs?: number): Promise<void> {
   const site = cast.siteOf(user);
   const root = site.view(user.signer);
-  const due = dueInvites(root, nowMs);
+  const due = dueInvites(root, syncedMs);
   if (due.length === 0) return;
   cast.tell(user, `closes ${due.map((key) => cast.key(key).name).join(" ")}`);
   cast.count("invites closed", due.length);
@@ -300,7 +300,7 @@ async function join(turn: Turn, invite: Key, { hasPhrase = false, closes }: Want
     cast.users().includes(inviter) &&
     (closes ?? random.chance(0.7))
   )
-    await closeDue(turn, inviter, 0);
+    await closeDue(turn, inviter);
 }
 
 /** A site that takes ops from attackers may have a recovery key of theirs in the newcomer's person. Its node must then say so. */

@@ -80,7 +80,7 @@ function headsOf(child: Store, key: Uint8Array): readonly Head[] {
 /** What nodes do unasked: inviters close their used invites, and an admin writes the cuts that the child lacks. */
 export async function runMaintenance(turn: Turn): Promise<void> {
   const { cast, site } = turn;
-  for (const user of cast.users(site)) await closeDue(turn, user, 0);
+  for (const user of cast.users(site)) await closeDue(turn, user);
   const admins = adminsOf(cast).filter((key) => cast.siteOf(key) === site);
   const hasRevocations = cast.chronicle.all.some(({ op }) => op?.oneofKind === "revoke");
   if (hasRevocations && (await seatOneOf(turn, admins))) await writeCuts(turn);

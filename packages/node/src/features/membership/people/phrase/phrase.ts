@@ -1,5 +1,12 @@
 /**
- * Recovery phrases, and the boxes that they open (people.md §4). An error repeats no word that was typed.
+ * The cryptography of recovery phrases (people.md §4).
+ *
+ * A phrase is twelve words of BIP 39, from which a key pair follows. A node keeps only the public half, the
+ * `phraseKey`. In each store, a person has a *recovery key* with a random seed. The log holds that seed in a *box*,
+ * which is sealed for the phrase key and bound to that store. So a node can make recovery keys at any time, but can use
+ * one only with the phrase.
+ *
+ * A phrase is a secret, so no error repeats a word that was typed.
  */
 import { deriveKeyPair, open, seal, type KeyPair } from "@lattice/keyring/hpke";
 import {
@@ -33,35 +40,42 @@ export function phraseOf(entropy: Uint8Array): string {
   return entropyToMnemonic(entropy, wordlist);
 }
 
+/** Throws `invalid-argument` if the phrase is mistyped. */
 export function keysOfPhrase(text: string): KeyPair {
   return deriveKeyPair(secretOfPhrase(text));
 }
 
+/** The secret from which the phrase's key pair follows. An account derives its own seed from it too. */
 export function secretOfPhrase(text: string): Uint8Array {
   return sha256Parts(KEY_CONTEXT, entropyOfPhrase(text));
 }
 
 /** Ignores case, numbering and punctuation. The first four letters of a word are enough. Throws `invalid-argument`. */
 export function entropyOfPhrase(text: string): Uint8Array {
-  const typed =
-    text
-      .normalize("NFKC")
-      .toLowerCase()
-      .match(/\p{L}+/gu) ?? [];
-  const words = typed.map(
-    (word) => (word.length === STEM_CHARS && wordlist.find((each) => each.startsWith(word))) || word,
-  );
+  const words = wordsOf(text);
   if (words.length !== WORD_COUNT)
     throw invalid(`a recovery phrase has ${WORD_COUNT} words, and this one has ${words.length}`);
-  const at = words.findIndex((word) => !wordlist.includes(word));
-  if (at >= 0) {
-    const guess = guessWord(words, at);
+
+  const unknownAt = words.findIndex((word) => !wordlist.includes(word));
+  if (unknownAt >= 0) {
+    const guess = guessWord(words, unknownAt);
     const hint = guess === undefined ? ": check its spelling" : `; did you mean "${guess}"?`;
-    throw invalid(`word ${at + 1} of the phrase is not in the list of words${hint}`);
+    throw invalid(`word ${unknownAt + 1} of the phrase is not in the list of words${hint}`);
   }
+
   if (!validateMnemonic(words.join(" "), wordlist))
     throw invalid("the phrase is invalid: check each word, and their order");
   return mnemonicToEntropy(words.join(" "), wordlist);
+}
+
+/** Splits a text into its runs of letters, and completes those that are the stem of a word. */
+function wordsOf(text: string): string[] {
+  const normal = text.normalize("NFKC").toLowerCase();
+  const typed = normal.match(/\p{L}+/gu) ?? [];
+  return typed.map((word) => {
+    if (word.length !== STEM_CHARS) return word;
+    return wordlist.find((each) => each.startsWith(word)) ?? word;
+  });
 }
 
 /** Makes a recovery key, and a function that seals its seed once the store has a genesis. */
@@ -80,7 +94,7 @@ export function newRecoveryKey(
   };
 }
 
-/** Undefined if the box belongs to another phrase or store. */
+/** Returns the recovery key in a box. Undefined if the box belongs to another phrase or store. */
 export function openBox(keys: KeyPair, sealed: Uint8Array, genesisHash: Hash): Signer | undefined {
   const seed = seedInBox(keys, sealed, genesisHash);
   return seed && signerFromSeed(seed);
@@ -91,7 +105,10 @@ export function seedInBox(keys: KeyPair, sealed: Uint8Array, genesisHash: Hash):
   return seed?.length === SEED_BYTES ? seed : undefined;
 }
 
-/** Prefers a word that gives the phrase a right checksum. */
+/**
+ * Guesses what was meant by the unknown word at this position. It prefers a word that gives the phrase a right
+ * checksum.
+ */
 function guessWord(words: readonly string[], at: number): string | undefined {
   const word = words[at]!;
   const fitting = wordlist.filter((each) => validateMnemonic(words.with(at, each).join(" "), wordlist));

@@ -1,0 +1,109 @@
+/**
+ * Decides which invites this node should close now, without being asked (people.md §3, §6).
+ *
+ * From level 3 on, an invite is a key, with which any holder of its token could backdate a use. A *closing* is the
+ * revocation that ends that. It keeps only the uses that its author has seen, so closing too early would evict an
+ * honest newcomer. Therefore a node mostly closes right after a sync. A *ticket* is such an invite from level 4 on, and
+ * a `Term` is one grant of a role to a key.
+ */
+import type { Store } from "@lattice/kernel";
+import { compareBytes, defined, equalBytes, type PubKey } from "@lattice/model";
+import type { weaver } from "@lattice/proto";
+import { KeyKind, mayEndGrant, type InviteState, type SystemState } from "@lattice/systemstore";
+import { INVITE_CLOSING_WAIT_MS } from "../../../limits.ts";
+import { needsClosing } from "./closings.ts";
+import { isForDevice } from "./key-invites.ts";
+import { owesClosing, ticketTermsOf } from "./tickets.ts";
+
+/** What this node knows about one invite that is a key. */
+interface Facts {
+  readonly invite: InviteState;
+  readonly key: PubKey;
+  /** This node has made it. */
+  readonly isOwn: boolean;
+  readonly isUsedUp: boolean;
+  readonly isSynced: boolean;
+  /** This node has just synced, and the invite expired so long ago that no honest use is still on its way. */
+  readonly isLongExpired: boolean;
+}
+
+/**
+ * Returns the keys of the invites to close. `syncedMs` is the present time if this node has just synced, and undefined
+ * otherwise. `lacksKeeper` says that it is not in sync with one of the store's keepers.
+ */
+export function dueInvites(
+  root: Store,
+  syncedMs: number | undefined,
+  { lacksKeeper = false } = {},
+): PubKey[] {
+  const { system, author } = root;
+  const isSynced = syncedMs !== undefined;
+  return system.invites().flatMap((invite) => {
+    const key = invite.key as PubKey | undefined;
+    if (key === undefined) return [];
+
+    const facts = {
+      invite,
+      key,
+      isOwn: equalBytes(invite.inviter, author),
+      isUsedUp: invite.usedBy.length > 0,
+      isSynced,
+      isLongExpired: isSynced && syncedMs - Number(invite.expiresMs) > INVITE_CLOSING_WAIT_MS,
+    };
+    const isTicket = ticketTermsOf(system, key).length > 0;
+    const isDue = isTicket ? isTicketDue(root, facts, { lacksKeeper }) : isLevel3InviteDue(root, facts);
+    return isDue ? key : [];
+  });
+}
+
+/**
+ * The closings of a ticket add up. So any node may close one that is over, and its maker need not even sync once it is
+ * used up.
+ */
+function isTicketDue(root: Store, facts: Facts, { lacksKeeper }: { lacksKeeper: boolean }): boolean {
+  const { system, author } = root;
+  const { invite, key, isOwn, isUsedUp, isSynced, isLongExpired } = facts;
+  // A keeper admits people until it hears of the withdrawal, so the closing waits for it. A ticket for a device does
+  // not wait.
+  const isWithdrawn = invite.revoked && (!lacksKeeper || isForDevice(system, { key }));
+  // With a second grant, the row of the invite may be a holder's own, with any expiry.
+  const hasSecondGrant = system.standingOf(key)!.terms.length > 1;
+  const isOver = isUsedUp || isWithdrawn || isLongExpired || hasSecondGrant;
+  const isTime = (isOwn && isUsedUp) || (isSynced && isOver);
+  if (!isTime) return false;
+
+  // A new device is confirmed only by a closing from its own person, even if an admin has closed the ticket already.
+  const confirmsDevice = (term: weaver.Term): boolean =>
+    owesClosing(root, term) && mayEndGrant(system, author, key, term);
+  return ticketTermsOf(system, key).some(confirmsDevice) || needsClosing(system, { key, closer: author });
+}
+
+/**
+ * Two nodes that close an invite of level 3 may keep different uses, and then none counts. So all but the inviter wait
+ * a long time.
+ */
+function isLevel3InviteDue({ system, roster, author }: Store, facts: Facts): boolean {
+  const { invite, key, isOwn, isUsedUp, isSynced, isLongExpired } = facts;
+  const hasInviterGone = !roster.can(invite.inviter as PubKey, "read");
+  const isTime = isOwn ? isUsedUp || isLongExpired : isLongExpired && (isUsedUp || hasInviterGone);
+  // Once the store has tickets, no node waits with an invite that is withdrawn, or whose maker has lost its role.
+  const isAbandoned = isSynced && system.hasTickets() && (invite.revoked || hasLostMaker(system, key));
+  return (isTime || isAbandoned) && needsClosing(system, { key, closer: author });
+}
+
+/**
+ * Whether the key that has made the invite no longer has the invite's role. The row of a used invite never shows that,
+ * and a thief can keep such an invite open. A thief can also make further invites with it, so this follows the makers
+ * back.
+ */
+function hasLostMaker(system: SystemState, invite: PubKey): boolean {
+  const grant = system.standingOf(invite)!.terms[0];
+  if (grant === undefined) return false;
+  const maker = grant.by as PubKey;
+  if (system.roleNow(maker) < grant.role) return true;
+
+  // Going only to older grants ends the recursion, even if invites have admitted each other.
+  const makerGrant = defined(system.standingOf(maker)?.terms[0], "a key with a role has a grant");
+  const isMakerOlder = compareBytes(makerGrant.id, grant.id) < 0;
+  return isMakerOlder && system.kindOf(maker) === KeyKind.INVITE && hasLostMaker(system, maker);
+}
