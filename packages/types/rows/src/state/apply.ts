@@ -1,4 +1,13 @@
-/** The ops of core:rows. Core; no I/O. */
+/**
+ * Applies the ops of core:rows to the state. Every node runs this for every write, so it must be deterministic, and give the
+ * same state in any order of concurrent writes. Core; no I/O.
+ *
+ * An op writes some *cells* of each of its rows: whether the row exists, its birth if the op inserts it, fields, and elements of
+ * sets. Each cell is one of kvstore's multi-value registers, which do the merging. Rich texts are passed on to `lattice:yjs`.
+ *
+ * A *cut* op is one that a revocation or a write rule has denied. It shows nowhere, but the registers and documents still note
+ * it, because writes that count may build on it.
+ */
 import { applyCutWrite, applyWrite, openRegisters } from "@lattice/kvstore/internal";
 import { utf8 } from "@lattice/model";
 import { Refusal, type Op, type Seeing, type StateTx } from "@lattice/store";
@@ -9,87 +18,124 @@ import { OpenRecord, RECORD_LAYOUT, withCells } from "./cells.ts";
 import { refusalOfOp } from "./check-op.ts";
 import { birthContent, fileContent, REMOVED } from "./content.ts";
 import { entriesOf, IndexWriter } from "./indexes.ts";
-import { BIRTH, cellKey, cellName, CELLS, ELEMENTS, EXISTENCE, NO_BYTES, rowKey, TEXTS } from "./keys.ts";
+import {
+  BIRTH,
+  cellKey,
+  cellName,
+  CELLS,
+  ELEMENTS,
+  EXISTENCE,
+  NO_BYTES,
+  NO_ELEMENT,
+  recordKey,
+  rowKey,
+  TEXTS,
+} from "./keys.ts";
 import { NewRows } from "./new-rows.ts";
 import { StoredRow } from "./stored-row.ts";
 
 type Write = Op<RowsOp> & Seeing;
 
-/** Each event is the `rowKey` of a row that the op has touched. */
+interface Applying {
+  readonly op: Write;
+  readonly isCut: boolean;
+}
+
+/** Returns the events for streams: the `rowKey` of each row that the op has touched. */
 export function apply(tx: StateTx, op: Write): string[] {
-  return applyRows(tx, op, false);
+  return applyRows(tx, { op, isCut: false });
 }
 
 export function applyCut(tx: StateTx, op: Write): string[] {
-  return applyRows(tx, op, true);
+  return applyRows(tx, { op, isCut: true });
 }
 
-function applyRows(tx: StateTx, op: Write, isCut: boolean): string[] {
-  if (op.layout === RECORD_LAYOUT && op.payload.rows.length === 0) return [];
+function applyRows(tx: StateTx, applying: Applying): string[] {
+  const { op, isCut } = applying;
+  const hasRecords = op.layout === RECORD_LAYOUT;
+  // A node writes one empty op after the upgrade to schema 2, which makes release 0.3 pause. Schema 1 refuses empty ops.
+  if (hasRecords && op.payload.rows.length === 0) return [];
   const refusal = refusalOfOp(op.id, op.payload);
   if (refusal !== undefined) throw new Refusal(refusal);
+
+  // For speed, simple insertions bypass the registers. The state is the same either way.
   const indexes = new IndexWriter(tx);
-  const newRows = op.layout === RECORD_LAYOUT && !isCut ? new NewRows(tx, op) : undefined;
-  const rows: RowWrite[] = [];
+  const newRows = hasRecords && !isCut ? new NewRows(tx, op) : undefined;
+  const otherRows: RowWrite[] = [];
   for (const row of op.payload.rows) {
     const entries = newRows?.put(row);
-    if (entries === undefined) rows.push(row);
+    if (entries === undefined) otherRows.push(row);
     else indexes.replace(entries);
   }
-  // A range is slow after a write to its table, so all reads come before the writes or after them.
-  const before = rows.map((row) => entriesOf(tx, new StoredRow(tx, row)));
-  for (const row of rows) applyRow(tx, row, { op, isCut });
-  for (const [at, row] of rows.entries()) indexes.replace(entriesOf(tx, new StoredRow(tx, row)), before[at]);
+
+  // The indexes follow from the rows before and after the write. Reading a range is slow after a write to its table, so these
+  // are three loops and not one.
+  const entriesBefore = otherRows.map((row) => entriesOf(tx, new StoredRow(tx, row)));
+  for (const row of otherRows) {
+    applyCells(tx, row, applying);
+    applyTexts(tx, row, applying);
+  }
+  for (const [at, row] of otherRows.entries())
+    indexes.replace(entriesOf(tx, new StoredRow(tx, row)), entriesBefore[at]);
   indexes.finish();
+
   return op.payload.rows.map(rowKey);
 }
 
-function applyRow(tx: StateTx, row: RowWrite, { op, isCut }: { op: Write; isCut: boolean }): void {
-  const record = op.layout === RECORD_LAYOUT ? new OpenRecord(tx, cellKey(row, "")) : undefined;
+function applyCells(tx: StateTx, row: RowWrite, { op, isCut }: Applying): void {
+  // In layout 2, most cells of a row are packed into one record. It is changed in memory, and saved once.
+  const record = op.layout === RECORD_LAYOUT ? new OpenRecord(tx, recordKey(row)) : undefined;
   const registers = openRegisters(record ? withCells(tx, record) : tx, CELLS);
-  const write = (key: Uint8Array, content: string, { supersedes }: Pick<RowWrite, "supersedes">) => {
-    const head = {
-      id: op.id,
-      author: op.author,
-      value: content === REMOVED ? undefined : utf8(content),
-      supersedes,
-    };
-    return (isCut ? applyCutWrite : applyWrite)(registers, key, head).after;
+
+  /** Returns the register after the write. `supersedes` has the ids of the earlier writes that this one replaces. */
+  const writeCell = (key: Uint8Array, content: string, { supersedes }: Pick<RowWrite, "supersedes">) => {
+    const value = content === REMOVED ? undefined : utf8(content);
+    const write = { id: op.id, author: op.author, value, supersedes };
+    return (isCut ? applyCutWrite : applyWrite)(registers, key, write).after;
   };
-  write(cellKey(row, EXISTENCE), row.isDeleted ? REMOVED : String(op.seq), row);
-  if (row.birth !== undefined) write(cellKey(row, BIRTH), birthContent(row.birth), row.birth);
+
+  // The value of the existence is the write's sequence number, so readers can name a row's latest writes without the log.
+  writeCell(cellKey(row, EXISTENCE), row.isDeleted ? REMOVED : String(op.seq), row);
+  if (row.birth !== undefined) writeCell(cellKey(row, BIRTH), birthContent(row.birth), row.birth);
+
   for (const cell of row.cells) {
     const key = cellKey(row, cellName(cell));
-    const after = write(key, cell.file === undefined ? cell.value : fileContent(cell.file), cell);
-    if (cell.element === "") continue;
+    const after = writeCell(key, cell.file === undefined ? cell.value : fileContent(cell.file), cell);
+    if (cell.element === NO_ELEMENT) continue;
+    // The index of elements follows the register and not this write, because a concurrent addition wins over a removal.
     if (after?.shown.value === undefined) tx.table(ELEMENTS).delete(key);
     else tx.table(ELEMENTS).put(key, NO_BYTES);
   }
   record?.save();
+}
+
+function applyTexts(tx: StateTx, row: RowWrite, { op, isCut }: Applying): void {
   for (const text of row.texts) {
     const payload = documentOpOf(row, text);
     (isCut ? documents.applyCut : documents.apply)(tx, { ...op, payload });
-    // A document that has had an update never loses its last.
-    if (tx.table(documents.UPDATES).has(documents.keyOf(payload.name, op.id)))
-      tx.table(TEXTS).put(utf8(payload.name), NO_BYTES);
+    // A cut write or an outdated snapshot stores no update. A document never loses its last update, so its name stays listed.
+    const isStored = tx.table(documents.UPDATES).has(documents.keyOf(payload.name, op.id));
+    if (isStored) tx.table(TEXTS).put(utf8(payload.name), NO_BYTES);
   }
 }
 
+/** Rewrites the ids that an op supersedes. Ids change when a node corrects the time of unsent writes, or copies a history. */
 export function replaceIds({ rows, hasRules }: RowsOp, newIdOf: (id: Uint8Array) => Uint8Array): RowsOp {
-  const renamed = <Part extends Pick<RowWrite, "supersedes">>(part: Part): Part => ({
+  const withNewIds = <Part extends Pick<RowWrite, "supersedes">>(part: Part): Part => ({
     ...part,
     supersedes: part.supersedes.map(newIdOf),
   });
   return {
     ...(hasRules && { hasRules }),
     rows: rows.map((row) => ({
-      ...renamed(row),
-      ...(row.birth && { birth: renamed(row.birth) }),
-      cells: row.cells.map(renamed),
+      ...withNewIds(row),
+      ...(row.birth && { birth: withNewIds(row.birth) }),
+      cells: row.cells.map(withNewIds),
     })),
   };
 }
 
+/** Whether an op puts a file into a field. */
 export function namesFile({ rows }: RowsOp): boolean {
   return rows.some(({ cells }) => cells.some(({ file }) => file !== undefined));
 }

@@ -1,8 +1,20 @@
 /**
- * Lets kvstore's registers work on records, as if each had an entry of its own. So both layouts merge alike. Core; no I/O.
+ * Lets kvstore's registers work on both layouts of the state, so that both merge with the same code. Core; no I/O.
  *
- * A record lists the first cells of its row by name, without elements, and holds those whose value is small. All others are
- * *loose*: they have an entry as in layout 1. No cell ever goes, so its place does not depend on the order of writes.
+ * A row consists of *cells*, each of which is a register: its existence, its birth, its fields and the elements of its sets.
+ * Layout 1 stores each under the key `table 0 id 0 name`, as kvstore expects. For speed, layout 2 packs most of them into one
+ * *record* under `table 0 id 0`. This file makes a record look like separate entries.
+ *
+ * In layout 2, a cell is in one of three places:
+ *
+ *   held     It is among the row's first 64 by name, and its value has at most 2 KiB. The record has it.
+ *   loose    It is among those, but its value is larger. The record lists its name, and it has an entry as in layout 1.
+ *   unlisted It comes after those, or it is an element of a set. It only has an entry as in layout 1.
+ *
+ * Nodes must store the same bytes. They do, because the register of a field is never deleted, not even by a removal. So the
+ * place of a cell does not depend on the order of writes.
+ *
+ * In this file, `Row` is kvstore's word for a stored register: its winning write and the number of other concurrent ones.
  */
 import {
   decodeRow,
@@ -20,20 +32,20 @@ import { decodeRecord, encodeRecord, type RowRecord } from "./record.ts";
 
 export const RECORD_LAYOUT = 2;
 
-/** The registers of all rows, for reads of single keys. */
+/** Returns the registers of all rows, in either layout. They can be read only by key, and not as a range. */
 export function readCells(read: StateReader): RegisterReader {
   const table = read.table(CELLS);
   const get = (key: Uint8Array): Uint8Array | undefined => {
-    const start = key.subarray(0, cellNameStart(key));
-    const name = key.subarray(cellNameStart(key));
-    const record = table.get(start);
-    const row = record && decodeRecord(record).cells.find((cell) => equalBytes(cell.name, name))?.row;
-    return row === undefined ? table.get(key) : encodeRow(row);
+    const nameStart = cellNameStart(key);
+    const name = key.subarray(nameStart);
+    const record = table.get(key.subarray(0, nameStart));
+    const held = record && decodeRecord(record).cells.find((cell) => equalBytes(cell.name, name))?.row;
+    return held === undefined ? table.get(key) : encodeRow(held);
   };
   return readRegisters(withCells(read, { get }), CELLS);
 }
 
-/** The registers that an entry of the table holds. */
+/** Returns the registers in one entry of `CELLS`, with their keys: those that a record holds, or the entry's only one. */
 export function cellsIn(key: Uint8Array, value: Uint8Array): (readonly [key: Uint8Array, row: Row])[] {
   if (!isRecordKey(key)) return [[key, decodeRow(value)]];
   return decodeRecord(value).cells.flatMap(({ name, row }) =>
@@ -41,12 +53,12 @@ export function cellsIn(key: Uint8Array, value: Uint8Array): (readonly [key: Uin
   );
 }
 
-/** Registers need no more of their first table than `get`, `put` and `delete`. */
+/** Returns the state with `cells` in place of its table `CELLS`. Writing or reading one register needs only a part of it. */
 export function withCells<State extends StateReader>(state: State, cells: Partial<StateTable>): State {
   return { table: (name) => (name === CELLS ? cells : state.table(name)) } as State;
 }
 
-/** The cells of one row while they change. */
+/** The cells of one row while a write changes them. It takes the place of the table `CELLS`, until `save` stores the record. */
 export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
   readonly #table: StateTable;
   readonly #key: Uint8Array;
@@ -60,13 +72,17 @@ export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
     this.#record = stored === undefined ? { hasElements: false, cells: [] } : decodeRecord(stored);
   }
 
+  /** For speed, it asks the table only if the record shows that the cell may have an entry there. */
   get(key: Uint8Array): Uint8Array | undefined {
     const { cells, hasElements } = this.#record;
     if (isElementKey(key)) return hasElements ? this.#table.get(key) : undefined;
-    const [at, isListed] = this.#find(this.#nameIn(key));
-    const row = isListed ? cells[at]!.row : undefined;
-    if (row !== undefined) return encodeRow(row);
-    return isListed || at === RECORD_CELL_COUNT_MAX ? this.#table.get(key) : undefined;
+
+    const { at, isListed } = this.#find(this.#nameIn(key));
+    const held = isListed ? cells[at]!.row : undefined;
+    if (held !== undefined) return encodeRow(held);
+
+    const isAfterFullList = at === RECORD_CELL_COUNT_MAX;
+    return isListed || isAfterFullList ? this.#table.get(key) : undefined;
   }
 
   put(key: Uint8Array, stored: Uint8Array): void {
@@ -76,19 +92,23 @@ export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
       this.#record.hasElements = true;
       return this.#table.put(key, stored);
     }
+
     const name = this.#nameIn(key);
-    const [at, isListed] = this.#find(name);
-    if (at === RECORD_CELL_COUNT_MAX) return this.#table.put(key, stored);
+    const { at, isListed } = this.#find(name);
+    const isAfterFullList = at === RECORD_CELL_COUNT_MAX;
+    if (isAfterFullList) return this.#table.put(key, stored);
+
     const row = decodeRow(stored);
+    const wasLoose = isListed && cells[at]!.row === undefined;
     const isLoose = (row.winner.value?.length ?? 0) > RECORD_VALUE_BYTES_MAX;
     if (isLoose) this.#table.put(key, stored);
-    else if (isListed && cells[at]!.row === undefined) this.#table.delete(key);
-    cells.splice(at, Number(isListed), { name, row: isLoose ? undefined : row });
-    const last = cells.length > RECORD_CELL_COUNT_MAX ? cells.pop() : undefined;
-    if (last?.row !== undefined) this.#table.put(concatBytes(this.#key, last.name), encodeRow(last.row));
+    else if (wasLoose) this.#table.delete(key);
+    cells.splice(at, isListed ? 1 : 0, { name, row: isLoose ? undefined : row });
+
+    if (cells.length > RECORD_CELL_COUNT_MAX) this.#unlistLast();
   }
 
-  /** Only a cut write of a cell that does not exist asks for this. */
+  /** Registers ask for this only when a cut write names a cell that does not exist. So there is nothing to delete. */
   delete(): boolean {
     return false;
   }
@@ -97,22 +117,30 @@ export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
     if (this.#isChanged) this.#table.put(this.#key, encodeRecord(this.#record));
   }
 
-  /** V8 keeps short arrays on its heap, and a view would first move this one out. */
+  /** A new name has pushed the last cell out of a full list. If that cell is loose, it has its entry already. */
+  #unlistLast(): void {
+    const { name, row } = this.#record.cells.pop()!;
+    if (row !== undefined) this.#table.put(concatBytes(this.#key, name), encodeRow(row));
+  }
+
+  /** It copies for speed: V8 keeps a short array on its heap, and `subarray` would first move it out. */
   #nameIn(key: Uint8Array): Uint8Array {
     return key.slice(this.#key.length);
   }
 
-  #find(name: Uint8Array): [at: number, isListed: boolean] {
+  /** Returns the index at which the record lists a name, or at which the name would be inserted. */
+  #find(name: Uint8Array): { at: number; isListed: boolean } {
     const { cells } = this.#record;
-    for (let at = cells.length; at > 0; at--) {
-      const order = compareBytes(cells[at - 1]!.name, name);
-      if (order <= 0) return order === 0 ? [at - 1, true] : [at, false];
+    for (let at = cells.length - 1; at >= 0; at--) {
+      const order = compareBytes(cells[at]!.name, name);
+      if (order === 0) return { at, isListed: true };
+      if (order < 0) return { at: at + 1, isListed: false };
     }
-    return [0, false];
+    return { at: 0, isListed: false };
   }
 }
 
-/** Takes a row of a snapshot in layout 1. */
+/** Writes one entry of a snapshot with layout 1 into a state with layout 2. Only the table `CELLS` differs. */
 export function convertRow(tx: StateTx, { table, key, value }: StateRow): void {
   if (table !== CELLS) return tx.table(table).put(key, value);
   const record = new OpenRecord(tx, key.subarray(0, cellNameStart(key)));
@@ -120,8 +148,11 @@ export function convertRow(tx: StateTx, { table, key, value }: StateRow): void {
   record.save();
 }
 
+/** kvstore's rule for what a snapshot leaves out. The only removed cells that it may drop here are elements. */
 const isObsoleteRegister = obsoleteRegisterRows(CELLS, isElementKey);
 
+/** Whether a snapshot may leave an entry out. A record always stays, and kvstore could not decode it. */
 export function isObsolete(row: StateRow, read: StateReader): boolean {
-  return !(row.table === CELLS && isRecordKey(row.key)) && isObsoleteRegister(row, read);
+  const isRecord = row.table === CELLS && isRecordKey(row.key);
+  return !isRecord && isObsoleteRegister(row, read);
 }

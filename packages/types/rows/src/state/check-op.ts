@@ -1,4 +1,12 @@
-/** Decides whether an op is valid. It takes untrusted input, and depends only on the op. Core; no I/O. */
+/**
+ * Decides whether an op of core:rows is valid, before `apply` writes anything. An invalid op has no effect. Core; no I/O.
+ *
+ * The op may come from any member, so nothing in it is trusted. All nodes must give the same verdict and the same reason, so
+ * both depend only on the op, and never on the state. For the same reason, a refusal does not repeat the detailed problem of a
+ * name: that quotes the name, which older and newer engines might do differently.
+ *
+ * Each function returns the reason for a refusal, or undefined if its part of the op is valid.
+ */
 import { refusalOfWrite } from "@lattice/kvstore/internal";
 import type { IntentionId } from "@lattice/model";
 import type { CellWrite, RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
@@ -6,72 +14,86 @@ import { isCanonical } from "../json.ts";
 import { ELEMENT_BYTES_MAX, TIME_MS_MAX, VALUE_BYTES_MAX } from "../limits.ts";
 import { fieldProblem, idProblem, tableProblem } from "../names.ts";
 import { splitName } from "../rules.ts";
-import { fileProblem, PRESENT } from "./content.ts";
-import { cellName, rowKey } from "./keys.ts";
 import { fitsInBytes } from "../utf8.ts";
+import { fileProblem, PRESENT, REMOVED } from "./content.ts";
+import { cellName, NO_ELEMENT, rowKey } from "./keys.ts";
+
+/** The first letters of an array, an object and null in JSON. A set takes none of those. */
+const NON_ELEMENT_STARTS = "[{n";
 
 export function refusalOfOp(id: IntentionId, { rows, hasRules = false }: RowsOp): string | undefined {
   if (rows.length === 0) return "it writes nothing";
-  if (repeats(rows, rowKey)) return "it writes a row twice";
-  return firstOf(rows, (row) => tableRefusal(row, hasRules) ?? rowProblem(id, row));
+  if (hasDuplicates(rows, rowKey)) return "it writes a row twice";
+  return firstRefusal(rows, (row) => refusalOfTable(row, hasRules) ?? refusalOfRow(id, row));
 }
 
+/** Whether a `Date` can hold this time. */
 export function isTime(ms: number): boolean {
   return Number.isInteger(ms) && Math.abs(ms) <= TIME_MS_MAX;
 }
 
+/** Whether a set may have this element. It is part of a key, so equal values must have equal JSON. */
 export function isElement(json: string): boolean {
-  return !"[{n".includes(json[0]!) && fitsInBytes(json, ELEMENT_BYTES_MAX) && isCanonical(json);
+  return !NON_ELEMENT_STARTS.includes(json[0]!) && fitsInBytes(json, ELEMENT_BYTES_MAX) && isCanonical(json);
 }
 
-/** The problems of names quote them, which older and newer engines might do differently. */
-function tableRefusal({ table, texts }: RowWrite, hasRules: boolean): string | undefined {
+/**
+ * A table's write rule follows its name after a control character. Only an op with `hasRules`, which needs schema 2, may name
+ * such a table. In any other op the whole name is checked, and so is invalid, as it is for a node that knows only schema 1.
+ */
+function refusalOfTable({ table, texts }: RowWrite, hasRules: boolean): string | undefined {
   const { name, rule } = hasRules ? splitName(table) : { name: table, rule: undefined };
   if (tableProblem(name) !== undefined) return "the name of a table is invalid";
-  // A cut edit could blank the letters that the author types next.
+  // A write that breaks a rule is cut, and a cut edit of a rich text could blank the letters that the author types next.
   return rule !== undefined && texts.length > 0 ? "a table with a rule has no rich texts" : undefined;
 }
 
-function rowProblem(id: IntentionId, row: RowWrite): string | undefined {
+function refusalOfRow(id: IntentionId, row: RowWrite): string | undefined {
   const { birth, cells, texts } = row;
   if (idProblem(row.id) !== undefined) return "the id of a row is invalid";
-  if (firstOf([...cells, ...texts], ({ field }) => fieldProblem(field)) !== undefined)
+  if (firstRefusal([...cells, ...texts], ({ field }) => fieldProblem(field)) !== undefined)
     return "the name of a field is invalid";
   if (birth?.createdMs !== undefined && !isTime(birth.createdMs)) return "a time of creation is invalid";
-  if ((repeats(cells, fieldOf) && repeats(cells, cellName)) || repeats(texts, fieldOf))
-    return "it writes a field twice";
+
+  // The elements of a set share their field. Comparing the fields first is for speed: it saves most rows building the names.
+  const repeatsCell = hasDuplicates(cells, fieldOf) && hasDuplicates(cells, cellName);
+  if (repeatsCell || hasDuplicates(texts, fieldOf)) return "it writes a field twice";
+
+  // The row, its birth and each cell list the earlier writes that they replace. Without a birth, the row is checked twice.
   return (
-    firstOf(cells, cellProblem) ??
-    firstOf([row, birth ?? row, ...cells], ({ supersedes }) => refusalOfWrite({ id, supersedes }))
+    firstRefusal(cells, refusalOfCell) ??
+    firstRefusal([row, birth ?? row, ...cells], ({ supersedes }) => refusalOfWrite({ id, supersedes }))
   );
 }
 
-function cellProblem({ element, value, file }: CellWrite): string | undefined {
-  if (element !== "") {
-    const isValid = isElement(element) && file === undefined && (value === "" || value === PRESENT);
+function refusalOfCell({ element, value, file }: CellWrite): string | undefined {
+  if (element !== NO_ELEMENT) {
+    const isValid = isElement(element) && file === undefined && (value === REMOVED || value === PRESENT);
     return isValid ? undefined : "an element of a set is invalid";
   }
-  if (file !== undefined)
-    return value === "" && fileProblem(file) === undefined ? undefined : "a file is invalid";
+  if (file !== undefined) {
+    const isValid = value === "" && fileProblem(file) === undefined;
+    return isValid ? undefined : "a file is invalid";
+  }
   if (!fitsInBytes(value, VALUE_BYTES_MAX)) return `a value has more than ${VALUE_BYTES_MAX} bytes`;
-  return value === "" || isCanonical(value) ? undefined : "a value is not canonical JSON";
+  return value === REMOVED || isCanonical(value) ? undefined : "a value is not canonical JSON";
 }
 
 function fieldOf({ field }: { readonly field: string }): string {
   return field;
 }
 
-function repeats<Item>(items: readonly Item[], keyOf: (item: Item) => string): boolean {
+function hasDuplicates<Item>(items: readonly Item[], keyOf: (item: Item) => string): boolean {
   return items.length > 1 && new Set(items.map(keyOf)).size < items.length;
 }
 
-function firstOf<Item>(
+function firstRefusal<Item>(
   items: readonly Item[],
-  problemOf: (item: Item) => string | undefined,
+  refusalOf: (item: Item) => string | undefined,
 ): string | undefined {
   for (const item of items) {
-    const problem = problemOf(item);
-    if (problem !== undefined) return problem;
+    const refusal = refusalOf(item);
+    if (refusal !== undefined) return refusal;
   }
   return undefined;
 }

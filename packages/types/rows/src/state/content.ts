@@ -1,6 +1,17 @@
-/** What a write gives a field, as one text: the JSON of a value, "@" and a file, or nothing for a removal. Core; no I/O. */
-import { fromHex, isFileRef, toHex } from "@lattice/model";
+/**
+ * The *content* of a cell: what a write gives to a field, an element of a set or a row's birth, as one text. The state stores it
+ * as UTF-8, so these forms are a released format. Core; no I/O.
+ *
+ *   a value     its JSON, exactly as `JSON.stringify` writes it              "Crash"
+ *   a file      "@" and the JSON of [size, hash in hex, name, media type]    @[12,"9f86…","a.txt","text/plain"]
+ *   a removal   the empty text
+ *   an element  "true" while its set has it, and otherwise a removal
+ *   a birth     the generation, and perhaps a space and a time               0 1767225600000
+ *
+ * Equal values have equal contents, so code compares them without parsing. The first letter gives the kind of a field's content.
+ */
 import type { Head } from "@lattice/kvstore/internal";
+import { fromHex, isFileRef, toHex } from "@lattice/model";
 import { damagedState } from "@lattice/store";
 import type { Birth, CellWrite, FileField } from "../gen/lattice/rows/v1/rows.ts";
 import { FILE_LABEL_BYTES_MAX } from "../limits.ts";
@@ -11,8 +22,21 @@ export const REMOVED = "";
 /** The content of an element that is in its set. */
 export const PRESENT = "true";
 
+/** No JSON starts with it. */
 const FILE_MARK = "@";
 
+/** Any other first letter is that of a number. */
+const KIND_BY_FIRST_LETTER: Readonly<Record<string, string>> = {
+  '"': "string",
+  "[": "array",
+  "{": "object",
+  t: "boolean",
+  f: "boolean",
+  n: "null",
+  [FILE_MARK]: "file",
+};
+
+/** Takes one of the current writes of a cell. */
 export function contentOf({ value }: Head): string {
   return value === undefined ? REMOVED : decodeUtf8(value);
 }
@@ -25,26 +49,20 @@ export function isValue(content: string): boolean {
   return content !== REMOVED && !isFile(content);
 }
 
-const KINDS: Readonly<Record<string, string>> = {
-  '"': "string",
-  "[": "array",
-  "{": "object",
-  t: "boolean",
-  f: "boolean",
-  n: "null",
-  [FILE_MARK]: "file",
-};
-
-/** Requires a content that is not a removal. */
+/** The kind under which a table counts and lists a field. Requires a content that is not a removal. */
 export function kindOfContent(content: string): string {
-  return KINDS[content[0]!] ?? "number";
+  return KIND_BY_FIRST_LETTER[content[0]!] ?? "number";
 }
 
+/** Like `kindOfContent`, for a value that is parsed. */
 export function kindOf(value: Json): string {
-  return value === null ? "null" : Array.isArray(value) ? "array" : typeof value;
+  if (value === null) return "null";
+  return Array.isArray(value) ? "array" : typeof value;
 }
 
+/** Parses a stored value. `apply` has checked it, so invalid JSON means that the disk is damaged. */
 export function valueOf(content: string): Json {
+  // For speed, a text without escapes bypasses the parser.
   if (content[0] === '"' && !content.includes("\\")) return content.slice(1, -1);
   try {
     return JSON.parse(content) as Json;
@@ -53,28 +71,42 @@ export function valueOf(content: string): Json {
   }
 }
 
+/** The generation counts the insertions over a deleted row of the same id. Copies and imports also give a time of creation. */
 export function birthContent({ generation, createdMs }: Birth): string {
   return createdMs === undefined ? String(generation) : `${generation} ${createdMs}`;
+}
+
+export function generationInBirth(content: string): number {
+  // `parseInt` stops at the space.
+  return parseInt(content);
+}
+
+/** Undefined if the row was created at the time of the write that inserted it. */
+export function createdMsInBirth(content: string): number | undefined {
+  const given = content.split(" ")[1];
+  return given === undefined ? undefined : Number(given);
 }
 
 export function fileContent({ size, hash, name, type }: FileField): string {
   return FILE_MARK + JSON.stringify([Number(size), toHex(hash), name, type]);
 }
 
+/** Decodes a `fileContent`. That lacks the name of its field, so the caller gives it. */
 export function fileOf(field: string, content: string): FileField {
   const [size, hash, name, type] = valueOf(content.slice(1)) as [number, string, string, string];
   return { field, size: BigInt(size), hash: fromHex(hash)!, name, type };
 }
 
-/** The fields of a message that carry the content. */
+/** Converts a content to the two properties that carry it in the messages `CellWrite` and `Version`. */
 export function contentFields(field: string, content: string): Pick<CellWrite, "value" | "file"> {
   return isFile(content) ? { value: "", file: fileOf(field, content) } : { value: content };
 }
 
+/** Says why a field cannot have this file. Undefined if it can. */
 export function fileProblem(file: FileField): string | undefined {
   if (!isFileRef(file)) return "a file needs a hash of 32 bytes and a size of at most 1 GiB";
-  const isShort = [file.name, file.type].every((label) => byteCount(label) <= FILE_LABEL_BYTES_MAX);
-  return isShort
+  const hasShortLabels = [file.name, file.type].every((label) => byteCount(label) <= FILE_LABEL_BYTES_MAX);
+  return hasShortLabels
     ? undefined
     : `the name and the type of a file may each have at most ${FILE_LABEL_BYTES_MAX} bytes`;
 }

@@ -1,4 +1,11 @@
-/** Rebuilds the indexes from the other tables, as after a snapshot. Core; no I/O. */
+/**
+ * Rebuilds the indexes on disk from the other tables of the state. A snapshot has no indexes, so a node that starts from one runs
+ * this. The result must equal what `apply` would have written. Core; no I/O.
+ *
+ * The kernel calls `fill` again and again. Each call does one bounded step, and returns the cursor for the next:
+ *
+ *   cursor  stage u8 ‖ key    the index in `STAGES`, and where that stage continues; without a key, it starts
+ */
 import { indexRegister, openRegisters, registerIndexes, toRegister } from "@lattice/kvstore/internal";
 import { utf8 } from "@lattice/model";
 import type { StateTx, StoreIndexes } from "@lattice/store";
@@ -12,69 +19,83 @@ import { CELLS, ELEMENTS, isElementKey, isRecordKey, NO_BYTES, TEXTS } from "./k
 import { hasLosers } from "./record.ts";
 import { scanBatch, type ScannedRow } from "./scan.ts";
 
-const STEP_COUNT = TURN_COST_MAX / 4;
+const ENTRIES_PER_STEP = TURN_COST_MAX / 4;
+/** Each name of a rich text takes a range of its own to find, so a step handles fewer of them. */
+const TEXTS_PER_STEP = ENTRIES_PER_STEP / 4;
 
-/** Each stage reads the indexes of those before it. */
-const STAGES: readonly StoreIndexes["fill"][] = [fillCells, fillTexts, fillRows];
+/** Each returns the key at which it continues, or undefined when it is done. The last reads the indexes of the others. */
+const STAGES: readonly StoreIndexes["fill"][] = [indexCells, indexTexts, indexRows];
 
 export const indexes: StoreIndexes = {
   tables: [...registerIndexes(CELLS).tables, ELEMENTS, TEXTS, COUNTS, FILES],
-  fill(tx, after = Uint8Array.of(0)) {
-    const stage = after[0]!;
-    const last = STAGES[stage]!(tx, after.length > 1 ? after.subarray(1) : undefined);
-    if (last !== undefined) return Uint8Array.of(stage, ...last);
+  fill(tx, cursor = Uint8Array.of(0)) {
+    const stage = cursor[0]!;
+    const key = cursor.length > 1 ? cursor.subarray(1) : undefined;
+    const nextKey = STAGES[stage]!(tx, key);
+    if (nextKey !== undefined) return Uint8Array.of(stage, ...nextKey);
     return stage + 1 < STAGES.length ? Uint8Array.of(stage + 1) : undefined;
   },
 };
 
-function fillCells(tx: StateTx, after: Uint8Array | undefined): Uint8Array | undefined {
+/** Fills kvstore's indexes of the cells that have concurrent writes, and the index of the elements that sets have. */
+function indexCells(tx: StateTx, after: Uint8Array | undefined): Uint8Array | undefined {
   const registers = openRegisters(tx, CELLS);
-  let last: Uint8Array | undefined;
-  for (const [at, value] of registers.rows.range({ ...(after && { gt: after }), limit: STEP_COUNT })) {
-    last = at;
-    if (isRecordKey(at) && !hasLosers(value)) continue;
-    for (const [key, row] of cellsIn(at, value)) {
-      indexRegister(registers, key, row);
-      if (isElementKey(key) && toRegister(registers, key, row).shown.value !== undefined)
-        tx.table(ELEMENTS).put(key, NO_BYTES);
+  const entries = registers.rows.range({ ...(after && { gt: after }), limit: ENTRIES_PER_STEP });
+  let lastKey: Uint8Array | undefined;
+  for (const [entryKey, value] of entries) {
+    lastKey = entryKey;
+    // For speed: a record packs the cells of a row, except elements. Without concurrent writes, it adds nothing here.
+    if (isRecordKey(entryKey) && !hasLosers(value)) continue;
+
+    for (const [key, stored] of cellsIn(entryKey, value)) {
+      indexRegister(registers, key, stored);
+      const isInSet = isElementKey(key) && toRegister(registers, key, stored).shown.value !== undefined;
+      if (isInSet) tx.table(ELEMENTS).put(key, NO_BYTES);
     }
   }
-  return last;
+  return lastKey;
 }
 
-function fillTexts(tx: StateTx, from: Uint8Array = NO_BYTES): Uint8Array | undefined {
+/** Fills the index of the names of rich texts. Its cursor is the first name that it has not yet added. */
+function indexTexts(tx: StateTx, from: Uint8Array = NO_BYTES): Uint8Array | undefined {
   let count = 0;
   for (const name of namesFrom(tx, from)) {
-    if (++count > STEP_COUNT / 4) return utf8(name);
+    if (count === TEXTS_PER_STEP) return utf8(name);
     tx.table(TEXTS).put(utf8(name), NO_BYTES);
+    count += 1;
   }
   return undefined;
 }
 
-function fillRows(tx: StateTx, after: Uint8Array | undefined): Uint8Array | undefined {
+/** Fills the counts of fields, and the index of files. */
+function indexRows(tx: StateTx, after: Uint8Array | undefined): Uint8Array | undefined {
   const writer = new IndexWriter(tx);
   const { rows, rest } = scanBatch(tx, after === undefined ? {} : { gt: after });
-  for (const [table, ofTable] of Map.groupBy(rows, (row) => row.table)) {
-    if (!hasTextsIn(tx, table)) addByShape(tx, writer, ofTable);
-    else for (const { whole } of ofTable) writer.replace(entriesOf(tx, whole));
+  for (const [table, rowsOfTable] of Map.groupBy(rows, (row) => row.table)) {
+    // Rich texts are counted too, but a row's shape does not show them.
+    if (hasTextsIn(tx, table)) for (const row of rowsOfTable) writer.replace(entriesOf(tx, row.whole));
+    else addByShape(tx, writer, rowsOfTable);
   }
   writer.finish();
   return rest?.gt;
 }
 
-/** Rows of one shape have the same entries, unless they have files. So only the first is decoded. */
+/**
+ * For speed, decodes only the first row of each *shape*, which is the names of a row's fields and the kinds of their values.
+ * The others have the same entries, unless they have files. A row whose shape is undefined is always decoded.
+ */
 function addByShape(tx: StateTx, writer: IndexWriter, rows: readonly ScannedRow[]): void {
-  const shapes = new Map<string | undefined, { readonly entries: Entries; moreCount: number }>();
+  const shapes = new Map<string | undefined, { readonly entries: Entries; repeatCount: number }>();
   for (const row of rows) {
     const { shape } = row;
     const known = shapes.get(shape);
     if (known !== undefined) {
-      known.moreCount += 1;
+      known.repeatCount += 1;
       continue;
     }
     const entries = entriesOf(tx, row.whole);
     writer.replace(entries);
-    if (shape !== undefined && entries.files.length === 0) shapes.set(shape, { entries, moreCount: 0 });
+    if (shape !== undefined && entries.files.length === 0) shapes.set(shape, { entries, repeatCount: 0 });
   }
-  for (const { entries, moreCount } of shapes.values()) writer.repeat(entries, moreCount);
+  for (const { entries, repeatCount } of shapes.values()) writer.repeat(entries, repeatCount);
 }

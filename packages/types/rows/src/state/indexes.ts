@@ -1,10 +1,12 @@
 /**
- * The indexes that every node keeps of the rows that exist. Those of values are in memory; see select/table-index.ts. Core; no I/O.
+ * Keeps two indexes on disk current: how many rows have each field, and which files the rows need. Deleted rows are in neither.
+ * The indexes of values, which queries use, are only in memory; see select/table-index.ts. Core; no I/O.
  *
- *   counts  table 0 field 0 kind           → the number of rows; the field `id` counts all rows
- *   files   file [40] ‖ table 0 id 0 field → nothing; also the versions in conflict
+ *   counts  table 0 field 0 kind                     → u64, big-endian: the number of rows; the field `id` counts all rows
+ *   files   hash [32] ‖ size u64 ‖ table 0 id 0 field → nothing; a field in conflict has an entry for each version
  *
- * A write compares the entries of its rows before and after, so the indexes depend only on the state.
+ * `0` is a zero byte. `apply` does not derive the changes from the op. It compares the entries of each row before and after the
+ * write, so the indexes depend only on the state, and not on the order of writes.
  */
 import {
   bytesFromKey,
@@ -19,69 +21,85 @@ import {
 } from "@lattice/model";
 import type { StateReader, StateTx } from "@lattice/store";
 import { textFieldsOf } from "../text/document-name.ts";
-import { COUNTS, WIDE_IDS } from "./catalog.ts";
+import { decodeUtf8 } from "../utf8.ts";
+import { countKey, COUNTS, WIDE_IDS, WIDE_LETTER } from "./catalog.ts";
 import { fileOf, isFile, kindOfContent, REMOVED } from "./content.ts";
 import { NO_BYTES, rowKey } from "./keys.ts";
 import { versionsOf, type StoredRow } from "./stored-row.ts";
-import { decodeUtf8 } from "../utf8.ts";
 
 export const FILES = "files";
 
-/** The keys that a row has in each index. Those of `files` have one letter for each byte. */
+/** The keys that one row has in each index. They are texts, so that maps and sets can compare them. */
 export interface Entries {
   readonly counts: string[];
+  /** These keys are binary, so they are in the form of `bytesKey`, with one letter for each byte. */
   readonly files: string[];
 }
 
 export function entriesOf(read: StateReader, row: StoredRow): Entries {
-  const entries: Entries = { counts: [], files: [] };
-  if (!row.exists) return entries;
-  const count = (field: string, kind: string): number =>
-    entries.counts.push(`${row.table}\0${field}\0${kind}`);
-  count("id", "string");
-  if (/[^\0-\ud7ff]/.test(row.id)) count(WIDE_IDS, "string");
+  const counts: string[] = [];
+  const files: string[] = [];
+  if (!row.exists) return { counts, files };
+
+  const { table } = row;
+  counts.push(countKey(table, "id", "string"));
+  // Queries must know whether a table has ids whose keys sort differently than the ids do.
+  if (WIDE_LETTER.test(row.id)) counts.push(countKey(table, WIDE_IDS, "string"));
+
   for (const [field, { content, register }] of row.fields) {
+    // A set hides a concurrent value of the same name.
     if (row.sets.has(field)) continue;
-    if (content !== REMOVED) count(field, kindOfContent(content));
-    for (const version of register.conflicted ? versionsOf(read, row, field) : [{ content }]) {
+    if (content !== REMOVED) counts.push(countKey(table, field, kindOfContent(content)));
+
+    // A person may still choose any version of a conflict, so the files of all must stay.
+    const versions = register.conflicted ? versionsOf(read, row, field) : [{ content }];
+    for (const version of versions) {
       if (!isFile(version.content)) continue;
       const file = encodeFileRef(fileOf(field, version.content));
-      entries.files.push(bytesKey(file) + bytesKey(utf8(`${rowKey(row)}\0${field}`)));
+      files.push(bytesKey(file) + bytesKey(utf8(`${rowKey(row)}\0${field}`)));
     }
   }
-  for (const field of row.sets.keys()) count(field, "set");
-  for (const field of textFieldsOf(read, row)) count(field, "text");
-  return entries;
+
+  for (const field of row.sets.keys()) counts.push(countKey(table, field, "set"));
+  for (const field of textFieldsOf(read, row)) counts.push(countKey(table, field, "text"));
+  return { counts, files };
 }
 
-/** Changes the indexes for the rows of one write. */
+/** Changes the indexes for several rows. They mostly share their counts, so it adds those up, and `finish` writes each once. */
 export class IndexWriter {
   readonly #tx: StateTx;
-  readonly #counts = new Map<string, number>();
+  readonly #countChanges = new Map<string, number>();
 
   constructor(tx: StateTx) {
     this.#tx = tx;
   }
 
+  /** Replaces the entries of one row. Without `before`, the row had none. */
   replace(after: Entries, before: Entries = { counts: [], files: [] }): void {
-    const files = new Set(after.files);
-    for (const key of new Set(before.files))
-      if (!files.delete(key)) this.#tx.table(FILES).delete(bytesFromKey(key));
-    for (const key of files) this.#tx.table(FILES).put(bytesFromKey(key), NO_BYTES);
-    for (const key of before.counts) this.#counts.set(key, (this.#counts.get(key) ?? 0) - 1);
-    for (const key of after.counts) this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1);
+    const addedFiles = new Set(after.files);
+    for (const key of new Set(before.files)) {
+      const isKept = addedFiles.delete(key);
+      if (!isKept) this.#tx.table(FILES).delete(bytesFromKey(key));
+    }
+    for (const key of addedFiles) this.#tx.table(FILES).put(bytesFromKey(key), NO_BYTES);
+
+    const changes = this.#countChanges;
+    for (const key of before.counts) changes.set(key, (changes.get(key) ?? 0) - 1);
+    for (const key of after.counts) changes.set(key, (changes.get(key) ?? 0) + 1);
   }
 
-  /** Counts more rows with these entries. */
+  /** Counts further rows that have these entries, and no files. */
   repeat({ counts }: Entries, rowCount: number): void {
-    for (const key of counts) this.#counts.set(key, (this.#counts.get(key) ?? 0) + rowCount);
+    const changes = this.#countChanges;
+    for (const key of counts) changes.set(key, (changes.get(key) ?? 0) + rowCount);
   }
 
   finish(): void {
     const table = this.#tx.table(COUNTS);
-    for (const [name, change] of this.#counts) {
+    for (const [name, change] of this.#countChanges) {
       if (change === 0) continue;
       const key = utf8(name);
+      // No bytes read as zero.
       const count = readSeqBe(table.get(key) ?? NO_BYTES) + change;
       if (count === 0) table.delete(key);
       else table.put(key, u64be(count));
@@ -89,6 +107,7 @@ export class IndexWriter {
   }
 }
 
+/** Tells the node which files it must keep. Each is named TABLE/ID/FIELD. */
 export function* filesInState(read: StateReader): Iterable<FileRef & { readonly name: Uint8Array }> {
   for (const [key] of read.table(FILES).range())
     yield { ...decodeFileRef(key), name: utf8(decodeUtf8(key, FILE_REF_BYTES).replaceAll("\0", "/")) };

@@ -1,34 +1,41 @@
 /**
- * The registers of a row. They lie side by side, so one range reads the row. Core; no I/O.
+ * The keys under which a store keeps its rows. They are a released format. Core; no I/O.
  *
- *   table 0 id 0                      → in layout 2: a record, which holds most of the next three; see record.ts
- *   table 0 id 0 "a"                  → the sequence number of the write; a removal deletes the row
- *   table 0 id 0 "b"                  → generation, and the time of creation if it is not that of the write
- *   table 0 id 0 "f" field            → content; see content.ts
- *   table 0 id 0 "s" field 0 element  → "true"
+ * A row consists of *cells*. Each cell is one of kvstore's multi-value registers: it keeps all concurrent writes, its *heads*,
+ * and shows the latest one that has a value. The keys of a row lie side by side, so one range reads it. Below, `0` is a zero
+ * byte, which no name contains, and all else is UTF-8:
  *
- * Every write to a row writes "a", and a deletion removes nothing else. A value wins over a removal that had not seen it, so
- * an edit beside a deletion keeps the whole row, and an addition to a set wins too.
+ *   table 0 id 0                      → the row's record, which packs most of the next three into one entry; see record.ts
+ *   table 0 id 0 "a"                  → existence: the write's sequence number in decimal, or a removal if it deletes the row
+ *   table 0 id 0 "b"                  → birth: the generation, and the time of creation if it is not that of the write
+ *   table 0 id 0 "f" field            → the JSON of a value, or a file; see content.ts
+ *   table 0 id 0 "s" field 0 element  → "true" while the set has this element, which is JSON
+ *
+ * Only layout 2 has records. Layout 1, that of stores with schema 1, has an entry for each cell.
+ *
+ * Every write to a row writes its existence, and a deletion removes nothing else. A value wins over a removal that had not seen
+ * it. So an edit that is concurrent with a deletion keeps the whole row, and an addition to a set wins likewise.
  */
 import { utf8 } from "@lattice/model";
 import type { StateRange } from "@lattice/store";
 
-/** The name of the registers. */
+/** The state's table with the keys above. kvstore names its further tables, such as that of the other heads, after it. */
 export const CELLS = "cells";
-/** An index: the keys of the elements that sets have now, so that readers need not skip the removed ones. */
+/** An index with the keys of the elements that sets have now, so that readers need not skip the removed ones. */
 export const ELEMENTS = "elements";
-
-/** An index: the names of the rich texts, so that readers need not skip their updates. */
+/** An index with the names of the rich texts, so that readers need not skip their updates. */
 export const TEXTS = "texts";
 
+/** The value in an index that has only keys. It also serves as an empty key or cursor. */
 export const NO_BYTES: Uint8Array = new Uint8Array();
 
+// The first letter of a cell's name gives its kind. The letters are in this order, so elements come last in a row.
 export const EXISTENCE = "a";
 export const BIRTH = "b";
 export const FIELD = "f";
 export const ELEMENT = "s";
 
-/** The set in which a deleted row keeps what it hides; see parents/seen.ts. Readers do not get it. */
+/** The set in which a deleted row notes which writes to its child rows the delete has seen. Replies leave it out. */
 export const SEEN_FIELD = "~seen";
 
 export interface RowName {
@@ -36,30 +43,39 @@ export interface RowName {
   readonly id: string;
 }
 
-/** One text for a table and an id. It is also the event of a write to that row. */
+/** One text for a table and an id, for maps. `apply` also reports it to streams for each row that a write touches. */
 export function rowKey({ table, id }: RowName): string {
   return `${table}\0${id}`;
 }
 
-/** Takes a `rowKey`, or the text of a register's key. */
+/** Takes a `rowKey`, or the decoded key of a cell or a record. */
 export function rowNameOf(key: string): RowName {
   const [table = "", id = ""] = key.split("\0", 2);
   return { table, id };
 }
 
+/** The key of a row's record. The keys of its cells start with it, in both layouts. */
+export function recordKey({ table, id }: RowName): Uint8Array {
+  return utf8(`${table}\0${id}\0`);
+}
+
+/** `cell` is `EXISTENCE`, `BIRTH` or a result of `cellName`. */
 export function cellKey({ table, id }: RowName, cell: string): Uint8Array {
   return utf8(`${table}\0${id}\0${cell}`);
 }
 
-/** The end of the key of a field, or of an element if that is not empty. */
+/** The `element` of a cell that is a whole field, as in the message `CellWrite`. No JSON is empty. */
+export const NO_ELEMENT = "";
+
+/** The end of the key of a field, or of one element of a set. */
 export function cellName({
   field,
-  element = "",
+  element = NO_ELEMENT,
 }: {
   readonly field: string;
   readonly element?: string;
 }): string {
-  return element === "" ? FIELD + field : `${ELEMENT}${field}\0${element}`;
+  return element === NO_ELEMENT ? FIELD + field : `${ELEMENT}${field}\0${element}`;
 }
 
 export function isElementKey(key: Uint8Array): boolean {
@@ -70,14 +86,14 @@ export function isRecordKey(key: Uint8Array): boolean {
   return key.at(-1) === 0;
 }
 
-/** Where the key of the record ends, and the name of the cell begins. */
+/** The offset after a key's second zero, where the name of the cell begins. */
 export function cellNameStart(key: Uint8Array): number {
   return key.indexOf(0, key.indexOf(0) + 1) + 1;
 }
 
-/** The keys that continue `start` with a zero. */
+/** The keys that continue `prefix` with a zero. For example, those under a table's name are the keys of all its rows. */
 export function rangeUnder(
-  start: string,
+  prefix: string,
 ): StateRange & { readonly gte: Uint8Array; readonly lt: Uint8Array } {
-  return { gte: utf8(`${start}\0`), lt: utf8(`${start}\x01`) };
+  return { gte: utf8(`${prefix}\0`), lt: utf8(`${prefix}\x01`) };
 }

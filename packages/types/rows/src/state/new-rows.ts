@@ -1,57 +1,101 @@
 /**
- * Writes the record of a plain new row at once, which saves most of the work of an import. Core; no I/O.
+ * A fast path of `apply`, which saves most of the work of an import. It exists only for speed, and must store the same bytes as
+ * the general path. A property test compares the two. Core; no I/O.
  *
- * No write has counted for a row without a record, so it has neither heads nor graves. Each cell then gets this write as its
- * only head, as it would through the registers.
+ * In layout 2, a row is one *record* that packs its *cells*: its existence, its birth and its fields. The general path merges
+ * each cell as a multi-value register, and reads the row before and after for the indexes. But if a row has no record yet, no
+ * write has counted for it, so there is nothing to merge with. This write becomes the only one of each cell, and the record and
+ * its index entries follow from the op alone.
  */
 import { compareBytes, utf8 } from "@lattice/model";
 import type { Op, StateTx } from "@lattice/store";
-import type { RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
+import type { CellWrite, RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { RECORD_CELL_COUNT_MAX, RECORD_VALUE_BYTES_MAX } from "../limits.ts";
 import { textFieldsOf } from "../text/document-name.ts";
-import { WIDE_IDS } from "./catalog.ts";
+import { fitsInBytes } from "../utf8.ts";
+import { countKey, WIDE_IDS, WIDE_LETTER } from "./catalog.ts";
 import { birthContent, kindOfContent, REMOVED } from "./content.ts";
 import type { Entries } from "./indexes.ts";
-import { BIRTH, cellKey, cellName, CELLS, EXISTENCE } from "./keys.ts";
+import { BIRTH, cellName, CELLS, EXISTENCE, NO_ELEMENT, recordKey } from "./keys.ts";
 import { encodeNewRecord } from "./record.ts";
-import { fitsInBytes } from "../utf8.ts";
 
-/** What rows share if they have the same table, fields and kinds, as the neighbours in a write mostly do. */
+/** Besides its fields, each new row has two cells: its existence and its birth. */
+const BUILT_IN_CELL_COUNT = 2;
+
+/** What rows share if they have the same table, fields and kinds of values. Neighbours in an op mostly do. */
 interface Shape {
-  readonly row: RowWrite;
-  /** The places of the row's cells, by name. */
+  /** The row from which it was computed. */
+  readonly sample: RowWrite;
+  /** Indexes into a row's `cells`, sorted by name, as a record has them. */
   readonly order: readonly number[];
+  /** The names of all cells of the record, in its order. */
   readonly names: readonly Uint8Array[];
+  /** The keys in the index of counts. */
   readonly counts: readonly string[];
 }
 
+/** Writes the new rows of one op. That must be valid and not cut, and the state must have layout 2. */
 export class NewRows {
   readonly #tx: StateTx;
   readonly #op: Op<RowsOp>;
-  #shape: Shape | undefined;
+  #lastShape: Shape | undefined;
 
   constructor(tx: StateTx, op: Op<RowsOp>) {
     this.#tx = tx;
     this.#op = op;
   }
 
-  /** Takes a valid row of a write that counts, in layout 2. Returns its entries, or undefined if it needs the registers. */
+  /** Returns the row's entries for the indexes. If it needs the general path, this writes nothing and returns undefined. */
   put(row: RowWrite): Entries | undefined {
-    if (!isPlain(row)) return undefined;
-    const key = cellKey(row, "");
+    if (!isSimpleInsertion(row)) return undefined;
+    const key = recordKey(row);
     if (this.#tx.table(CELLS).get(key) !== undefined) return undefined;
-    if (this.#shape === undefined || !isAlike(row, this.#shape.row)) this.#shape = shapeOf(row);
+
+    if (this.#lastShape === undefined || !hasSameShape(row, this.#lastShape.sample))
+      this.#lastShape = shapeOf(row);
+    const shape = this.#lastShape;
+
     const { table, id, birth, cells } = row;
+    // The content of the existence is the write's sequence number.
     const contents = [String(this.#op.seq), birthContent(birth!)];
-    for (const at of this.#shape.order) contents.push(cells[at]!.value);
-    this.#tx.table(CELLS).put(key, encodeNewRecord(this.#op, this.#shape.names, contents));
-    const counts = [...this.#shape.counts];
-    if (/[^\0-\ud7ff]/.test(id)) counts.push(`${table}\0${WIDE_IDS}\0string`);
-    // A cut write may have left a rich text.
+    for (const at of shape.order) contents.push(cells[at]!.value);
+    this.#tx.table(CELLS).put(key, encodeNewRecord(this.#op, shape.names, contents));
+
+    const counts = [...shape.counts];
+    // The index also counts the ids whose keys sort differently than the ids do.
+    if (WIDE_LETTER.test(id)) counts.push(countKey(table, WIDE_IDS, "string"));
+    // A cut write may have left a rich text for this row, although it has left no record.
     for (const field of textFieldsOf(this.#tx, { table, id, generation: birth!.generation }))
-      counts.push(`${table}\0${field}\0text`);
+      counts.push(countKey(table, field, "text"));
     return { counts, files: [] };
   }
+}
+
+/** Whether a write inserts a row, replaces no earlier write, and has only values that all fit into the record. */
+function isSimpleInsertion({ isDeleted, supersedes, birth, cells, texts }: RowWrite): boolean {
+  if (isDeleted || birth === undefined || texts.length > 0) return false;
+  if (supersedes.length > 0 || birth.supersedes.length > 0) return false;
+  return cells.length + BUILT_IN_CELL_COUNT <= RECORD_CELL_COUNT_MAX && cells.every(isSmallNewValue);
+}
+
+/** A file has an empty `value`, like a removal, so it fails this test too. */
+function isSmallNewValue({ element, value, supersedes }: CellWrite): boolean {
+  return (
+    element === NO_ELEMENT &&
+    value !== REMOVED &&
+    supersedes.length === 0 &&
+    fitsInBytes(value, RECORD_VALUE_BYTES_MAX)
+  );
+}
+
+function hasSameShape(row: RowWrite, { table, cells }: RowWrite): boolean {
+  if (row.table !== table || row.cells.length !== cells.length) return false;
+  return row.cells.every(({ field, value }, at) => {
+    const other = cells[at]!;
+    if (field !== other.field) return false;
+    // The first letter of JSON decides its kind, so equal letters need no lookup.
+    return value[0] === other.value[0] || kindOfContent(value) === kindOfContent(other.value);
+  });
 }
 
 function shapeOf(row: RowWrite): Shape {
@@ -59,43 +103,12 @@ function shapeOf(row: RowWrite): Shape {
   const names = cells.map((cell) => utf8(cellName(cell)));
   const order = [...names.keys()].sort((a, b) => compareBytes(names[a]!, names[b]!));
   return {
-    row,
+    sample: row,
     order,
     names: [utf8(EXISTENCE), utf8(BIRTH), ...order.map((at) => names[at]!)],
     counts: [
-      `${table}\0id\0string`,
-      ...cells.map(({ field, value }) => `${table}\0${field}\0${kindOfContent(value)}`),
+      countKey(table, "id", "string"),
+      ...cells.map(({ field, value }) => countKey(table, field, kindOfContent(value))),
     ],
   };
-}
-
-function isAlike(row: RowWrite, { table, cells }: RowWrite): boolean {
-  return (
-    row.table === table &&
-    row.cells.length === cells.length &&
-    row.cells.every(({ field, value }, at) => {
-      const other = cells[at]!;
-      return (
-        field === other.field &&
-        (value[0] === other.value[0] || kindOfContent(value) === kindOfContent(other.value))
-      );
-    })
-  );
-}
-
-/** An insertion of a few small values that replaces nothing. */
-function isPlain({ isDeleted, supersedes, birth, cells, texts }: RowWrite): boolean {
-  return (
-    !isDeleted &&
-    birth !== undefined &&
-    supersedes.length + birth.supersedes.length + texts.length === 0 &&
-    cells.length + 2 <= RECORD_CELL_COUNT_MAX &&
-    cells.every(
-      (cell) =>
-        cell.element === "" &&
-        cell.value !== REMOVED &&
-        cell.supersedes.length === 0 &&
-        fitsInBytes(cell.value, RECORD_VALUE_BYTES_MAX),
-    )
-  );
 }

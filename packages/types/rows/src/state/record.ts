@@ -1,11 +1,21 @@
 /**
- * The record of a row in layout 2. It holds the registers that layout 1 keeps as entries of their own, and names each write
- * once. Core; no I/O.
+ * The bytes of a *record*: the one entry in which layout 2 of the state keeps a row. It is a released format. Core; no I/O.
  *
- *   record  has elements u8 ‖ writes u8 ‖ cells u8 ‖ (id [40] ‖ author [32])… ‖ cell…
- *   cell    length u8 ‖ name ‖ kind u8 ‖ write u8 ‖ length u16 ‖ value ‖ losers u32, if the kind says so
+ * A row consists of *cells*, such as its fields, and each is a multi-value register. A register has a *winner*, the latest of its
+ * concurrent writes, and may have *losers*, which are in another table. kvstore calls the winner with the number of losers a
+ * `Row`. Layout 1 has an entry for each cell. A record is smaller and faster, because it names each write only once:
  *
- * Cells are in the order of their names, and writes in that of their first use. So a record depends only on its registers.
+ *   record  hasElements u8 ‖ number of writes u8 ‖ number of cells u8 ‖ write… ‖ cell…
+ *   write   id [40] ‖ author [32]
+ *   cell    length u8 ‖ name ‖ flags u8 ‖ index of its write u8 ‖ length u16 ‖ value ‖ losers u32, only with HAS_LOSERS
+ *
+ * Numbers are big-endian. Cells are in the order of their names, and writes in that of their first use. So nodes with the same
+ * registers store the same bytes, which they must, because they compare hashes of their states.
+ *
+ * A record lists only the first 64 cells of its row, and no elements of sets. The others have entries of their own, as has a
+ * *loose* cell, which is listed, but whose value is too large.
+ *
+ * Scans run the functions after `decodeRecord` for each row. So those work on offsets, and create no objects for cells.
  */
 import type { Head, Row } from "@lattice/kvstore/internal";
 import {
@@ -19,46 +29,56 @@ import {
 } from "@lattice/model";
 import { damagedState } from "@lattice/store";
 import { RECORD_CELL_COUNT_MAX } from "../limits.ts";
-import { kindOfContent } from "./content.ts";
 import { byteCount, decodeUtf8 } from "../utf8.ts";
+import { kindOfContent } from "./content.ts";
 
 export interface RecordCell {
-  /** The end of its key. */
+  /** What its key has after that of the record, such as "ftitle" for the field "title". */
   readonly name: Uint8Array;
-  /** Undefined if the value is too large, so that the register has an entry of its own. */
+  /** Undefined if the cell is loose. */
   readonly row: Row | undefined;
 }
 
 export interface RowRecord {
-  /** Whether the row has ever had an element of a set. Elements have entries of their own, which a snapshot can drop. */
+  /** Whether the row has ever had an element of a set. It stays true when a snapshot drops the entries of removed elements. */
   hasElements: boolean;
   readonly cells: RecordCell[];
 }
 
+// Offsets in a record.
+const HAS_ELEMENTS_AT = 0;
+const WRITE_COUNT_AT = 1;
+const CELL_COUNT_AT = 2;
+const WRITES_AT = 3;
+const WRITE_BYTES = ID_BYTES + PUBKEY_BYTES;
+
+// Offsets in a cell. The name before them varies in length, so they count from the cell's flags.
+const WRITE_INDEX_OFFSET = 1;
+const VALUE_LENGTH_OFFSET = 2;
+const VALUE_OFFSET = 4;
+const NAME_LENGTH_BYTES = 1;
+const LOSERS_BYTES = 4;
+
+// The flags of a cell. Without `HAS_VALUE`, the winner is a removal. `IS_LOOSE` comes alone, with zeros for the write and length.
 const HAS_VALUE = 1;
 const HAS_LOSERS = 2;
 const IS_LOOSE = 4;
 
-const WRITES_AT = 3;
-const WRITE_BYTES = ID_BYTES + PUBKEY_BYTES;
-/** From the kind of a cell to its value. */
-const VALUE_AT = 4;
-const LOSERS_BYTES = 4;
-
 export function encodeRecord({ hasElements, cells }: RowRecord): Uint8Array {
   const writes: Head[] = [];
-  let length = WRITES_AT;
-  const places = cells.map(({ name, row }) => {
-    length +=
-      1 + name.length + VALUE_AT + (row?.winner.value?.length ?? 0) + (row?.loserCount ? LOSERS_BYTES : 0);
-    if (row === undefined) return 0;
-    const known = writes.findIndex(({ id }) => id === row.winner.id || equalBytes(id, row.winner.id));
-    return known < 0 ? writes.push(row.winner) - 1 : known;
-  });
-  const out = newBytes(length + writes.length * WRITE_BYTES);
-  out[0] = Number(hasElements);
-  out[1] = writes.length;
-  out[2] = cells.length;
+  const writeIndexes = cells.map(({ row }) => (row === undefined ? 0 : listWrite(writes, row.winner)));
+
+  let length = WRITES_AT + writes.length * WRITE_BYTES;
+  for (const { name, row } of cells) {
+    length += NAME_LENGTH_BYTES + name.length + VALUE_OFFSET + (row?.winner.value?.length ?? 0);
+    if (row?.loserCount) length += LOSERS_BYTES;
+  }
+
+  const out = newBytes(length);
+  out[HAS_ELEMENTS_AT] = Number(hasElements);
+  out[WRITE_COUNT_AT] = writes.length;
+  out[CELL_COUNT_AT] = cells.length;
+
   let at = WRITES_AT;
   const append = (bytes: Uint8Array): void => {
     out.set(bytes, at);
@@ -68,49 +88,78 @@ export function encodeRecord({ hasElements, cells }: RowRecord): Uint8Array {
     append(id);
     append(author);
   }
+
+  // A `Uint8Array` keeps only the lowest byte of a number, so the shifts need no masks.
   for (const [index, { name, row }] of cells.entries()) {
     const value = row?.winner.value;
+    const valueLength = value?.length ?? 0;
     out[at++] = name.length;
     append(name);
-    out[at++] = row === undefined ? IS_LOOSE : (value ? HAS_VALUE : 0) | (row.loserCount ? HAS_LOSERS : 0);
-    out[at++] = places[index]!;
-    out[at++] = (value?.length ?? 0) >> 8;
-    out[at++] = value?.length ?? 0;
+    out[at++] = flagsOf(row);
+    out[at++] = writeIndexes[index]!;
+    out[at++] = valueLength >> 8;
+    out[at++] = valueLength;
     if (value !== undefined) append(value);
     if (row?.loserCount) for (const shift of [24, 16, 8, 0]) out[at++] = row.loserCount >>> shift;
   }
   return out;
 }
 
-/** Like `encodeRecord`, for cells that all have a small value from the same write, and no losers. */
+/** Adds a write to the list unless that has it, and returns its index. */
+function listWrite(writes: Head[], write: Head): number {
+  // Decoded cells of one write share the array of its id, so `===` mostly saves comparing the bytes.
+  const known = writes.findIndex(({ id }) => id === write.id || equalBytes(id, write.id));
+  if (known >= 0) return known;
+  writes.push(write);
+  return writes.length - 1;
+}
+
+function flagsOf(row: Row | undefined): number {
+  if (row === undefined) return IS_LOOSE;
+  return (row.winner.value ? HAS_VALUE : 0) | (row.loserCount ? HAS_LOSERS : 0);
+}
+
+/**
+ * A faster `encodeRecord` for imports, which gives the same bytes. All cells must have a small value from one write, and no
+ * losers. `names` must be sorted, and `contents` has the value for each.
+ */
 export function encodeNewRecord(
   { id, author }: Pick<Head, "id" | "author">,
   names: readonly Uint8Array[],
   contents: readonly string[],
 ): Uint8Array {
-  const lengths = contents.map(byteCount);
-  let at = WRITES_AT + WRITE_BYTES;
-  const out = newBytes(
-    names.reduce((sum, name, cell) => sum + 1 + name.length + VALUE_AT + lengths[cell]!, at),
+  const valueLengths = contents.map(byteCount);
+  const cellsAt = WRITES_AT + WRITE_BYTES;
+  const length = names.reduce(
+    (sum, name, cell) => sum + NAME_LENGTH_BYTES + name.length + VALUE_OFFSET + valueLengths[cell]!,
+    cellsAt,
   );
-  out[1] = 1;
-  out[2] = names.length;
+
+  // New bytes are zeros, so `hasElements` is false already.
+  const out = newBytes(length);
+  out[WRITE_COUNT_AT] = 1;
+  out[CELL_COUNT_AT] = names.length;
   out.set(id, WRITES_AT);
   out.set(author, WRITES_AT + ID_BYTES);
+
+  let at = cellsAt;
   for (let cell = 0; cell < names.length; cell++) {
     const name = names[cell]!;
     const content = contents[cell]!;
-    const length = lengths[cell]!;
+    const valueLength = valueLengths[cell]!;
     out[at++] = name.length;
     out.set(name, at);
     at += name.length;
     out[at++] = HAS_VALUE;
-    out[at++] = 0;
-    out[at++] = length >> 8;
-    out[at++] = length;
-    if (length > content.length) out.set(utf8(content), at);
-    else for (let unit = 0; unit < length; unit++) out[at + unit] = content.charCodeAt(unit);
-    at += length;
+    out[at++] = 0; // The index of the only write.
+    out[at++] = valueLength >> 8;
+    out[at++] = valueLength;
+
+    // Copying ASCII letter by letter saves an array for its encoding.
+    const isAscii = valueLength === content.length;
+    if (isAscii) for (let unit = 0; unit < valueLength; unit++) out[at + unit] = content.charCodeAt(unit);
+    else out.set(utf8(content), at);
+    at += valueLength;
   }
   return out;
 }
@@ -119,115 +168,153 @@ export function encodeNewRecord(
 export function decodeRecord(bytes: Uint8Array): RowRecord {
   const writes: Pick<Head, "id" | "author">[] = [];
   let at = WRITES_AT;
-  for (; writes.length < bytes[1]!; at += WRITE_BYTES)
+  while (writes.length < bytes[WRITE_COUNT_AT]!) {
     writes.push({
       id: bytes.subarray(at, at + ID_BYTES) as IntentionId,
       author: bytes.subarray(at + ID_BYTES, at + WRITE_BYTES) as PubKey,
     });
+    at += WRITE_BYTES;
+  }
+
   const cells: RecordCell[] = [];
   while (at < bytes.length) {
-    const kindAt = at + 1 + bytes[at]!;
-    const name = bytes.subarray(at + 1, kindAt);
-    const kind = bytes[kindAt]!;
-    const write = writes[bytes[kindAt + 1]!];
-    const end = valueEnd(bytes, kindAt);
-    at = cellEnd(bytes, kindAt);
-    if (kind === IS_LOOSE) cells.push({ name, row: undefined });
-    else if (write !== undefined) {
-      const value = kind & HAS_VALUE ? bytes.subarray(kindAt + VALUE_AT, end) : undefined;
-      const loserCount = at === end ? 0 : bytes.subarray(end, at).reduce((sum, byte) => sum * 256 + byte, 0);
-      cells.push({ name, row: { winner: { id: write.id, author: write.author, value }, loserCount } });
+    const flagsAt = flagsAtOf(bytes, at);
+    const name = bytes.subarray(at + NAME_LENGTH_BYTES, flagsAt);
+    const flags = bytes[flagsAt]!;
+    const write = writes[bytes[flagsAt + WRITE_INDEX_OFFSET]!];
+    const losersAt = valueEnd(bytes, flagsAt);
+    at = cellEnd(bytes, flagsAt);
+
+    if (flags === IS_LOOSE) {
+      cells.push({ name, row: undefined });
+      continue;
     }
+    // A damaged cell that names no write is left out, so the check of the count below fails.
+    if (write === undefined) continue;
+    const value = flags & HAS_VALUE ? bytes.subarray(flagsAt + VALUE_OFFSET, losersAt) : undefined;
+    const loserCount = at === losersAt ? 0 : readBigEndian(bytes.subarray(losersAt, at));
+    cells.push({ name, row: { winner: { id: write.id, author: write.author, value }, loserCount } });
   }
-  if (at !== bytes.length || cells.length !== bytes[2] || cells.length > RECORD_CELL_COUNT_MAX)
+
+  const hasValidCount = cells.length === bytes[CELL_COUNT_AT] && cells.length <= RECORD_CELL_COUNT_MAX;
+  if (at !== bytes.length || !hasValidCount)
     throw damagedState(`a row's record of ${bytes.length} bytes is invalid`);
   return { hasElements: hasElements(bytes), cells };
 }
 
-export function hasElements(record: Uint8Array): boolean {
-  return record[0] === 1;
+function readBigEndian(bytes: Uint8Array): number {
+  return bytes.reduce((sum, byte) => sum * 256 + byte, 0);
 }
 
+export function hasElements(record: Uint8Array): boolean {
+  return record[HAS_ELEMENTS_AT] === 1;
+}
+
+/** Whether a cell that the record holds has concurrent writes. */
 export function hasLosers(record: Uint8Array): boolean {
-  for (let at = WRITES_AT + record[1]! * WRITE_BYTES; at < record.length;) {
-    const kindAt = at + 1 + record[at]!;
-    if (record[kindAt]! & HAS_LOSERS) return true;
-    at = cellEnd(record, kindAt);
+  for (let at = firstCellAt(record); at < record.length;) {
+    const flagsAt = flagsAtOf(record, at);
+    if (record[flagsAt]! & HAS_LOSERS) return true;
+    at = cellEnd(record, flagsAt);
   }
   return false;
 }
 
-/** Far below `READ_WEIGHT_MAX`, so such a row is never cropped. */
+/** Readers get only the first 1.5 MiB of a row. A record within this size is far below that, so they get all of it. */
 const SHAPED_BYTES_MAX = 128 << 10;
-/** For each first byte of a content, the lowest one of the same kind. */
-const KIND_BYTES = Array.from({ length: 256 }, (_, byte) => kindOfContent(String.fromCharCode(byte))).map(
-  (kind, _, kinds) => kinds.indexOf(kind),
-);
+/** The kind of a value, such as "number", for each first byte of its JSON. */
+const KIND_BY_BYTE = Array.from({ length: 256 }, (_, byte) => kindOfContent(String.fromCharCode(byte)));
+/** The same as numbers: the lowest byte that has the same kind. */
+const KIND_CODE_BY_BYTE = KIND_BY_BYTE.map((kind) => KIND_BY_BYTE.indexOf(kind));
+const NO_VALUE_CODE = 0xff;
 
 /**
- * Returns a text that is equal for records with the same names and kinds of values. Undefined if the record is invalid, or if
- * its row may have more: sets, conflicts or loose cells.
+ * Returns a text that is equal for records with the same names and kinds of values, so that a rebuild of the indexes can count
+ * such rows without decoding each. Undefined if the record is invalid, or if its row may have more than the record shows: sets,
+ * losers, or cells that are loose or not listed.
  */
 export function shapeOf(record: Uint8Array): string | undefined {
   const { length } = record;
-  if (hasElements(record) || record[2]! >= RECORD_CELL_COUNT_MAX || length > SHAPED_BYTES_MAX)
+  const cellCount = record[CELL_COUNT_AT]!;
+  if (hasElements(record) || cellCount >= RECORD_CELL_COUNT_MAX || length > SHAPED_BYTES_MAX)
     return undefined;
+
   const shape: number[] = [];
   let size = 0;
-  let at = WRITES_AT + record[1]! * WRITE_BYTES;
-  for (let left = record[2]!; left > 0; left--) {
-    const kindAt = at + 1 + record[at]!;
-    if (record[kindAt]! > HAS_VALUE || record[kindAt + 1]! >= record[1]!) return undefined;
-    while (at <= kindAt) shape[size++] = record[at++]!;
-    at = valueEnd(record, kindAt);
-    shape[size++] = at === kindAt + VALUE_AT ? 0xff : KIND_BYTES[record[kindAt + VALUE_AT]!]!;
+  let at = firstCellAt(record);
+  for (let left = cellCount; left > 0; left--) {
+    const flagsAt = flagsAtOf(record, at);
+    const isLooseOrHasLosers = record[flagsAt]! > HAS_VALUE;
+    const lacksWrite = record[flagsAt + WRITE_INDEX_OFFSET]! >= record[WRITE_COUNT_AT]!;
+    if (isLooseOrHasLosers || lacksWrite) return undefined;
+
+    // Each cell adds the length of its name, its name, its flags, and then the kind of its value.
+    while (at <= flagsAt) shape[size++] = record[at++]!;
+    const valueAt = flagsAt + VALUE_OFFSET;
+    at = valueEnd(record, flagsAt);
+    shape[size++] = at === valueAt ? NO_VALUE_CODE : KIND_CODE_BY_BYTE[record[valueAt]!]!;
   }
   return at === length ? String.fromCharCode.apply(undefined, shape) : undefined;
 }
 
-/** Results of `findCell`. */
+/** From `findCell`: the row has no such cell. Like `UNKNOWN`, it is negative, so it differs from every offset. */
 export const ABSENT = -1;
+/** From `findCell`: the record alone does not show what readers get for the cell, so the caller must read the whole row. */
 export const UNKNOWN = -2;
-/** With more large values before a cell, readers may not get to it; see `READ_WEIGHT_MAX`. */
-const LARGE_COUNT_MAX = 4;
+/** A value outside the record can have 256 KiB. After more of them than this, a cell may be beyond the 1.5 MiB that readers get. */
+const OUTSIDE_COUNT_MAX = 4;
 
-/** For scans: returns the place of a cell without decoding the others. `UNKNOWN` if the record alone does not show it. */
+/** Returns the offset of a cell's flags, which the next three functions take. Or returns `ABSENT` or `UNKNOWN`. */
 export function findCell(record: Uint8Array, name: Uint8Array): number {
-  let largeCount = 0;
-  for (let at = WRITES_AT + record[1]! * WRITE_BYTES; at < record.length;) {
-    const kindAt = at + 1 + record[at]!;
-    const isElsewhere = record[kindAt] === IS_LOOSE || record[kindAt] === HAS_LOSERS;
-    if (isNamed(record, at, name)) return isElsewhere ? UNKNOWN : kindAt;
-    if (isElsewhere && ++largeCount > LARGE_COUNT_MAX) return UNKNOWN;
-    at = cellEnd(record, kindAt);
+  let outsideCount = 0;
+  for (let at = firstCellAt(record); at < record.length;) {
+    const flagsAt = flagsAtOf(record, at);
+    // `HAS_LOSERS` alone means that the winner is a removal. The cell then shows the value of a loser, if one has a value.
+    const isValueOutside = record[flagsAt] === IS_LOOSE || record[flagsAt] === HAS_LOSERS;
+    if (isNamed(record, at, name)) return isValueOutside ? UNKNOWN : flagsAt;
+    if (isValueOutside) outsideCount += 1;
+    if (outsideCount > OUTSIDE_COUNT_MAX) return UNKNOWN;
+    at = cellEnd(record, flagsAt);
   }
-  return record[2] === RECORD_CELL_COUNT_MAX ? UNKNOWN : ABSENT;
+  const mayHaveUnlistedCells = record[CELL_COUNT_AT] === RECORD_CELL_COUNT_MAX;
+  return mayHaveUnlistedCells ? UNKNOWN : ABSENT;
 }
 
-/** `place` is a result of `findCell`, as below. */
-export function contentAt(record: Uint8Array, place: number): string {
-  return decodeUtf8(record, place + VALUE_AT, valueEnd(record, place));
+/** The winner's value as a text, which is empty for a removal. */
+export function contentAt(record: Uint8Array, flagsAt: number): string {
+  return decodeUtf8(record, flagsAt + VALUE_OFFSET, valueEnd(record, flagsAt));
 }
 
-export function hasValueAt(record: Uint8Array, place: number): boolean {
-  return (record[place]! & HAS_VALUE) !== 0;
+export function hasValueAt(record: Uint8Array, flagsAt: number): boolean {
+  return (record[flagsAt]! & HAS_VALUE) !== 0;
 }
 
-export function writeAt(record: Uint8Array, place: number): IntentionId {
-  const at = WRITES_AT + record[place + 1]! * WRITE_BYTES;
+/** The id of the winner. */
+export function writeAt(record: Uint8Array, flagsAt: number): IntentionId {
+  const at = WRITES_AT + record[flagsAt + WRITE_INDEX_OFFSET]! * WRITE_BYTES;
   return record.subarray(at, at + ID_BYTES) as IntentionId;
 }
 
-function isNamed(record: Uint8Array, at: number, name: Uint8Array): boolean {
-  if (record[at] !== name.length) return false;
-  for (let index = 0; index < name.length; index++) if (record[at + 1 + index] !== name[index]) return false;
+function isNamed(record: Uint8Array, cellAt: number, name: Uint8Array): boolean {
+  if (record[cellAt] !== name.length) return false;
+  const nameAt = cellAt + NAME_LENGTH_BYTES;
+  for (let index = 0; index < name.length; index++) if (record[nameAt + index] !== name[index]) return false;
   return true;
 }
 
-function valueEnd(record: Uint8Array, kindAt: number): number {
-  return kindAt + VALUE_AT + ((record[kindAt + 2]! << 8) | record[kindAt + 3]!);
+function firstCellAt(record: Uint8Array): number {
+  return WRITES_AT + record[WRITE_COUNT_AT]! * WRITE_BYTES;
 }
 
-function cellEnd(record: Uint8Array, kindAt: number): number {
-  return valueEnd(record, kindAt) + (record[kindAt]! & HAS_LOSERS ? LOSERS_BYTES : 0);
+function flagsAtOf(record: Uint8Array, cellAt: number): number {
+  return cellAt + NAME_LENGTH_BYTES + record[cellAt]!;
+}
+
+function valueEnd(record: Uint8Array, flagsAt: number): number {
+  const lengthAt = flagsAt + VALUE_LENGTH_OFFSET;
+  return flagsAt + VALUE_OFFSET + ((record[lengthAt]! << 8) | record[lengthAt + 1]!);
+}
+
+function cellEnd(record: Uint8Array, flagsAt: number): number {
+  return valueEnd(record, flagsAt) + (record[flagsAt]! & HAS_LOSERS ? LOSERS_BYTES : 0);
 }

@@ -1,4 +1,10 @@
-/** A row as replies have it. Core; no I/O. */
+/**
+ * Turns a stored row into the message `Row`, which queries and streams send to their callers. Core; no I/O.
+ *
+ * Besides its values and files, the message says which write has set each field, which fields have a conflict between concurrent
+ * writes, and which are the row's *tips*: the writes to it that no other write to it has seen. A device that has the tips has
+ * the whole row. Rich texts are not in the message.
+ */
 import { readHeads, type Head } from "@lattice/kvstore/internal";
 import { bytesKey } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
@@ -11,66 +17,77 @@ import { timeOf, versionsOf, type StoredRow } from "./stored-row.ts";
 
 export interface Sized<Message> {
   readonly message: Message;
-  /** At least its encoded size. */
+  /** An upper bound for its encoded size, with which callers fill a reply without encoding it. */
   readonly bytes: number;
 }
 
-/** Covers the id, the author and the times of a row, or the names around a conflict. */
-const ROW_WEIGHT = 256;
+/** An upper bound for the id, the author and the times of a row, and also for the names around a conflict. */
+const OVERHEAD_BYTES = 256;
+/** An upper bound for a version of a conflict without its value. */
+const VERSION_OVERHEAD_BYTES = 2 * ENTRY_WEIGHT;
 
-/** Needs a row that was written. */
+/** Requires a row that was written. It may be deleted. */
 export function rowMessage(read: StateReader, row: StoredRow): Sized<Row> {
-  const pairs: string[] = [];
+  // Values are stored as JSON, so for speed the object is joined from texts such as `"title":"Crash"`, and never parsed.
+  const jsonMembers: string[] = [];
   const files: FileField[] = [];
-  const writes = new Map<string, FieldWrite>();
+  const writeById = new Map<string, FieldWrite>();
   const conflicts: Conflict[] = [];
   let conflictBytes = 0;
+
   for (const [field, { content, register }] of row.fields) {
+    // A set hides a concurrent value of the same name.
     if (content === REMOVED || row.sets.has(field)) continue;
     if (isFile(content)) files.push(fileOf(field, content));
-    else pairs.push(`${JSON.stringify(field)}:${content}`);
+    else jsonMembers.push(`${JSON.stringify(field)}:${content}`);
+
     const { id, author } = register.shown;
     const key = bytesKey(id);
-    if (!writes.has(key)) writes.set(key, { id, author, timeMs: timeOf(id), fields: [] });
-    writes.get(key)!.fields.push(field);
+    if (!writeById.has(key)) writeById.set(key, { id, author, timeMs: timeOf(id), fields: [] });
+    writeById.get(key)!.fields.push(field);
+
     if (!register.conflicted || conflictBytes >= CONFLICTS_BYTES_MAX) continue;
     const conflict = conflictOf(read, row, { field, bytesMax: CONFLICTS_BYTES_MAX - conflictBytes });
     conflictBytes += conflict.bytes;
+    // There is nothing to choose if only one version has fitted.
     if (conflict.message.versions.length > 1) conflicts.push(conflict.message);
   }
+
+  // Each set becomes an array, except the internal one in which a delete notes what it has seen.
   for (const field of row.sets.keys())
-    if (field !== SEEN_FIELD) pairs.push(`${JSON.stringify(field)}:${JSON.stringify(row.value(field))}`);
+    if (field !== SEEN_FIELD)
+      jsonMembers.push(`${JSON.stringify(field)}:${JSON.stringify(row.value(field))}`);
+
   const tips = tipsOf(read, row);
   const { id, createdMs, updatedMs, origin } = row;
-  const fields = `{${pairs.join()}}`;
   return {
     message: {
       id,
-      fields,
+      fields: `{${jsonMembers.join()}}`,
       files,
       author: origin.author,
       createdMs,
       updatedMs,
-      writes: [...writes.values()],
+      writes: [...writeById.values()],
       conflicts,
       tips,
     },
-    bytes: ROW_WEIGHT + row.weight + conflictBytes + tips.length * ENTRY_WEIGHT,
+    bytes: OVERHEAD_BYTES + row.weight + conflictBytes + tips.length * ENTRY_WEIGHT,
   };
 }
 
-/** Leaves out the versions that do not fit. */
+/** Lists the concurrent versions of a field, the shown one first. It ends before the first that does not fit into `bytesMax`. */
 export function conflictOf(
   read: StateReader,
   row: RowName,
   { field, bytesMax }: { readonly field: string; readonly bytesMax: number },
 ): Sized<Conflict> {
   const versions: Version[] = [];
-  let bytes = ROW_WEIGHT;
+  let bytes = OVERHEAD_BYTES;
   for (const { head, content } of versionsOf(read, row, field)) {
-    const more = 2 * ENTRY_WEIGHT + (head.value?.length ?? 0);
-    if (bytes + more > bytesMax) break;
-    bytes += more;
+    const versionBytes = VERSION_OVERHEAD_BYTES + (head.value?.length ?? 0);
+    if (bytes + versionBytes > bytesMax) break;
+    bytes += versionBytes;
     versions.push({
       id: head.id,
       author: head.author,
@@ -81,13 +98,17 @@ export function conflictOf(
   return { message: { field, versions }, bytes };
 }
 
-/** A deletion that an edit has outlived is left out. */
+/** Leaves out deletions, which store no sequence number. A row that exists has one only if a concurrent edit has won over it. */
 function tipsOf(read: StateReader, row: StoredRow): Tip[] {
   return existenceHeads(read, row)
     .filter(({ value }) => value !== undefined)
     .map((head) => ({ author: head.author, seq: Number(contentOf(head)) }));
 }
 
+/**
+ * Returns the latest concurrent writes to a row that was written. Every write also sets the row's register of existence: to its
+ * own sequence number, or to no value if it deletes the row. So these are the heads of that register.
+ */
 export function existenceHeads(read: StateReader, row: StoredRow): readonly Head[] {
   const { winner, loserCount } = row.existence!;
   return loserCount === 0 ? [winner] : readHeads(readCells(read), cellKey(row, EXISTENCE), TIP_COUNT_MAX);

@@ -1,80 +1,111 @@
-/** Passes over rows in the order of their keys, and decodes only the fields that the caller asks for. Core; no I/O. */
+/**
+ * Passes over many rows in the order of their keys, for queries, indexes and copies. Core; no I/O.
+ *
+ * A scan goes in batches of bounded work, so that its caller can pause between them. For speed, it decodes only the fields that
+ * the caller asks for, straight from the *record*: the entry that packs a row in layout 2. If the record does not have the
+ * answer, or if the state has layout 1, it falls back on `StoredRow`, which reads the whole row.
+ *
+ * The keys that matter here, with `0` for a zero byte:
+ *
+ *   table 0 id 0      the record, in layout 2
+ *   table 0 id 0 "a"  whether the row exists, in layout 1; each row has exactly one of these two entries
+ */
 import { utf8 } from "@lattice/model";
 import type { StateRange, StateReader } from "@lattice/store";
 import type { Json } from "../query.ts";
+import { decodeUtf8 } from "../utf8.ts";
 import { kindsOf } from "./catalog.ts";
-import { isValue, valueOf } from "./content.ts";
-import { BIRTH, CELLS, cellName, EXISTENCE, isRecordKey, type RowName } from "./keys.ts";
+import { createdMsInBirth, isValue, REMOVED, valueOf } from "./content.ts";
+import { BIRTH, cellName, CELLS, EXISTENCE, isRecordKey, type RowName } from "./keys.ts";
 import { ABSENT, contentAt, findCell, hasElements, hasValueAt, shapeOf, UNKNOWN, writeAt } from "./record.ts";
 import { StoredRow, timeOf } from "./stored-row.ts";
-import { decodeUtf8 } from "../utf8.ts";
 
+/** Each entry costs 1, and 1 more for each KiB. */
 const BATCH_COST_MAX = 500;
 const EXISTENCE_NAME = utf8(EXISTENCE);
 const BIRTH_NAME = utf8(BIRTH);
 
 export interface Batch {
-  /** Deleted ones too. Use them before the state changes. */
+  /** Includes deleted rows. They read from the state on demand, so use them before that changes. */
   readonly rows: readonly ScannedRow[];
-  /** See `TURN_COST_MAX`. It grows as the rows are read. */
+  /** The work so far, in the unit of `TURN_COST_MAX`. It grows when a row has to be read whole. */
   cost: number;
   /** The range of the next batch; undefined after the last. */
   readonly rest: StateRange | undefined;
 }
 
-/** Keeps no range open. */
+/** Reads the first rows in a range. It keeps no iterator open, so the caller may pause or write before the next batch. */
 export function scanBatch(read: StateReader, range: StateRange): Batch {
   const batch = new ScannedBatch(read);
   for (const [key, value] of read.table(CELLS).range(range)) {
     if (isRecordKey(key)) batch.rows.push(new ScannedRow(batch, key, value));
-    else if (key.at(-2) === 0 && key.at(-1) === EXISTENCE_NAME[0])
-      batch.rows.push(new ScannedRow(batch, key));
-    if ((batch.cost += 1 + (value.length >> 10)) < BATCH_COST_MAX) continue;
-    const { gte: _gte, ...others } = range;
-    batch.rest = range.reverse === true ? { ...range, lt: key } : { ...others, gt: key };
-    break;
+    else if (isExistenceKey(key)) batch.rows.push(new ScannedRow(batch, key));
+
+    batch.cost += 1 + (value.length >> 10);
+    if (batch.cost >= BATCH_COST_MAX) {
+      batch.rest = rangeAfter(range, key);
+      break;
+    }
   }
   return batch;
 }
 
-/** Yields the rows that were ever written. Each is read when its turn comes. */
+function isExistenceKey(key: Uint8Array): boolean {
+  return key.at(-2) === 0 && key.at(-1) === EXISTENCE_NAME[0];
+}
+
+/** The part of a range that follows a key, in the range's direction. */
+function rangeAfter(range: StateRange, key: Uint8Array): StateRange {
+  if (range.reverse === true) return { ...range, lt: key };
+  const { gte: _gte, ...others } = range;
+  return { ...others, gt: key };
+}
+
+/** Yields all rows of all tables, also deleted ones. Each is read just before it is yielded, so the caller may pause. */
 export function* allRows(read: StateReader): Iterable<StoredRow> {
-  for (let range: StateRange | undefined = {}; range !== undefined;) {
+  let range: StateRange | undefined = {};
+  while (range !== undefined) {
     const { rows, rest }: Batch = scanBatch(read, range);
     for (const row of rows) yield new StoredRow(read, row);
     range = rest;
   }
 }
 
+/** A batch also remembers answers that are the same for all its rows. */
 class ScannedBatch implements Batch {
   readonly rows: ScannedRow[] = [];
   cost = 0;
   rest: StateRange | undefined;
   readonly read: StateReader;
-  readonly #names = new Map<string, Uint8Array>();
-  readonly #isSet = new Map<string, boolean>();
+  readonly #cellNameByField = new Map<string, Uint8Array>();
+  readonly #mayBeSetByField = new Map<string, boolean>();
 
   constructor(read: StateReader) {
     this.read = read;
   }
 
-  nameOf(field: string): Uint8Array {
-    let name = this.#names.get(field);
-    if (name === undefined) this.#names.set(field, (name = utf8(cellName({ field }))));
+  cellNameOf(field: string): Uint8Array {
+    let name = this.#cellNameByField.get(field);
+    if (name === undefined) {
+      name = utf8(cellName({ field }));
+      this.#cellNameByField.set(field, name);
+    }
     return name;
   }
 
-  /** Only a batch of one table is asked for values. */
+  /** Whether the field is a set in any row of the table. Callers ask for values only in a batch of one table. */
   mayBeSet(row: RowName, field: string): boolean {
-    if (!this.#isSet.has(field)) this.#isSet.set(field, kindsOf(this.read, row.table, field).has("set"));
-    return this.#isSet.get(field)!;
+    if (!this.#mayBeSetByField.has(field))
+      this.#mayBeSetByField.set(field, kindsOf(this.read, row.table, field).has("set"));
+    return this.#mayBeSetByField.get(field)!;
   }
 }
 
-/** Answers as `StoredRow` does, and asks that if the record alone does not tell. */
+/** A row of a batch. It gives the same answers as `StoredRow`, but decodes each only when it is asked. */
 export class ScannedRow implements RowName {
   readonly #batch: ScannedBatch;
   readonly #key: Uint8Array;
+  /** Undefined in layout 1. */
   readonly #record: Uint8Array | undefined;
   #whole: StoredRow | undefined;
 
@@ -92,6 +123,7 @@ export class ScannedRow implements RowName {
     return decodeUtf8(this.#key, this.#key.indexOf(0) + 1, this.#key.lastIndexOf(0));
   }
 
+  /** Reads all of the row, once. */
   get whole(): StoredRow {
     if (this.#whole !== undefined) return this.#whole;
     this.#whole = new StoredRow(this.#batch.read, this, this.#record);
@@ -99,7 +131,10 @@ export class ScannedRow implements RowName {
     return this.#whole;
   }
 
-  /** See `shapeOf`. Also undefined if its name is not ASCII. */
+  /**
+   * A text that is equal for rows with the same fields and kinds of values, or undefined if that is not cheap to know. It is
+   * also undefined if the key is not ASCII, because the index of counts has a further entry for some such ids.
+   */
   get shape(): string | undefined {
     const key = this.#key;
     for (let at = key.length - 1; at >= 0; at--) if (key[at]! >= 0x80) return undefined;
@@ -107,28 +142,38 @@ export class ScannedRow implements RowName {
   }
 
   get exists(): boolean {
-    const place = this.#find(EXISTENCE_NAME);
-    return place < 0 ? this.whole.exists : hasValueAt(this.#record!, place);
+    const offset = this.#find(EXISTENCE_NAME);
+    return offset < 0 ? this.whole.exists : hasValueAt(this.#record!, offset);
   }
 
+  /** Takes the name of a field, or `id`, `$author`, `$created` or `$updated`. */
   value(name: string): Json | undefined {
     if (name === "id") return this.id;
     if (name === "$author") return this.whole.value(name);
-    if (name[0] === "$") return this.#time(name === "$created");
-    const place = this.#find(this.#batch.nameOf(name));
-    if (place === UNKNOWN || (hasElements(this.#record!) && this.#batch.mayBeSet(this, name)))
-      return this.whole.value(name);
-    const content = place === ABSENT ? "" : contentAt(this.#record!, place);
+    if (name[0] === "$") return name === "$created" ? this.#createdMs() : this.#updatedMs();
+
+    const offset = this.#find(this.#batch.cellNameOf(name));
+    if (offset === UNKNOWN) return this.whole.value(name);
+    // The elements of a set are outside the record, and a set hides a value of the same name.
+    if (hasElements(this.#record!) && this.#batch.mayBeSet(this, name)) return this.whole.value(name);
+
+    const content = offset === ABSENT ? REMOVED : contentAt(this.#record!, offset);
     return isValue(content) ? valueOf(content) : undefined;
   }
 
-  #time(isCreation: boolean): number {
-    const place = this.#find(isCreation ? BIRTH_NAME : EXISTENCE_NAME);
-    if (place < 0) return isCreation ? this.whole.createdMs : this.whole.updatedMs;
-    const given = isCreation ? contentAt(this.#record!, place).split(" ")[1] : undefined;
-    return given === undefined ? timeOf(writeAt(this.#record!, place)) : Number(given);
+  #createdMs(): number {
+    const offset = this.#find(BIRTH_NAME);
+    if (offset < 0) return this.whole.createdMs;
+    return createdMsInBirth(contentAt(this.#record!, offset)) ?? timeOf(writeAt(this.#record!, offset));
   }
 
+  /** Every write to a row writes its existence, so that has the time of the latest. */
+  #updatedMs(): number {
+    const offset = this.#find(EXISTENCE_NAME);
+    return offset < 0 ? this.whole.updatedMs : timeOf(writeAt(this.#record!, offset));
+  }
+
+  /** Returns the offset of a cell in the record, or one of the negative numbers `ABSENT` and `UNKNOWN`. */
   #find(name: Uint8Array): number {
     return this.#record === undefined ? UNKNOWN : findCell(this.#record, name);
   }

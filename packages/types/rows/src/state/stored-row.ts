@@ -1,4 +1,19 @@
-/** Reads a row from its registers. Queries, indexes and replies all use this one view, so they agree. Core; no I/O. */
+/**
+ * Reads one row from the state. Queries, indexes, replies and commands all use this view, so they agree. Core; no I/O.
+ *
+ * A row consists of *cells*, each a multi-value register that keeps concurrent writes as its *heads* and shows one of them. They
+ * are read in the order of their keys, with `0` for a zero byte:
+ *
+ *   table 0 id 0 "a"                  existence: every write sets it, and a deletion removes it
+ *   table 0 id 0 "b"                  birth: an insertion sets it
+ *   table 0 id 0 "f" field            a value or a file
+ *   table 0 id 0 "s" field 0 element  an element of a set
+ *
+ * In layout 1, each cell has its own entry. In layout 2, a *record* under `table 0 id 0` lists the first 64, except elements.
+ *
+ * Concurrent or malicious writes can make a row of any size. So reading stops at `READ_WEIGHT_MAX`, and the row is then
+ * *cropped*. Every node stops at the same cell, in either layout.
+ */
 import {
   rangeRegisters,
   readHeads,
@@ -14,36 +29,46 @@ import { damagedState, type StateReader } from "@lattice/store";
 import { ENTRY_WEIGHT, READ_WEIGHT_MAX, RECORD_CELL_COUNT_MAX, VERSION_COUNT_MAX } from "../limits.ts";
 import { compareValues, type Json } from "../query.ts";
 import { authorOf } from "../rules.ts";
+import { decodeUtf8 } from "../utf8.ts";
 import { readCells } from "./cells.ts";
-import { contentOf, isValue, valueOf } from "./content.ts";
+import { contentOf, createdMsInBirth, generationInBirth, isValue, valueOf } from "./content.ts";
 import {
-  rangeUnder,
   BIRTH,
-  cellNameStart,
   cellKey,
   cellName,
+  cellNameStart,
   CELLS,
   ELEMENTS,
   EXISTENCE,
   isElementKey,
   NO_BYTES,
+  rangeUnder,
+  recordKey,
   rowKey,
   type RowName,
 } from "./keys.ts";
-import { decodeRecord } from "./record.ts";
-import { decodeUtf8 } from "../utf8.ts";
+import { decodeRecord, type RecordCell } from "./record.ts";
 
 export interface StoredField {
+  /** What the field shows: the JSON of a value, a file, or nothing after a removal; see content.ts. */
   readonly content: string;
   readonly register: Register;
 }
 
+/** One of the concurrent writes of a cell. */
 export interface StoredVersion {
   readonly head: Head;
   readonly content: string;
 }
 
-/** A row that exists, is deleted, or was never written. */
+/** The letter that starts the name of a cell, such as "f". */
+const KIND_BYTES = 1;
+/** A reply has a field's name twice: as it is, and in JSON, where escapes can double it. */
+const WEIGHT_PER_NAME_BYTE = 3;
+/** The id of a write starts with its time in milliseconds, big-endian. */
+const TIME_BYTES = 6;
+
+/** A row that exists, is deleted, or was never written. A deleted row still has its fields, so that it can be restored. */
 export class StoredRow implements RowName {
   readonly table: string;
   readonly id: string;
@@ -51,31 +76,35 @@ export class StoredRow implements RowName {
   #birth: Register | undefined;
   /** Includes removed fields. A set with elements hides a field of the same name. */
   readonly fields = new Map<string, StoredField>();
-  /** The JSON of the elements. */
+  /** The JSON of the elements of each set that has any. */
   readonly sets = new Map<string, string[]>();
-  /** Of its names, values and elements. */
   #bytes = 0;
   #entryCount = 0;
   #weight = 0;
 
-  /** `record` saves reading that, if the caller has it. */
-  constructor(read: StateReader, { table, id }: RowName, record?: Uint8Array) {
+  /** A scan has the row's record already, and passes it to save reading it again. */
+  constructor(read: StateReader, { table, id }: RowName, knownRecord?: Uint8Array) {
     this.table = table;
     this.id = id;
-    const start = cellKey(this, "");
-    const stored = record ?? read.table(CELLS).get(start);
-    if (stored === undefined && !read.table(CELLS).has(cellKey(this, EXISTENCE))) return;
-    const { cells = [], hasElements = false } = stored === undefined ? {} : decodeRecord(stored);
+
+    const prefix = recordKey(this);
+    const record = knownRecord ?? read.table(CELLS).get(prefix);
+    const wasWritten = record !== undefined || read.table(CELLS).has(cellKey(this, EXISTENCE));
+    if (!wasWritten) return;
+
+    const { cells = [], hasElements = false } = record === undefined ? {} : decodeRecord(record);
     const registers = readRegisters(read, CELLS);
-    for (const { name, row } of cells) {
-      const key = row?.loserCount === 0 ? start : concatBytes(start, name);
-      const register = row === undefined ? readRegister(registers, key) : toRegister(registers, key, row);
-      if (register === undefined) throw damagedState("a record lists a missing cell");
-      if (!this.#add(name, register)) return;
+    this.#addListedCells(registers, prefix, cells);
+    if (this.isCropped) return;
+
+    // For speed, a record that is not full saves the range over further cells. In layout 1, that range finds all of them.
+    const listsAllCells = record !== undefined && cells.length < RECORD_CELL_COUNT_MAX;
+    let mayHaveElements = hasElements;
+    if (!listsAllCells) {
+      const lastListedKey = concatBytes(prefix, cells.at(-1)?.name ?? NO_BYTES);
+      mayHaveElements = this.#addCellsAfter(registers, lastListedKey);
     }
-    const hasAll = stored !== undefined && cells.length < RECORD_CELL_COUNT_MAX;
-    if (hasAll ? hasElements : this.#addLoose(registers, concatBytes(start, cells.at(-1)?.name ?? NO_BYTES)))
-      this.#addElements(read.table(ELEMENTS).range(rangeUnder(rowKey(this))), start.length + 1);
+    if (mayHaveElements) this.#addElements(read, prefix.length + KIND_BYTES);
   }
 
   /** Undefined if the row was never written. */
@@ -83,7 +112,7 @@ export class StoredRow implements RowName {
     return this.#existence;
   }
 
-  /** Also undefined if a revocation has cut the insertion, and another member has edited the row. */
+  /** Undefined if no insertion counts. The row can still exist, if a revocation has cut that and another member has edited it. */
   get birth(): Register | undefined {
     return this.#birth;
   }
@@ -92,15 +121,17 @@ export class StoredRow implements RowName {
     return this.existence?.shown.value !== undefined;
   }
 
+  /** The size of its names, values and elements, which `ROW_BYTES_MAX` limits. */
   get bytes(): number {
     return this.#bytes;
   }
 
+  /** The number of its fields, also removed ones, and of its elements. */
   get entryCount(): number {
     return this.#entryCount;
   }
 
-  /** At least its size in a reply, without conflicts, tips and rich texts. */
+  /** An upper bound for its size in a reply, without conflicts, tips and rich texts. */
   get weight(): number {
     return this.#weight;
   }
@@ -110,23 +141,24 @@ export class StoredRow implements RowName {
     return this.#weight > READ_WEIGHT_MAX;
   }
 
-  /** The work of reading it; see `TURN_COST_MAX`. */
+  /** The work of reading it, in the unit of `TURN_COST_MAX`. Long queries add this up to know when to pause. */
   get cost(): number {
     return 2 + Math.ceil(this.#weight / 256);
   }
 
+  /** Counts the insertions over a deleted row of this id. Each generation has its own rich texts. */
   get generation(): number {
-    return this.birth === undefined ? 0 : parseInt(contentOf(this.birth.shown));
+    return this.birth === undefined ? 0 : generationInBirth(contentOf(this.birth.shown));
   }
 
-  /** The write that has inserted the row. Like the times, it needs a row that was written. */
+  /** The write that has inserted the row, or else its latest. Like the two times, it requires a row that was written. */
   get origin(): Head {
     return (this.birth ?? this.existence!).shown;
   }
 
   get createdMs(): number {
-    const given = this.birth && contentOf(this.birth.shown).split(" ")[1];
-    return given === undefined ? timeOf(this.origin.id) : Number(given);
+    const givenMs = this.birth && createdMsInBirth(contentOf(this.birth.shown));
+    return givenMs ?? timeOf(this.origin.id);
   }
 
   get updatedMs(): number {
@@ -139,35 +171,55 @@ export class StoredRow implements RowName {
     if (name === "$author") return authorOf(this, this.origin.author);
     if (name === "$created") return this.createdMs;
     if (name === "$updated") return this.updatedMs;
+
+    // A set is an array, in the order of its values. That differs from the order of their JSON, in which they are stored.
     const elements = this.sets.get(name);
     if (elements !== undefined) return (valueOf(`[${elements.join()}]`) as Json[]).sort(compareValues);
+
     const content = this.fields.get(name)?.content;
     return content !== undefined && isValue(content) ? valueOf(content) : undefined;
   }
 
-  /** Returns false if the row is cropped here. */
-  #add(name: Uint8Array, register: Register): boolean {
-    const kind = String.fromCharCode(name[0]!);
-    if (kind === EXISTENCE) this.#existence = register;
-    else if (kind === BIRTH) this.#birth = register;
-    else if (!this.#takes(name.length - 1, register.shown.value?.length ?? 0)) return false;
-    else this.fields.set(decodeUtf8(name, 1), { content: contentOf(register.shown), register });
-    return true;
+  /** A cell's `row` is its stored register. The record lacks that if the value is large, and the cell then has its own entry. */
+  #addListedCells(registers: RegisterReader, prefix: Uint8Array, cells: readonly RecordCell[]): void {
+    for (const { name, row } of cells) {
+      // For speed: the key is needed only to look up an own entry or further heads, so most cells need not build it.
+      const key = row?.loserCount === 0 ? prefix : concatBytes(prefix, name);
+      const register = row === undefined ? readRegister(registers, key) : toRegister(registers, key, row);
+      if (register === undefined) throw damagedState("a record lists a missing cell");
+      this.#addCell(name, register);
+      if (this.isCropped) return;
+    }
   }
 
-  /** Adds the cells after a key. Returns whether elements follow them. */
-  #addLoose(registers: RegisterReader, gt: Uint8Array): boolean {
+  /** Adds the row's cells after a key, except elements. Returns whether it has reached an element. */
+  #addCellsAfter(registers: RegisterReader, gt: Uint8Array): boolean {
     for (const [key, register] of rangeRegisters(registers, { gt, lt: rangeUnder(rowKey(this)).lt })) {
       if (isElementKey(key)) return true;
-      if (!this.#add(key.subarray(cellNameStart(gt)), register)) break;
+      this.#addCell(key.subarray(cellNameStart(gt)), register);
+      if (this.isCropped) break;
     }
     return false;
   }
 
-  #addElements(keys: Iterable<readonly [Uint8Array, Uint8Array]>, fieldAt: number): void {
-    for (const [key] of keys) {
-      const fieldBytes = key.indexOf(0, fieldAt) - fieldAt;
-      if (!this.#takes(fieldBytes, key.length - fieldAt - fieldBytes - 1)) return;
+  #addCell(name: Uint8Array, register: Register): void {
+    const kind = String.fromCharCode(name[0]!);
+    if (kind === EXISTENCE) this.#existence = register;
+    else if (kind === BIRTH) this.#birth = register;
+    else {
+      this.#weigh(name.length - KIND_BYTES, register.shown.value?.length ?? 0);
+      if (this.isCropped) return;
+      this.fields.set(decodeUtf8(name, KIND_BYTES), { content: contentOf(register.shown), register });
+    }
+  }
+
+  /** The index `ELEMENTS` has the same keys as the cells, but without the removed ones. Each ends with `field 0 element`. */
+  #addElements(read: StateReader, fieldAt: number): void {
+    for (const [key] of read.table(ELEMENTS).range(rangeUnder(rowKey(this)))) {
+      const separatorAt = key.indexOf(0, fieldAt);
+      this.#weigh(separatorAt - fieldAt, key.length - separatorAt - 1);
+      if (this.isCropped) return;
+
       const [field = "", element = ""] = decodeUtf8(key, fieldAt).split("\0");
       const elements = this.sets.get(field);
       if (elements === undefined) this.sets.set(field, [element]);
@@ -175,18 +227,17 @@ export class StoredRow implements RowName {
     }
   }
 
-  /** A reply has the name twice, and once perhaps with escapes. */
-  #takes(nameBytes: number, contentBytes: number): boolean {
-    const weight = this.#weight + ENTRY_WEIGHT + 3 * nameBytes + contentBytes;
+  /** Accounts for the next field or element. If that crops the row, the caller leaves it out, and the weight stays at the limit. */
+  #weigh(nameBytes: number, contentBytes: number): void {
+    const weight = this.#weight + ENTRY_WEIGHT + WEIGHT_PER_NAME_BYTE * nameBytes + contentBytes;
     this.#weight = Math.min(weight, READ_WEIGHT_MAX + 1);
-    if (this.isCropped) return false;
+    if (this.isCropped) return;
     this.#bytes += nameBytes + contentBytes;
     this.#entryCount += 1;
-    return true;
   }
 }
 
-/** Returns the heads of a field whose contents differ, the shown one first. */
+/** Returns the concurrent writes of a field, the shown one first. Of those with equal contents, it keeps only the first. */
 export function versionsOf(read: StateReader, row: RowName, field: string): StoredVersion[] {
   const versions = new Map<string, StoredVersion>();
   for (const head of readHeads(readCells(read), cellKey(row, cellName({ field })), VERSION_COUNT_MAX)) {
@@ -196,9 +247,9 @@ export function versionsOf(read: StateReader, row: RowName, field: string): Stor
   return [...versions.values()];
 }
 
-/** The first six bytes of an id are its milliseconds. */
+/** The time of a write, in milliseconds. */
 export function timeOf(id: IntentionId): number {
   let ms = 0;
-  for (let at = 0; at < 6; at++) ms = ms * 256 + id[at]!;
+  for (let at = 0; at < TIME_BYTES; at++) ms = ms * 256 + id[at]!;
   return ms;
 }
