@@ -12,7 +12,7 @@ import type { Change } from "@lattice/store";
 import type { FollowEvent, FollowRequest } from "../gen/lattice/rows/v1/rows.ts";
 import { QUERY_COUNT_MAX, STEP_BYTES_MAX, STEP_ROW_COUNT_MAX } from "../limits.ts";
 import { checkStoredName } from "../names.ts";
-import { differing, graphOf, isHidden, withHidden } from "../parents/hidden.ts";
+import { hiddenInOnlyOne, graphOf, isHidden, withHidden } from "../parents/hidden.ts";
 import type { Hidden } from "../parents/row-graph.ts";
 import { selectRows } from "../select/select.ts";
 import { selectionOf, type Selection } from "../select/selection.ts";
@@ -56,7 +56,7 @@ export async function* follow(
         const written = tracker.advance(among, change);
         if (written === undefined) return false;
         const others = known
-          .flatMap((each) => differing(each, hidden))
+          .flatMap((each) => hiddenInOnlyOne(each, hidden))
           .filter(({ table }) => among.has(table));
         const touched = [...new Map([...written, ...others].map((name) => [rowKey(name), name])).values()];
         known = [hidden];

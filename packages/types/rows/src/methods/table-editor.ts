@@ -8,7 +8,7 @@ import { isValue, kindOf, REMOVED } from "../state/content.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { documentName, documentsOf, generationOf, hasTexts } from "../text/document-name.ts";
 import { loadEditing, type Editing } from "../text/load-editing.ts";
-import { contentsOf, elementOf, type Given } from "../write/contents.ts";
+import { contentsOf, elementOf, type GivenFields } from "../write/contents.ts";
 import type { RowDraft } from "../write/row-draft.ts";
 import { assertField, assertKind, assertTable } from "./known-names.ts";
 
@@ -46,7 +46,7 @@ export class TableEditor {
     this.#editing = editing;
   }
 
-  edit(draft: RowDraft, given: Given & Formed): void {
+  edit(draft: RowDraft, given: GivenFields & Formed): void {
     for (const [field, content] of contentsOf(given)) {
       const kinds = this.#kindsOf(field);
       const value = isValue(content) ? given.values[field] : undefined;

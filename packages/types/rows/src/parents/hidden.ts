@@ -1,6 +1,9 @@
 /**
- * Finds the rows that deleted parents hide. The reader names the relations: if they were stored, any writer could add one, and
- * hide the rows of a table with a write rule.
+ * Finds the rows that deleted parents hide, for queries, streams and copies. A *relation* says that a field holds the id of a
+ * parent row. Deleting a parent writes only that row, and readers then treat the rows below it as deleted too.
+ *
+ * The reader names the relations in each request. If they were stored, any writer could add one, and so hide the rows of a table
+ * with a write rule. For each list of relations, the store keeps a `RowGraph` in memory, which does the work.
  */
 import { LatticeError } from "@lattice/model";
 import type { Cache, QueryContext, StateReader } from "@lattice/store";
@@ -15,8 +18,21 @@ import { RowGraph, type Hidden } from "./row-graph.ts";
 
 type Context = Pick<QueryContext<RowsOp>, "read" | "cached" | "pause">;
 
-const NONE: Hidden = { rows: new Set(), ids: new Map(), digest: new Uint8Array(), orphans: new Map() };
+/** The result without relations. Its digest is empty, so it adds nothing to the position of a stream. */
+const NOTHING_HIDDEN: Hidden = {
+  rows: new Set(),
+  ids: new Map(),
+  digest: new Uint8Array(),
+  orphans: new Map(),
+};
 
+/**
+ * A graph can be dropped during a pause, because others take its place or too much was written. A call that lost each graph
+ * would never end, so after this many it finishes without pausing.
+ */
+const PAUSED_GRAPH_COUNT_MAX = 2;
+
+/** The graphs by the JSON of their relations. The one that was used last comes last. */
 const graphs: Cache<RowsOp, Map<string, RowGraph>> = {
   build: () => new Map(),
   update(all, { payload }) {
@@ -25,6 +41,7 @@ const graphs: Cache<RowsOp, Map<string, RowGraph>> = {
   weightOf,
 };
 
+/** Returns a query that leaves the hidden rows out. */
 export function withoutHidden(
   context: Context,
   selection: Selection,
@@ -33,42 +50,50 @@ export function withoutHidden(
   return withHidden(context, relations, ({ ids }) => ({ ...selection, hidden: ids.get(selection.table) }));
 }
 
-/** No write comes between the result and the call of `use`. */
+/**
+ * Finds the hidden rows, with pauses, and passes them to `use`. It takes a callback so that no `await`, and so no write, comes
+ * between the result and its use.
+ */
 export async function withHidden<Result>(
   context: Context,
   relations: readonly Relation[],
   use: (hidden: Hidden) => Result | Promise<Result>,
 ): Promise<Result> {
-  if (relations.length === 0) return await use(NONE);
-  const met = new Set<RowGraph>();
+  if (relations.length === 0) return await use(NOTHING_HIDDEN);
+  const startedGraphs = new Set<RowGraph>();
   for (;;) {
     const graph = graphOf(context, relations);
     const hidden = graph.hidden();
     if (hidden !== undefined) return await use(hidden);
-    // A graph that keeps getting lost during the pauses would never be complete.
-    if (met.add(graph).size <= 2) await context.pause?.();
+
+    startedGraphs.add(graph);
+    if (startedGraphs.size <= PAUSED_GRAPH_COUNT_MAX) await context.pause?.();
   }
 }
 
-/** For a copy, which has the relations as JSON. It does not pause. */
-export function hiddenIn(read: StateReader, json: string): Hidden {
-  const relations = parseJson(json, "the relations");
+/** Finds the hidden rows for a copy of the store, which has the relations as JSON. It neither pauses nor keeps the graph. */
+export function hiddenIn(read: StateReader, relationsJson: string): Hidden {
+  const relations = parseJson(relationsJson, "the relations");
   if (!Array.isArray(relations) || !relations.every(isObject))
     throw new LatticeError("invalid-argument", "the relations must be an array of objects");
   const graph = new RowGraph(read, checked(relations as unknown as Relation[]));
+  // Each call does a part of the work, and returns undefined until all is done.
   for (;;) {
     const hidden = graph.hidden();
     if (hidden !== undefined) return hidden;
   }
 }
 
-/** Ask again after each pause, because only that tells the graph of new writes. */
+/** Call it again after each pause, because only this call tells the graph of new writes. */
 export function graphOf({ read, cached }: Context, relations: readonly Relation[]): RowGraph {
   const all = cached(graphs);
   const key = JSON.stringify(relations);
   const graph = all.get(key) ?? new RowGraph(read, checked(relations));
+
+  // A map keeps the order of insertion. So this moves the graph to the end, and drops the one that was used longest ago.
   all.delete(key);
-  if (all.set(key, graph).size > GRAPH_COUNT_MAX) all.delete(all.keys().next().value!);
+  all.set(key, graph);
+  if (all.size > GRAPH_COUNT_MAX) all.delete(all.keys().next().value!);
   return graph;
 }
 
@@ -76,8 +101,8 @@ export function isHidden({ ids }: Hidden, { table, id }: RowName): boolean {
   return ids.get(table)?.has(id) === true;
 }
 
-/** The rows that only one of the two has. */
-export function differing(a: Hidden, b: Hidden): RowName[] {
+/** Returns the rows that are hidden in only one of two results. */
+export function hiddenInOnlyOne(a: Hidden, b: Hidden): RowName[] {
   return a === b ? [] : [...a.rows, ...b.rows].filter((row) => isHidden(a, row) !== isHidden(b, row));
 }
 
@@ -85,7 +110,8 @@ function checked(relations: readonly Relation[]): readonly Relation[] {
   if (relations.length > RELATION_COUNT_MAX)
     throw new LatticeError("too-large", `at most ${RELATION_COUNT_MAX} refs may cascade`);
   for (const { table, field, parent } of relations) {
-    [table, parent].forEach(checkStoredName);
+    checkStoredName(table);
+    checkStoredName(parent);
     checkFieldName(field);
   }
   return relations;

@@ -1,4 +1,11 @@
-/** The stream `FollowOrphans`. */
+/**
+ * The stream `FollowOrphans`, with which an app shows the rows that have lost their parent.
+ *
+ * A deleted parent hides the child rows that its delete has seen. An *orphan* is one that stays visible, such as a card that
+ * somebody added offline to a column that was deleted meanwhile. A row whose parent was never written is an orphan too.
+ *
+ * The stream sends the whole list at the start, and again whenever it may have changed.
+ */
 import type { StateReader } from "@lattice/store";
 import type { Context } from "../follow/change-tracker.ts";
 import type { FollowOrphansRequest, Orphan, OrphanList } from "../gen/lattice/rows/v1/rows.ts";
@@ -14,33 +21,44 @@ export async function* followOrphans(
   { relations }: FollowOrphansRequest,
   signal: AbortSignal,
 ): AsyncIterable<OrphanList> {
-  let last: Hidden | undefined;
-  const news = (hidden: Hidden): OrphanList[] =>
-    hidden === last ? [] : [listOf(context.read, (last = hidden))];
-  const left = new AbortController();
+  // `Hidden` also has the orphans. It stays the same object until a write concerns it, so `===` shows that nothing has changed.
+  let lastSent: Hidden | undefined;
+  const listIfChanged = (hidden: Hidden): OrphanList[] => {
+    if (hidden === lastSent) return [];
+    lastSent = hidden;
+    return [listOf(context.read, hidden)];
+  };
+
+  const subscription = new AbortController();
   try {
-    const changes = context.changes(AbortSignal.any([signal, left.signal]));
-    yield* await withHidden(context, relations, news);
-    for await (const _ of changes) yield* await withHidden(context, relations, news);
+    // Subscribing comes before the first list, so that no write is missed.
+    const changes = context.changes(AbortSignal.any([signal, subscription.signal]));
+    yield* await withHidden(context, relations, listIfChanged);
+    for await (const _change of changes) yield* await withHidden(context, relations, listIfChanged);
   } finally {
-    left.abort();
+    subscription.abort();
   }
 }
 
+/** Lists the first orphans that fit into an event, and at least one. `count` is that of all. */
 function listOf(read: StateReader, hidden: Hidden): OrphanList {
   const orphans: Orphan[] = [];
   let bytes = 0;
-  for (const [name, above] of hidden.orphans) {
+  for (const [name, parentName] of hidden.orphans) {
     const row = rowMessage(read, new StoredRow(read, name));
-    const stored = new StoredRow(read, above);
-    const parent = hasValues(stored) ? rowMessage(read, stored) : undefined;
+    // A deleted parent keeps its values until an erasure, so an app can say which one the row has lost.
+    const storedParent = new StoredRow(read, parentName);
+    const parent = hasValues(storedParent) ? rowMessage(read, storedParent) : undefined;
+
     bytes += row.bytes + (parent?.bytes ?? 0);
-    if (orphans.length === EVENT_ROW_COUNT_MAX || (orphans.length > 0 && bytes > REPLY_BYTES_MAX)) break;
+    const isTooLarge = orphans.length > 0 && bytes > REPLY_BYTES_MAX;
+    if (orphans.length === EVENT_ROW_COUNT_MAX || isTooLarge) break;
+
     orphans.push({
       table: name.table,
       row: row.message,
-      parentTable: above.table,
-      parentId: above.id,
+      parentTable: parentName.table,
+      parentId: parentName.id,
       ...(parent && { parent: parent.message }),
     });
   }

@@ -1,8 +1,15 @@
 /**
- * The rows of related tables, each linked to its parents. It is kept in memory, like a table's index. Core; no I/O.
+ * Decides which rows deleted parents hide. It keeps the rows of all related tables in memory, each linked to its parents. A
+ * *relation* says that a field of one table holds the id of a parent in another. Core; no I/O.
  *
- * A deleted row hides each child that it has seen, and so on below each row that it hides. A row that is not hidden is an
- * *orphan* if a parent is hidden or does not exist. The rows below an orphan stay with it.
+ * A deleted row hides each child whose latest writes the delete has seen, and so on below each row that it hides. A row that is
+ * not hidden is an *orphan* if a parent is hidden or does not exist. The rows below an orphan stay visible with it.
+ *
+ * The work is lazy, and is done in parts so that the caller can pause:
+ *
+ *   1. Scan the tables once, and link their rows.
+ *   2. Read again the rows that writes have touched since.
+ *   3. Walk down from the missing parents. The result is kept until step 2 finds a change that concerns it.
  */
 import { sha256, utf8 } from "@lattice/model";
 import type { StateRange, StateReader } from "@lattice/store";
@@ -15,145 +22,198 @@ import { scanBatch } from "../state/scan.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { hasSeen, writesOf, type Mark, type Writes } from "./seen.ts";
 
-/** It stays the same object until a write touches a row in it, or adds one. */
+/** A result. It stays the same object until a write touches one of its rows or their missing parents, or adds such a row. */
 export interface Hidden {
-  /** Each comes after the row through which it is hidden. */
+  /** The hidden rows. Each comes after the row through which it is hidden. */
   readonly rows: ReadonlySet<RowName>;
-  /** The same rows, by table. */
+  /** The ids of the same rows, by table. */
   readonly ids: ReadonlyMap<string, ReadonlySet<string>>;
+  /** A hash of their names. A stream puts it into its positions, to recognize this result when its caller resumes. */
   readonly digest: Uint8Array;
-  /** Each with the row above it that does not exist. */
+  /** The orphans by table and id, each with the row above it that does not exist. */
   readonly orphans: ReadonlyMap<RowName, RowName>;
+}
+
+/** One of the latest writes to a row. */
+export interface RowTip extends Mark {
+  readonly row: RowName;
 }
 
 interface Vertex extends RowName {
   exists: boolean;
+  /** Empty if the row does not exist. */
   parents: Vertex[];
-  /** Only rows that exist. */
+  /** The rows that exist and name this one as a parent. Most rows have none, so the set is created on demand. */
   children: Set<Vertex> | undefined;
-  /** Read when they are first needed. */
+  /** Its latest writes, and what its delete has seen. They are read when they are first needed. */
   writes: Writes | undefined;
 }
 
 const RECENT_COUNT_MAX = 4;
+/** Scanning and linking a batch of rows counts as this many times the work of the scan alone. */
+const LINK_COST_FACTOR = 2;
 
 export class RowGraph {
   readonly #read: StateReader;
   readonly #relations: readonly Relation[];
-  /** By table and id. */
+  /** By table and id. It has exactly the tables that the relations name. */
   readonly #vertices = new Map<string, Map<string, Vertex>>();
-  /** The rows that have children, but do not exist. */
-  readonly #roots = new Set<Vertex>();
+  /** The rows that have children, but are deleted or were never written. */
+  readonly #missingParents = new Set<Vertex>();
+  /** The keys that step 1 has yet to scan. */
+  readonly #unscanned: StateRange[];
+  /** The rows that step 2 has yet to read. */
   readonly #touched = new Set<Vertex>();
-  readonly #unread: StateRange[];
+  /** The result of step 3, while it is valid. */
   #hidden: Hidden | undefined;
+  /** The work of the present call. At `TURN_COST_MAX`, it is time for a pause. */
   #cost = 0;
-  /** The last results, from which a stream can continue. */
+  /** The last results, oldest first. A stream that resumes looks here for the one that its caller has. */
   readonly recent: Hidden[] = [];
 
   constructor(read: StateReader, relations: readonly Relation[]) {
     this.#read = read;
     this.#relations = relations;
-    for (const { table, parent } of relations) this.#vertices.set(parent, new Map()).set(table, new Map());
-    this.#unread = Array.from(this.#vertices.keys(), rangeUnder);
+    for (const { table, parent } of relations) {
+      this.#vertices.set(parent, new Map());
+      this.#vertices.set(table, new Map());
+    }
+    this.#unscanned = Array.from(this.#vertices.keys(), rangeUnder);
   }
 
+  /** Notes that a write has changed a row. */
   touch(name: RowName): void {
     if (this.#vertices.has(name.table)) this.#touched.add(this.#vertex(name));
   }
 
   /** Returns undefined when it is time for a pause. The next call goes on. */
   hidden(): Hidden | undefined {
-    return this.#readSome() ? (this.#hidden ??= this.#judge()) : undefined;
+    const isLinked = this.#linkSome();
+    if (!isLinked) return undefined;
+    this.#hidden ??= this.#findHidden();
+    return this.#hidden;
   }
 
-  /** Of all rows below this one. It does not pause. */
-  tipsBelow(name: RowName): (Mark & { readonly row: RowName })[] {
-    while (this.#unread.length + this.#touched.size > 0) this.#readSome();
-    const found = new Set(this.#vertices.get(name.table)?.get(name.id)?.children);
-    for (const { children = [] } of found) for (const child of children) found.add(child);
-    return [...found].flatMap((row) => this.#writesOf(row).tips.map((tip) => ({ ...tip, row })));
+  /** Returns the latest writes of all rows below this one, for a delete. It does not pause, because others could write then. */
+  tipsBelow(name: RowName): RowTip[] {
+    while (this.#unscanned.length > 0 || this.#touched.size > 0) this.#linkSome();
+
+    // The loop also visits what it adds to the set, so it finds each descendant once, even in a cycle.
+    const descendants = new Set(this.#vertices.get(name.table)?.get(name.id)?.children);
+    for (const { children = [] } of descendants) for (const child of children) descendants.add(child);
+    return [...descendants].flatMap((row) => this.#writesOf(row).tips.map((tip) => ({ ...tip, row })));
   }
 
-  /** Returns whether all rows are linked. */
-  #readSome(): boolean {
-    for (this.#cost = 0; this.#unread.length > 0;) {
-      const batch = scanBatch(this.#read, this.#unread.pop()!);
+  /** Steps 1 and 2. Returns false if it has stopped for a pause. */
+  #linkSome(): boolean {
+    this.#cost = 0;
+    while (this.#unscanned.length > 0) {
+      const batch = scanBatch(this.#read, this.#unscanned.pop()!);
       for (const row of batch.rows) if (row.exists) this.#link(this.#vertex(row), row);
-      if (batch.rest !== undefined) this.#unread.push(batch.rest);
-      if ((this.#cost += 2 * batch.cost) > TURN_COST_MAX) return false;
+      if (batch.rest !== undefined) this.#unscanned.push(batch.rest);
+      this.#cost += LINK_COST_FACTOR * batch.cost;
+      if (this.#cost > TURN_COST_MAX) return false;
     }
     for (const vertex of this.#touched) {
-      this.#link(vertex, this.#stored(vertex));
+      this.#link(vertex, this.#readRow(vertex));
       this.#touched.delete(vertex);
       if (this.#cost > TURN_COST_MAX) return false;
     }
     return true;
   }
 
+  /** Brings a vertex up to date with its row. That ends the result if the vertex concerns it, either before or after. */
   #link(vertex: Vertex, row: Pick<StoredRow, "exists" | "value">): void {
-    if (this.#matters(vertex)) this.#hidden = undefined;
-    const former = vertex.parents;
+    if (this.#concernsResult(vertex)) this.#hidden = undefined;
+
+    const formerParents = vertex.parents;
     vertex.exists = row.exists;
     vertex.writes = undefined;
     vertex.parents = this.#relations.flatMap(({ table, field, parent }) => {
       const id = vertex.exists && table === vertex.table ? row.value(field) : undefined;
+      // The field can have any value. Only a valid id names a parent.
       return typeof id === "string" && idProblem(id) === undefined ? this.#vertex({ table: parent, id }) : [];
     });
-    for (const parent of former) parent.children!.delete(vertex);
-    for (const parent of vertex.parents) (parent.children ??= new Set()).add(vertex);
-    for (const each of [vertex, ...former, ...vertex.parents])
-      this.#roots[!each.exists && each.children?.size ? "add" : "delete"](each);
-    if (this.#matters(vertex)) this.#hidden = undefined;
+
+    for (const parent of formerParents) parent.children!.delete(vertex);
+    for (const parent of vertex.parents) {
+      parent.children ??= new Set();
+      parent.children.add(vertex);
+    }
+    for (const each of [vertex, ...formerParents, ...vertex.parents]) {
+      if (!each.exists && each.children?.size) this.#missingParents.add(each);
+      else this.#missingParents.delete(each);
+    }
+
+    if (this.#concernsResult(vertex)) this.#hidden = undefined;
   }
 
-  #matters(vertex: Vertex): boolean {
-    const rows = this.#hidden?.rows;
-    return (
-      rows !== undefined &&
-      (this.#roots.has(vertex) || vertex.parents.some((each) => !each.exists || rows.has(each)))
-    );
+  /** Whether step 3 visits a vertex: it is a missing parent, or it has a parent that is missing or hidden. */
+  #concernsResult(vertex: Vertex): boolean {
+    if (this.#hidden === undefined) return false;
+    const { rows } = this.#hidden;
+    return this.#missingParents.has(vertex) || vertex.parents.some((each) => !each.exists || rows.has(each));
   }
 
-  #judge(): Hidden | undefined {
+  /**
+   * Step 3. Returns undefined when it is time for a pause. The next call starts again, but gets further, because only reading
+   * counts as work, and the vertices keep what was read.
+   */
+  #findHidden(): Hidden | undefined {
     const rows = new Set<Vertex>();
-    const unseen = new Map<Vertex, Vertex>();
-    for (const root of [...this.#roots].sort(compareNames)) {
-      const reached = new Set(root.children);
+    const missingParentByUnseenRow = new Map<Vertex, Vertex>();
+    // An orphan can be below several missing parents. Sorting makes every node report the same one.
+    for (const missing of [...this.#missingParents].sort(compareNames)) {
+      // The loop also visits what it adds to the set.
+      const reached = new Set(missing.children);
       for (const vertex of reached) {
-        if (hasSeen(this.#writesOf(root), this.#writesOf(vertex))) {
+        if (hasSeen(this.#writesOf(missing), this.#writesOf(vertex))) {
           rows.add(vertex);
           for (const child of vertex.children ?? []) reached.add(child);
-        } else unseen.set(vertex, root);
+        } else missingParentByUnseenRow.set(vertex, missing);
         if (this.#cost > TURN_COST_MAX) return undefined;
       }
     }
-    const ids = new Map<string, Set<string>>();
-    for (const { table, id } of rows) ids.set(table, (ids.get(table) ?? new Set<string>()).add(id));
-    const orphans = new Map(
-      [...unseen].filter(([row]) => !rows.has(row)).sort(([a], [b]) => compareNames(a, b)),
-    );
-    const hidden = { rows, ids, orphans, digest: sha256(utf8(Array.from(rows, rowKey).sort().join("\0"))) };
-    if (this.recent.push(hidden) > RECENT_COUNT_MAX) this.recent.shift();
+
+    const hidden = resultOf(rows, missingParentByUnseenRow);
+    this.recent.push(hidden);
+    if (this.recent.length > RECENT_COUNT_MAX) this.recent.shift();
     return hidden;
   }
 
   #writesOf(vertex: Vertex): Writes {
-    return (vertex.writes ??= writesOf(this.#read, this.#stored(vertex)));
+    vertex.writes ??= writesOf(this.#read, this.#readRow(vertex));
+    return vertex.writes;
   }
 
-  #stored(name: RowName): StoredRow {
+  #readRow(name: RowName): StoredRow {
     const row = new StoredRow(this.#read, name);
     this.#cost += row.cost;
     return row;
   }
 
+  /** A new vertex does not exist until its row is linked. So a parent that was never written has one too. */
   #vertex({ table, id }: RowName): Vertex {
     const byId = this.#vertices.get(table)!;
     if (!byId.has(id))
       byId.set(id, { table, id, exists: false, parents: [], children: undefined, writes: undefined });
     return byId.get(id)!;
   }
+}
+
+function resultOf(rows: ReadonlySet<Vertex>, missingParentByUnseenRow: ReadonlyMap<Vertex, Vertex>): Hidden {
+  const ids = new Map<string, Set<string>>();
+  for (const { table, id } of rows) {
+    if (!ids.has(table)) ids.set(table, new Set());
+    ids.get(table)!.add(id);
+  }
+
+  // A row that one delete has not seen may still be hidden by another. It is then not an orphan.
+  const unseenAndVisible = [...missingParentByUnseenRow].filter(([row]) => !rows.has(row));
+  const orphans = new Map(unseenAndVisible.sort(([a], [b]) => compareNames(a, b)));
+
+  const digest = sha256(utf8(Array.from(rows, rowKey).sort().join("\0")));
+  return { rows, ids, orphans, digest };
 }
 
 function compareNames(a: RowName, b: RowName): number {

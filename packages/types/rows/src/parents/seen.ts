@@ -1,9 +1,14 @@
 /**
- * What a delete has seen of the rows below it. Core; no I/O.
+ * Records what a delete has seen of the rows below the deleted one. It hides only those, so that work which arrives later does
+ * not vanish unnoticed. Core; no I/O.
  *
- * The deleted row keeps a set of *marks*, each with a device, a sequence number and a time. A mark covers that device's writes
- * up to both. The number alone would also cover the new writes of a device that was restored from a backup. The time alone
- * would cover those that follow a correction of its clock.
+ * The deleted row keeps *marks* in its set `SEEN_FIELD`, one for each device that has last written a row below it. Each is an
+ * element in the form of a JSON text, which is a released format:
+ *
+ *   "DEVICE SEQ TIME"   the device's key in hex, a sequence number, and a time in milliseconds
+ *
+ * A mark covers that device's writes up to both numbers. The sequence number alone would also cover the new writes of a device
+ * that was restored from a backup. The time alone would cover those that follow a correction of its clock.
  */
 import { bytesKey, toHex } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
@@ -12,21 +17,25 @@ import { SEEN_FIELD } from "../state/keys.ts";
 import { existenceHeads } from "../state/row-message.ts";
 import { timeOf, type StoredRow } from "../state/stored-row.ts";
 
+/** A point in the writes of one device. It also describes the single write at that point. */
 export interface Mark {
-  /** In hex. */
+  /** The device's key, in hex. */
   readonly device: string;
   readonly seq: number;
   readonly timeMs: number;
 }
 
+/** What `hasSeen` needs of a row, as a child or as a deleted parent. The ids of writes are in the form of `bytesKey`. */
 export interface Writes {
-  /** The writes to the row that no other write to it has seen. */
+  /** The writes to the row that no other write to it has seen, except deletions. */
   readonly tips: readonly (Mark & { readonly id: string })[];
+  /** The deletions that no other write to the row has seen. */
   readonly deleteIds: readonly string[];
   readonly marks: readonly Mark[];
 }
 
 export function writesOf(read: StateReader, row: StoredRow): Writes {
+  // Each write sets the row's existence to its own sequence number, or to no value if it deletes the row.
   const heads = row.existence === undefined ? [] : existenceHeads(read, row);
   return {
     tips: heads
@@ -42,26 +51,28 @@ export function writesOf(read: StateReader, row: StoredRow): Writes {
   };
 }
 
-/** A delete has also seen the other changes of its own transaction, whose number it could not know. */
-export function hasSeen({ marks, deleteIds }: Writes, { tips }: Writes): boolean {
-  return tips.every((tip) => covers(marks, tip) || deleteIds.includes(tip.id));
+/**
+ * Whether the delete of a parent has seen all latest writes of a row below it. It has also seen the changes in its own write. No
+ * mark covers those, because that write had no sequence number yet when the marks were made.
+ */
+export function hasSeen(parent: Writes, child: Writes): boolean {
+  return child.tips.every((tip) => covers(parent.marks, tip) || parent.deleteIds.includes(tip.id));
 }
 
-export function uncovered<Tip extends Mark>(elements: Iterable<string>, tips: readonly Tip[]): Tip[] {
-  const marks = Array.from(elements, decodeMark);
+/** Returns the tips that none of the encoded marks covers. */
+export function uncovered<Tip extends Mark>(encodedMarks: Iterable<string>, tips: readonly Tip[]): Tip[] {
+  const marks = Array.from(encodedMarks, decodeMark);
   return tips.filter((tip) => !covers(marks, tip));
 }
 
-/** Returns the elements that cover these tips. */
+/** Returns the encoded marks that cover these tips, one for each device. */
 export function marksFor(tips: readonly Mark[]): string[] {
-  return Array.from(
-    Map.groupBy(tips, ({ device }) => device),
-    ([device, own]) => {
-      const highest = (name: "seq" | "timeMs"): number =>
-        own.reduce((max, tip) => Math.max(max, tip[name]), 0);
-      return `"${device} ${highest("seq")} ${highest("timeMs")}"`;
-    },
-  );
+  const tipsByDevice = Map.groupBy(tips, ({ device }) => device);
+  return Array.from(tipsByDevice, ([device, ofDevice]) => {
+    const seq = ofDevice.reduce((max, tip) => Math.max(max, tip.seq), 0);
+    const timeMs = ofDevice.reduce((max, tip) => Math.max(max, tip.timeMs), 0);
+    return `"${device} ${seq} ${timeMs}"`;
+  });
 }
 
 function covers(marks: readonly Mark[], tip: Mark): boolean {
@@ -70,8 +81,9 @@ function covers(marks: readonly Mark[], tip: Mark): boolean {
   );
 }
 
-/** An invalid element covers nothing. */
+/** Any writer can put anything into the set. An invalid element gives no device or NaN, and so covers nothing. */
 function decodeMark(element: string): Mark {
-  const [device = "", seq, timeMs] = element.slice(1, -1).split(" ");
+  const withoutQuotes = element.slice(1, -1);
+  const [device = "", seq, timeMs] = withoutQuotes.split(" ");
   return { device, seq: Number(seq), timeMs: Number(timeMs) };
 }

@@ -1,7 +1,12 @@
-/** The methods for deleted rows, and for the rows that they hide. */
+/**
+ * The methods behind an app's trash. A deleted row keeps its values until an erasure, so it can be listed and restored.
+ *
+ * `Trash` lists the deleted rows of a table. `DeleteHidden` runs when the app empties the trash: deleting a parent only hides the
+ * rows below it, and an erasure would keep those unless they are really deleted first.
+ */
 import type { Head } from "@lattice/kvstore/internal";
 import { bytesKey, compareBytes } from "@lattice/model";
-import type { QueryContext, StateRange } from "@lattice/store";
+import type { QueryContext, StateRange, StateReader } from "@lattice/store";
 import type * as v1 from "../gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, PAGE_COUNT_DEFAULT, REPLY_BYTES_MAX } from "../limits.ts";
 import { checkStoredName } from "../names.ts";
@@ -16,6 +21,17 @@ import { submitDrafts, type Context } from "../write/submit.ts";
 import { withHidden } from "./hidden.ts";
 import type { Hidden } from "./row-graph.ts";
 
+const TRASH_BYTES_MAX = 3 * REPLY_BYTES_MAX;
+
+interface Deleted {
+  readonly id: string;
+  readonly timeMs: number;
+}
+
+/**
+ * Scans the whole table, because no index has the deleted rows. The reply also names each device's latest deletion, so that the
+ * app can wait until all writers have those before it erases.
+ */
 export async function trash(
   context: QueryContext<v1.RowsOp>,
   { table, limit }: v1.TrashRequest,
@@ -23,52 +39,71 @@ export async function trash(
   checkStoredName(table);
   const { read } = context;
   const turn = new Turn();
-  const found: { id: string; timeMs: number }[] = [];
-  const deletions = new Map<string, Head>();
-  for (let range: StateRange | undefined = rangeUnder(table); range !== undefined;) {
+  const restorable: Deleted[] = [];
+  const latestDeletionByDevice = new Map<string, Head>();
+
+  let range: StateRange | undefined = rangeUnder(table);
+  while (range !== undefined) {
     const batch: Batch = scanBatch(read, range);
     for (const row of batch.rows) {
-      if (row.exists || row.whole.existence === undefined) continue;
-      if (hasValues(row.whole)) found.push({ id: row.id, timeMs: row.whole.updatedMs });
-      for (const head of existenceHeads(read, row.whole)) {
-        const latest = deletions.get(bytesKey(head.author));
-        if (!latest || compareBytes(head.id, latest.id) > 0) deletions.set(bytesKey(head.author), head);
-      }
+      const isDeleted = !row.exists && row.whole.existence !== undefined;
+      if (!isDeleted) continue;
+      // The last write to a deleted row is its deletion.
+      if (hasValues(row.whole)) restorable.push({ id: row.id, timeMs: row.whole.updatedMs });
+      for (const deletion of existenceHeads(read, row.whole)) keepLatest(latestDeletionByDevice, deletion);
     }
     range = batch.rest;
     if (turn.isOverAfter(batch.cost)) await context.pause?.();
   }
-  const rows: v1.DeletedRow[] = [];
-  let bytes = 0;
-  for (const { id } of found.sort((a, b) => b.timeMs - a.timeMs).slice(0, limit || PAGE_COUNT_DEFAULT)) {
-    const stored = new StoredRow(read, { table, id });
-    if (stored.exists || !hasValues(stored)) continue;
-    const row = rowMessage(read, stored);
-    if ((bytes += row.bytes) > 3 * REPLY_BYTES_MAX) break;
-    rows.push({ row: row.message, author: stored.existence!.shown.author });
-  }
-  const ops = [...deletions.values()].flatMap(({ id }) => context.op(id) ?? []);
+
+  const latestFirst = restorable.sort((a, b) => b.timeMs - a.timeMs);
+  const rows = deletedRows(read, table, latestFirst.slice(0, limit || PAGE_COUNT_DEFAULT));
+  // Only the log has the sequence number of a deletion. So one that a checkpoint covers is left out.
+  const ops = [...latestDeletionByDevice.values()].flatMap(({ id }) => context.op(id) ?? []);
   return { rows, deletions: ops.map(({ author, seq }) => ({ author, seq })) };
 }
 
-/** An erasure leaves none in a deleted row. */
-export function hasValues({ fields, sets }: StoredRow): boolean {
-  return (
-    fields.values().some(({ content }) => content !== REMOVED) || sets.size > Number(sets.has(SEEN_FIELD))
-  );
+/** The id of a write starts with its time, so the greater id is the later write. */
+function keepLatest(latestByDevice: Map<string, Head>, write: Head): void {
+  const device = bytesKey(write.author);
+  const latest = latestByDevice.get(device);
+  if (latest === undefined || compareBytes(write.id, latest.id) > 0) latestByDevice.set(device, write);
 }
 
-/** The lowest rows go first, so no hidden row becomes an orphan in between. */
+function deletedRows(read: StateReader, table: string, found: readonly Deleted[]): v1.DeletedRow[] {
+  const rows: v1.DeletedRow[] = [];
+  let bytes = 0;
+  for (const { id } of found) {
+    const stored = new StoredRow(read, { table, id });
+    // The row may have been restored or erased during a pause of the scan.
+    if (stored.exists || !hasValues(stored)) continue;
+    const row = rowMessage(read, stored);
+    bytes += row.bytes;
+    if (bytes > TRASH_BYTES_MAX) break;
+    rows.push({ row: row.message, author: stored.existence!.shown.author });
+  }
+  return rows;
+}
+
+/** Whether a row has any value, file or set. An erasure leaves a deleted row only the set that says which rows it hides. */
+export function hasValues({ fields, sets }: StoredRow): boolean {
+  const visibleSetCount = sets.size - (sets.has(SEEN_FIELD) ? 1 : 0);
+  return fields.values().some(({ content }) => content !== REMOVED) || visibleSetCount > 0;
+}
+
 export async function deleteHidden(
   context: Context,
   { relations }: v1.DeleteHiddenRequest,
 ): Promise<v1.DeleteHiddenReply> {
-  const deleteSome = ({ rows }: Hidden): Promise<readonly RowDraft[]> => {
+  // Children come after their parents in `rows`. So this takes the last, and no hidden row loses its parent in between.
+  const deleteBatch = ({ rows }: Hidden): Promise<readonly RowDraft[]> => {
     const drafts = [...rows].slice(-BATCH_ROW_COUNT_MAX).map((name) => new RowDraft(context.read, name));
     for (const draft of drafts) draft.delete();
     return submitDrafts(context, () => drafts);
   };
-  while ((await withHidden(context, relations, deleteSome)).length === BATCH_ROW_COUNT_MAX)
+  for (;;) {
+    const deleted = await withHidden(context, relations, deleteBatch);
+    if (deleted.length < BATCH_ROW_COUNT_MAX) return {};
     await context.pause?.();
-  return {};
+  }
 }

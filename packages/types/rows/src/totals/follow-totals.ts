@@ -4,7 +4,7 @@ import { ChangeTracker, type Context } from "../follow/change-tracker.ts";
 import type { TotalsEvent, TotalsRequest } from "../gen/lattice/rows/v1/rows.ts";
 import { ENTRY_WEIGHT, REPLY_BYTES_MAX, STEP_ROW_COUNT_MAX } from "../limits.ts";
 import { checkFieldName } from "../names.ts";
-import { differing, isHidden, withHidden } from "../parents/hidden.ts";
+import { hiddenInOnlyOne, isHidden, withHidden } from "../parents/hidden.ts";
 import { matches } from "../query.ts";
 import { selectRows } from "../select/select.ts";
 import { BUILT_IN_FIELDS, readerOf, selectionOf } from "../select/selection.ts";
@@ -30,7 +30,7 @@ export async function* followTotals(
     const recount = (change?: Change<string>): Promise<boolean> =>
       withHidden(context, request.relations, (hidden) => {
         const written = tracker.advance(tables, change);
-        const others = differing(known, hidden).filter(({ table }) => tables.has(table));
+        const others = hiddenInOnlyOne(known, hidden).filter(({ table }) => tables.has(table));
         if (written === undefined || others.length > STEP_ROW_COUNT_MAX) return false;
         known = hidden;
         for (const name of [...written, ...others]) {

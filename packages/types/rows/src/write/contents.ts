@@ -1,4 +1,9 @@
-/** Checks what a request gives to fields, and turns it into their contents. Core; no I/O. */
+/**
+ * Checks the values and files that a request gives to fields, and converts them to what the state stores. Core; no I/O.
+ *
+ * The *content* of a field is one text: the JSON of a value, an encoded file, or `REMOVED`. `apply` enforces the same limits on
+ * every node. Checking them here gives the caller an error that names the field, before anything is written.
+ */
 import { LatticeError, sizeText } from "@lattice/model";
 import type { FileField } from "../gen/lattice/rows/v1/rows.ts";
 import type { JsonObject } from "../json.ts";
@@ -8,28 +13,36 @@ import type { Json } from "../query.ts";
 import { fileContent, fileProblem, REMOVED } from "../state/content.ts";
 import { byteCount, fitsInBytes } from "../utf8.ts";
 
-export interface Given {
+/** What a request gives to the fields of one row. Each field may be in only one of the three. */
+export interface GivenFields {
   readonly values: JsonObject;
   readonly files?: readonly FileField[];
+  /** The fields to remove. */
   readonly unset?: readonly string[];
 }
 
 /** Returns the content of each field. */
-export function contentsOf({ values, files = [], unset = [] }: Given): Map<string, string> {
+export function contentsOf({ values, files = [], unset = [] }: GivenFields): Map<string, string> {
   const contents = new Map<string, string>();
-  const add = (field: string, contentOf: () => string): void => {
-    checkFieldName(field);
-    if (contents.has(field))
-      throw new LatticeError("invalid-argument", `the field "${field}" is given twice: give it once`);
-    contents.set(field, contentOf());
-  };
-  for (const field of new Set(unset)) add(field, () => REMOVED);
-  for (const field of Object.keys(values)) add(field, () => valueContent(field, values[field]!));
-  for (const file of files) add(file.field, () => checkedFile(file));
+  // Naming a field twice in `unset` contradicts nothing, so that is allowed.
+  for (const field of new Set(unset)) {
+    checkNewField(contents, field);
+    contents.set(field, REMOVED);
+  }
+  for (const field of Object.keys(values)) {
+    checkNewField(contents, field);
+    contents.set(field, checkedValueContent(field, values[field]!));
+  }
+  for (const file of files) {
+    checkNewField(contents, file.field);
+    contents.set(file.field, checkedFileContent(file));
+  }
   return contents;
 }
 
+/** Checks a value for the set `field`, and returns it as JSON. */
 export function elementOf(field: string, value: Json): string {
+  // This also refuses null and arrays.
   if (typeof value === "object")
     throw new LatticeError("invalid-argument", `the set "${field}" takes only texts, numbers and booleans`);
   const element = JSON.stringify(value);
@@ -41,7 +54,13 @@ export function elementOf(field: string, value: Json): string {
   );
 }
 
-function valueContent(field: string, value: Json): string {
+function checkNewField(contents: ReadonlyMap<string, string>, field: string): void {
+  checkFieldName(field);
+  if (contents.has(field))
+    throw new LatticeError("invalid-argument", `the field "${field}" is given twice: give it once`);
+}
+
+function checkedValueContent(field: string, value: Json): string {
   const content = JSON.stringify(value);
   if (fitsInBytes(content, VALUE_BYTES_MAX)) return content;
   throw new LatticeError(
@@ -50,7 +69,7 @@ function valueContent(field: string, value: Json): string {
   );
 }
 
-function checkedFile(file: FileField): string {
+function checkedFileContent(file: FileField): string {
   const problem = fileProblem(file);
   if (problem !== undefined)
     throw new LatticeError("invalid-argument", `the file of "${file.field}" is invalid: ${problem}`);

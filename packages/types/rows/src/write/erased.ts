@@ -1,21 +1,37 @@
-/** Recognizes a row that an erasure has emptied. Core; no I/O. */
-import { LatticeError } from "@lattice/model";
+/**
+ * Recognizes a deleted row that an erasure has emptied, so that a restore does not bring it back without values. Core; no I/O.
+ *
+ * No flag marks such a row. But an erasure removes the values with a further deletion that replaces no earlier write, and so
+ * stays concurrent with the real one. A row therefore counts as erased if all of this holds:
+ *
+ *   1. It has no values. That alone is not enough, because a row with only a rich text never had any.
+ *   2. It has several concurrent deletions.
+ *   3. One of them replaces no write, or is gone from the log because a checkpoint covers it.
+ *
+ * This is a heuristic. docs/internals/rows.md describes the two cases in which it errs.
+ */
+import { LatticeError, type IntentionId } from "@lattice/model";
 import { hasValues } from "../parents/trash.ts";
-import { rowKey } from "../state/keys.ts";
+import { rowKey, type RowName } from "../state/keys.ts";
 import { existenceHeads } from "../state/row-message.ts";
 import type { RowDraft } from "./row-draft.ts";
 import type { Context } from "./submit.ts";
 
-/**
- * A row may never have had values, such as one with only a rich text. So it also needs the trace of `prepareErasure`: a further deletion,
- * which replaces no write or is covered by a checkpoint.
- */
-export function isErased({ read, op }: Context, { stored, exists }: RowDraft): boolean {
-  if (exists || stored.exists || !stored.existence?.loserCount || hasValues(stored)) return false;
-  return existenceHeads(read, stored).some(
-    ({ id }) =>
-      !op(id)?.payload.rows.some((row) => rowKey(row) === rowKey(stored) && row.supersedes.length > 0),
-  );
+export function isErased(context: Context, draft: RowDraft): boolean {
+  const { stored } = draft;
+  if (draft.exists || stored.exists) return false;
+
+  // All latest writes of a deleted row are deletions. One is the winner, and the others are losers.
+  const hasSeveralDeletions = (stored.existence?.loserCount ?? 0) > 0;
+  if (!hasSeveralDeletions || hasValues(stored)) return false;
+
+  return existenceHeads(context.read, stored).some(({ id }) => !isKnownRealDeletion(context, stored, id));
+}
+
+/** Whether the log still has the write, and that replaces an earlier write to the row. */
+function isKnownRealDeletion({ op }: Context, name: RowName, id: IntentionId): boolean {
+  const rows = op(id)?.payload.rows ?? [];
+  return rows.some((row) => rowKey(row) === rowKey(name) && row.supersedes.length > 0);
 }
 
 export function erasedError({ label }: RowDraft): LatticeError {

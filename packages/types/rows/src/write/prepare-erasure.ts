@@ -1,8 +1,16 @@
 /**
- * Before an erasure, empties the deleted rows, and drops what sets and rich texts keep of deleted data.
+ * Removes deleted data from the state, right before an admin's node erases a store's history. An erasure keeps the whole state,
+ * and that still has the values of deleted rows, removed elements of sets, and deleted words of rich texts.
  *
- * These writes are deletions of their rows that replace no write. So a row stays as it is, and an edit or a real deletion that
- * another member has made meanwhile still decides.
+ * The removals are ordinary writes, so they must not change whether a row exists. Each is a *neutral write*: a deletion of its
+ * row that replaces no earlier write. It loses against any concurrent write that keeps the row. So a row stays as it is, and an
+ * edit or a real deletion that another member has made meanwhile still decides.
+ *
+ * A row consists of *cells*, each a multi-value register. The keys that matter here are, with `0` for a zero byte:
+ *
+ *   table 0 id 0                      a record, which packs most cells of the row
+ *   table 0 id 0 "f" field            a field
+ *   table 0 id 0 "s" field 0 element  an element of a set
  */
 import {
   HEAD_COUNT_MAX,
@@ -17,6 +25,7 @@ import { namesFrom } from "@lattice/yjs/internal";
 import type { CellWrite, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { WRITE_BYTES_MAX } from "../limits.ts";
 import { cellsIn, readCells } from "../state/cells.ts";
+import { REMOVED } from "../state/content.ts";
 import {
   cellKey,
   CELLS,
@@ -24,6 +33,8 @@ import {
   EXISTENCE,
   FIELD,
   isRecordKey,
+  NO_BYTES,
+  NO_ELEMENT,
   rowKey,
   rowNameOf,
   SEEN_FIELD,
@@ -33,81 +44,101 @@ import { findCell, hasValueAt } from "../state/record.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { generationOf, hasTexts, textWriteOf } from "../text/document-name.ts";
 import { loadEditing } from "../text/load-editing.ts";
-import { opOf, rowBytes, type Context } from "./submit.ts";
 import { decodeUtf8 } from "../utf8.ts";
+import { opOf, rowBytes, type Context } from "./submit.ts";
 
-const STEP_ENTRY_COUNT = 1000;
+const ENTRIES_PER_STEP = 1000;
+/** A step ends once its write is larger than this, which leaves room for the last cell. */
+const STEP_WRITE_BYTES = WRITE_BYTES_MAX / 2;
 const EXISTENCE_NAME = utf8(EXISTENCE);
 
-export async function prepareErasure(context: Context): Promise<void> {
-  for (let after: Uint8Array | undefined = new Uint8Array(); after !== undefined; await context.pause?.()) {
-    const step = planStep(context.read, after);
-    if (step.rows.length > 0) await context.submit(opOf(step.rows));
-    after = step.last;
-  }
-  if (hasTexts(context.read)) await forgetTexts(context);
+interface Step {
+  readonly rows: RowWrite[];
+  /** The key after which the next step starts. Undefined if this one has found no more entries. */
+  readonly lastKey: Uint8Array | undefined;
 }
 
-/** `last` is undefined after the last step. */
-function planStep(read: StateReader, after: Uint8Array): { rows: RowWrite[]; last: Uint8Array | undefined } {
+export async function prepareErasure(context: Context): Promise<void> {
+  let after: Uint8Array | undefined = NO_BYTES;
+  while (after !== undefined) {
+    const step = planStep(context.read, after);
+    if (step.rows.length > 0) await context.submit(opOf(step.rows));
+    after = step.lastKey;
+    await context.pause?.();
+  }
+  if (hasTexts(context.read)) await compactTexts(context);
+}
+
+/** Plans the removals in the entries after a key. An empty key starts at the first entry. */
+function planStep(read: StateReader, after: Uint8Array): Step {
   const rows: RowWrite[] = [];
-  const range = { ...(after.length > 0 && { gt: after }), limit: STEP_ENTRY_COUNT };
-  let last: Uint8Array | undefined;
+  const range = { ...(after.length > 0 && { gt: after }), limit: ENTRIES_PER_STEP };
+  let lastKey: Uint8Array | undefined;
   let bytes = 0;
-  for (const [at, value] of read.table(CELLS).range(range)) {
-    // Most entries are records of rows that exist, which have nothing to forget.
-    if (isRecordKey(at) && showsExistence(value)) {
-      last = at.slice();
+  for (const [entryKey, value] of read.table(CELLS).range(range)) {
+    // For speed: most entries are records of rows that exist. A record has no elements, so those have nothing to remove.
+    if (isRecordKey(entryKey) && showsThatRowExists(value)) {
+      lastKey = entryKey.slice();
       continue;
     }
-    const row = rowNameOf(decodeUtf8(at));
-    const exists = readRegister(readCells(read), cellKey(row, EXISTENCE))?.shown.value !== undefined;
-    for (const [key, stored] of cellsIn(at, value)) {
-      // The next step finds the other cells of this record.
-      if (bytes > WRITE_BYTES_MAX / 2) return { rows, last: last ?? after };
-      const cell = removalOf(read, { exists, key, register: toRegister(readCells(read), key, stored) });
+
+    const row = rowNameOf(decodeUtf8(entryKey));
+    const rowExists = readRegister(readCells(read), cellKey(row, EXISTENCE))?.shown.value !== undefined;
+    for (const [key, stored] of cellsIn(entryKey, value)) {
+      // The next step reads this entry again, and finds the cells that are left.
+      if (bytes > STEP_WRITE_BYTES) return { rows, lastKey: lastKey ?? after };
+      const cell = removalOf(read, { rowExists, key, register: toRegister(readCells(read), key, stored) });
       if (cell === undefined) continue;
+
+      // An op may name each row only once. The cells of a row are neighbours, so only the last write can be of this row.
       if (rows.length === 0 || rowKey(rows.at(-1)!) !== rowKey(row)) rows.push(neutralWrite(row));
       rows.at(-1)!.cells.push(cell);
       bytes += rowBytes({ ...neutralWrite(row), cells: [cell] });
     }
-    last = at.slice();
+    lastKey = entryKey.slice();
   }
-  return { rows, last };
+  return { rows, lastKey };
 }
 
-function showsExistence(record: Uint8Array): boolean {
-  const place = findCell(record, EXISTENCE_NAME);
-  return place >= 0 && hasValueAt(record, place);
+/** Also false if the record alone does not show it, in which case `findCell` gives a negative number. */
+function showsThatRowExists(record: Uint8Array): boolean {
+  const offset = findCell(record, EXISTENCE_NAME);
+  return offset >= 0 && hasValueAt(record, offset);
 }
 
-/** The key of an element is its text, and a snapshot drops it only if a single removal is left. */
+/** Returns a removal that replaces all writes of a cell. Undefined if the cell keeps no deleted data. */
 function removalOf(
   read: StateReader,
-  { exists, key, register }: { exists: boolean; key: Uint8Array; register: Register },
+  { rowExists, key, register }: { rowExists: boolean; key: Uint8Array; register: Register },
 ): CellWrite | undefined {
-  const [, , cell = "", element = ""] = decodeUtf8(key).split("\0");
+  const [, , cell = "", element = NO_ELEMENT] = decodeUtf8(key).split("\0");
   if (!cell.startsWith(FIELD) && !cell.startsWith(ELEMENT)) return undefined;
-  // Without its marks, a deleted row would stop hiding the rows below it.
-  const isLeftOver =
-    register.shown.value === undefined
-      ? element !== "" && register.loserCount > 0
-      : !exists && cell !== ELEMENT + SEEN_FIELD;
-  if (!isLeftOver) return undefined;
+
+  const hasValue = register.shown.value !== undefined;
+  // A deleted row keeps the set `SEEN_FIELD`, because without that it would stop hiding its child rows.
+  const isValueOfDeletedRow = hasValue && !rowExists && cell !== ELEMENT + SEEN_FIELD;
+  // The key of a removed element still has its text. A snapshot drops that key only if a single removal is left.
+  const isElementRemovedTwice = !hasValue && element !== NO_ELEMENT && register.loserCount > 0;
+  if (!isValueOfDeletedRow && !isElementRemovedTwice) return undefined;
+
   const supersedes = readHeads(readCells(read), key, HEAD_COUNT_MAX).map(({ id }) => id);
-  return { field: cell.slice(1), element, value: "", supersedes };
+  return { field: cell.slice(1), element, value: REMOVED, supersedes };
 }
 
-async function forgetTexts(context: Context): Promise<void> {
+/** Replaces each rich text by a snapshot without its deleted words. If no row shows the text any more, that is an empty one. */
+async function compactTexts(context: Context): Promise<void> {
   const { read } = context;
   const { withoutAnyText, withoutDeletedText } = await loadEditing();
-  for (const name of namesFrom(read, new Uint8Array())) {
-    const place = generationOf(name);
-    const row = new StoredRow(read, place);
-    const isShown = row.exists && row.generation === place.generation;
-    const ops = (isShown ? withoutDeletedText : withoutAnyText)(read, name);
+  for (const name of namesFrom(read, NO_BYTES)) {
+    const owner = generationOf(name);
+    const row = new StoredRow(read, owner);
+    // A new row with the id of a deleted one has a new generation, and does not show the texts of the old.
+    const isShown = row.exists && row.generation === owner.generation;
+    const ops = isShown ? withoutDeletedText(read, name) : withoutAnyText(read, name);
+
+    // A large snapshot takes several ops. They must be submitted at once, so that no other write comes between them.
     await Promise.all(
-      ops.map(async (op) => context.submit(opOf([{ ...neutralWrite(place), texts: [textWriteOf(op)] }]))),
+      ops.map(async (op) => context.submit(opOf([{ ...neutralWrite(owner), texts: [textWriteOf(op)] }]))),
     );
     await context.pause?.();
   }

@@ -1,7 +1,9 @@
 /**
- * Gives rows the values of an earlier state again, for `store restore`. A subject is TABLE/ID.
+ * Gives rows the values that they had in an earlier state, for `store restore`. It does not rewrite history: it compares each row
+ * in the `past` with the row now, and submits the differences as new writes. Users name a row as TABLE/ID, its *subject*.
  *
- * A field that had a conflict then gets the value that was shown. A rich text gets its earlier content by an edit.
+ * A field that had a conflict then gets the value that was shown. A rich text gets its earlier content by an edit. A row whose
+ * file no member has any more is left as it is, and reported.
  */
 import { compareBytes, LatticeError, utf8 } from "@lattice/model";
 import type { RestoredItem, RestoreTask, StateRange, StateReader } from "@lattice/store";
@@ -10,118 +12,142 @@ import type { RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "../limits.ts";
 import { shownName, splitName } from "../rules.ts";
 import { isFile, REMOVED } from "../state/content.ts";
-import { rangeUnder, rowKey, rowNameOf, type RowName } from "../state/keys.ts";
+import { rangeUnder, recordKey, rowKey, rowNameOf, type RowName } from "../state/keys.ts";
 import { scanBatch } from "../state/scan.ts";
 import { StoredRow, versionsOf } from "../state/stored-row.ts";
 import { documentName, hasTexts, textFieldsOf } from "../text/document-name.ts";
 import { loadEditing, type Editing } from "../text/load-editing.ts";
+import { decodeUtf8 } from "../utf8.ts";
 import { RowDraft } from "./row-draft.ts";
 import { assertAllowed, opOf, rowBytes, type Context } from "./submit.ts";
-import { decodeUtf8 } from "../utf8.ts";
 
 interface Task extends RestoreTask {
   readonly context: Context;
+  /** The code that needs Yjs. Undefined if neither state has rich texts. */
   readonly editing: typeof Editing | undefined;
 }
 
-interface Planned {
+interface Outcome {
+  /** What the user is told. Undefined for a row that exists in neither state. */
   readonly item: RestoredItem | undefined;
-  readonly draft: RowDraft;
+  /** Undefined if the row stays as it is. */
   readonly write: RowWrite | undefined;
 }
 
+/** Works in short steps, and yields a report after each, even if no row of the step has the task's prefix. */
 export async function* restoreRows(context: Context, given: RestoreTask): AsyncIterable<RestoredItem[]> {
   const editing = hasTexts(context.read) || hasTexts(given.past) ? await loadEditing() : undefined;
   const task = { ...given, context, editing };
-  for (let range: StateRange | undefined = {}; range !== undefined;) {
-    const { names, rest } = rowsOfBoth([task.past, context.read], range);
-    let left = names.filter((name) => isMeant(name, task.prefix));
+
+  let range: StateRange | undefined = {};
+  while (range !== undefined) {
+    const { names, rest } = nextRowsOf([task.past, context.read], range);
+    let remaining = names.filter((name) => hasPrefix(name, task.prefix));
     do {
-      const { items, count } = await restoreSome(left.slice(0, BATCH_ROW_COUNT_MAX), task);
-      left = left.slice(count);
+      const { items, doneCount } = await restoreSome(remaining.slice(0, BATCH_ROW_COUNT_MAX), task);
+      remaining = remaining.slice(doneCount);
       yield items;
-    } while (left.length > 0);
+    } while (remaining.length > 0);
     range = rest;
   }
 }
 
-/** Restores as many rows as fit into one write. */
+/** Restores as many of the first rows as fit into one write, and at least one. */
 async function restoreSome(
   names: readonly RowName[],
   task: Task,
-): Promise<{ items: RestoredItem[]; count: number }> {
+): Promise<{ items: RestoredItem[]; doneCount: number }> {
   const { context, dryRun } = task;
-  const lacking = new Set<RowName>();
+
   // History keeps only the reference to a file, so its content may be gone.
-  for (const name of names.filter((each) => hasFiles(task.past, each)))
-    for (const file of plan(name, task).draft.newFiles())
-      if ((await context.holdFile?.(file)) !== true) lacking.add(name);
-  // Others may have written during the transfer of a file, so the rows are read only now.
+  const lackingFile = new Set<RowName>();
+  for (const name of names.filter((each) => hasFiles(task.past, each))) {
+    for (const file of plan(name, task).draft.newFiles()) {
+      const isHeld = await context.holdFile?.(file);
+      if (isHeld !== true) lackingFile.add(name);
+    }
+  }
+
+  // Others may have written during the transfer of a file, so the plans that count are made only now.
   const items: RestoredItem[] = [];
   const rows: RowWrite[] = [];
-  let count = 0;
+  let doneCount = 0;
   let bytes = 0;
   for (const name of names) {
-    const { item, write } = lacking.has(name)
-      ? { item: { subject: subjectOf(name), action: "missing-file" as const }, write: undefined }
-      : plan(name, task);
-    if (write !== undefined && (bytes += rowBytes(write)) > WRITE_BYTES_MAX && rows.length > 0) break;
-    if (write !== undefined)
+    const { item, write } = lackingFile.has(name) ? missingFile(name) : plan(name, task);
+    if (write !== undefined) {
+      bytes += rowBytes(write);
+      if (bytes > WRITE_BYTES_MAX && rows.length > 0) break;
       assertAllowed(context, write, "; or restore only your own rows, with the prefix TABLE/ID");
-    if (write !== undefined) rows.push(write);
+      rows.push(write);
+    }
     if (item !== undefined) items.push(item);
-    count += 1;
+    doneCount += 1;
   }
+
   if (!dryRun && rows.length > 0) await context.submit(opOf(rows));
-  return { items, count };
+  return { items, doneCount };
 }
 
-function plan(name: RowName, task: Task): Planned {
+function missingFile(name: RowName): Outcome {
+  return { item: { subject: subjectOf(name), action: "missing-file" }, write: undefined };
+}
+
+function plan(name: RowName, task: Task): Outcome & { readonly draft: RowDraft } {
   const earlier = new StoredRow(task.past, name);
   const draft = new RowDraft(task.context.read, name);
-  const { stored } = draft;
-  if (!earlier.exists) draft.delete();
-  else {
-    const isSameRow = stored.existence !== undefined && stored.createdMs === earlier.createdMs;
-    if (isSameRow) draft.restore();
-    else {
-      draft.delete();
-      draft.insert(earlier.createdMs);
-    }
+  if (earlier.exists) {
+    restoreExistence(draft, earlier);
     restoreFields(draft, earlier, task);
     restoreTexts(draft, earlier, task);
-  }
+  } else draft.delete();
+
   const write = draft.write();
-  const action = !write ? "unchanged" : !earlier.exists ? "deleted" : stored.exists ? "changed" : "added";
+  if (!earlier.exists && !draft.stored.exists) return { item: undefined, draft, write };
+  const action = write === undefined ? "unchanged" : actionOf(earlier, draft.stored);
   const hadConflict = earlier.exists && earlier.fields.values().some(({ register }) => register.conflicted);
-  const item =
-    earlier.exists || stored.exists
-      ? ({ subject: subjectOf(name), action, hadConflict } as const)
-      : undefined;
-  return { item, draft, write };
+  return { item: { subject: subjectOf(name), action, hadConflict }, draft, write };
 }
 
-/** A field that has a conflict now is written even if it shows the right value, unless it had the same conflict then. */
+function actionOf(earlier: StoredRow, now: StoredRow): RestoredItem["action"] {
+  if (!earlier.exists) return "deleted";
+  return now.exists ? "changed" : "added";
+}
+
+/** Another row may have taken the id since. Only an insertion sets the time of creation, so that row must be replaced. */
+function restoreExistence(draft: RowDraft, earlier: StoredRow): void {
+  const { stored } = draft;
+  const isSameRow = stored.existence !== undefined && stored.createdMs === earlier.createdMs;
+  if (isSameRow) return draft.restore();
+  draft.delete();
+  draft.insert(earlier.createdMs);
+}
+
+/** Setting a field also ends its conflict, even if it shows the right value. So only a conflict that it had then is left alone. */
 function restoreFields(draft: RowDraft, earlier: StoredRow, { past, context }: Task): void {
   const { stored } = draft;
-  const versions = (read: StateReader, field: string): string =>
+  const versionsIn = (read: StateReader, field: string): string =>
     JSON.stringify(versionsOf(read, stored, field).map(({ content }) => content));
-  for (const field of new Set(
-    [earlier, stored].flatMap(({ fields, sets }) => [...fields.keys(), ...sets.keys()]),
-  )) {
-    const elements = earlier.sets.get(field);
-    const before = earlier.fields.get(field);
-    const content = elements === undefined ? (before?.content ?? REMOVED) : REMOVED;
-    const isSameConflict =
-      before?.register.conflicted === true &&
+  const fieldsOfBoth = [earlier, stored].flatMap(({ fields, sets }) => [...fields.keys(), ...sets.keys()]);
+
+  for (const field of new Set(fieldsOfBoth)) {
+    const earlierElements = earlier.sets.get(field);
+    const earlierField = earlier.fields.get(field);
+    // A set hides a value of the same name, so that value is not restored.
+    const content = earlierElements === undefined ? (earlierField?.content ?? REMOVED) : REMOVED;
+    const hasSameConflict =
+      earlierField?.register.conflicted === true &&
       draft.content(field) === content &&
       draft.elements(field).size === 0 &&
-      versions(past, field) === versions(context.read, field);
-    if (!isSameConflict) draft.set(field, content);
-    for (const element of elements ?? []) draft.add(field, element);
+      versionsIn(past, field) === versionsIn(context.read, field);
+
+    // `set` also empties a set. The draft writes only differences, so the elements that are added again cost nothing.
+    if (!hasSameConflict) draft.set(field, content);
+    for (const element of earlierElements ?? []) draft.add(field, element);
   }
 }
 
+/** Each insertion over a deleted row starts a new *generation* with its own rich texts. So the two documents may differ in name. */
 function restoreTexts(draft: RowDraft, earlier: StoredRow, { past, context, editing }: Task): void {
   const now = { table: earlier.table, id: earlier.id, generation: draft.generation };
   for (const field of new Set([...textFieldsOf(past, earlier), ...textFieldsOf(context.read, now)])) {
@@ -139,24 +165,27 @@ function restoreTexts(draft: RowDraft, earlier: StoredRow, { past, context, edit
   }
 }
 
-/** The next rows of two states, in the order of their keys. Neither state has them all. */
-function rowsOfBoth(
+/** Returns the next rows that any of the states has, in the order of their keys, and the range that follows them. */
+function nextRowsOf(
   states: readonly StateReader[],
   range: StateRange,
 ): { names: RowName[]; rest: StateRange | undefined } {
   const batches = states.map((read) => scanBatch(read, range));
+  // Each batch ends at another key. All states have been read only up to the lowest. It is undefined if all are at their end.
   const [end] = batches.flatMap(({ rest }) => rest?.gt ?? []).sort(compareBytes);
-  const all = new Map(
-    batches.flatMap(({ rows }) =>
-      rows.map(({ table, id }) => [rowKey({ table, id }), { table, id }] as const),
-    ),
-  );
-  const keyed = Array.from(all, ([key, name]) => ({ ...rangeUnder(key), name }))
-    .filter(({ gte }) => end === undefined || compareBytes(gte, end) <= 0)
-    .sort((a, b) => compareBytes(a.gte, b.gte));
-  // The states may differ in their layout, so a step must end between two rows.
-  const last = end && rangeUnder(rowKey(rowNameOf(decodeUtf8(end)))).lt;
-  return { names: keyed.map(({ name }) => name), rest: last && { gte: last } };
+
+  const nameByKey = new Map<string, RowName>();
+  for (const { rows } of batches)
+    for (const { table, id } of rows) nameByKey.set(rowKey({ table, id }), { table, id });
+  const names = Array.from(nameByKey.values(), (name) => ({ name, key: recordKey(name) }))
+    .filter(({ key }) => end === undefined || compareBytes(key, end) <= 0)
+    .sort((a, b) => compareBytes(a.key, b.key))
+    .map(({ name }) => name);
+  if (end === undefined) return { names, rest: undefined };
+
+  // A row can have several keys, which differ between the layouts of the states. So the next step starts after all of them.
+  const lastRow = rowNameOf(decodeUtf8(end));
+  return { names, rest: { gte: rangeUnder(rowKey(lastRow)).lt } };
 }
 
 function hasFiles(read: StateReader, name: RowName): boolean {
@@ -167,9 +196,10 @@ function subjectOf({ table, id }: RowName): Uint8Array {
   return utf8(`${shownName(table)}/${id}`);
 }
 
-/** An app calls its table by the name without the rule. */
-function isMeant(name: RowName, prefix: Uint8Array): boolean {
-  return [name, { ...name, table: splitName(name.table).name }].some(
+/** The command shows a table with a write rule as `costs@author`, but an app calls it `costs`. A prefix may use either. */
+function hasPrefix(name: RowName, prefix: Uint8Array): boolean {
+  const withoutRule = { ...name, table: splitName(name.table).name };
+  return [name, withoutRule].some(
     (each) => compareBytes(subjectOf(each).subarray(0, prefix.length), prefix) === 0,
   );
 }

@@ -1,4 +1,18 @@
-/** A row while a command changes it. Only the difference from the stored row is written. Core; no I/O. */
+/**
+ * A row while a command changes it. The command calls `insert`, `set`, `add` and so on, and each call sees those before it.
+ * `write` then returns only the difference from the stored row, as one part of an op. Core; no I/O.
+ *
+ * A row consists of *cells*: each field, and each element of a set. A cell's *content* is a text: JSON, a file, or `REMOVED`. A
+ * cell is a multi-value register, so it keeps all concurrent writes as its *heads*. A write names the heads that it replaces in
+ * `supersedes`, and the others stay as a conflict.
+ *
+ *   never written ──insert──► exists ──delete──► deleted
+ *                               ▲                   │
+ *                               └─restore, insert───┘
+ *
+ * A deleted row keeps its fields, so `restore` brings them back, while `insert` removes them. In the set `SEEN_FIELD` it also
+ * keeps *marks*, which say which of its child rows the delete has seen, and therefore hides.
+ */
 import { HEAD_COUNT_MAX, readHeads, readRegister, type Register } from "@lattice/kvstore/internal";
 import { LatticeError, sizeText } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
@@ -19,38 +33,45 @@ import {
   REMOVED,
   valueOf,
 } from "../state/content.ts";
-import { BIRTH, cellKey, cellName, EXISTENCE, SEEN_FIELD, type RowName } from "../state/keys.ts";
+import { BIRTH, cellKey, cellName, EXISTENCE, NO_ELEMENT, SEEN_FIELD, type RowName } from "../state/keys.ts";
 import { StoredRow, type StoredVersion } from "../state/stored-row.ts";
 import { byteCount } from "../utf8.ts";
 
 /** Chooses the heads that a change replaces. The others stay, as a conflict. */
 export type Scope = (heads: readonly StoredVersion[]) => readonly StoredVersion[];
 
+const ALL_HEADS: Scope = (heads) => heads;
+
 interface Cell {
   readonly field: string;
-  /** Empty for a field itself. */
+  /** The JSON of an element of the set `field`, or `NO_ELEMENT` for the field itself. */
   readonly element: string;
 }
 
 export interface CellChange extends Cell {
+  /** The content that the stored row shows. */
   readonly before: string;
   readonly after: string;
 }
 
-const ALL: Scope = (heads) => heads;
+interface DraftCell extends CellChange {
+  /** A cell can be set several times. Its write replaces the heads that any of these chooses. */
+  readonly scopes: readonly Scope[];
+}
 
 export class RowDraft {
   readonly stored: StoredRow;
   readonly #read: StateReader;
-  /** By field, followed by a zero and the element if there is one. */
-  readonly #cells = new Map<string, CellChange & { readonly scopes: readonly Scope[] }>();
+  /** The cells that were set, even to what they show. The key is the field, and for an element also a zero and that. */
+  readonly #cells = new Map<string, DraftCell>();
   /** The elements of each set as they will be. A set is copied when it is first used. */
   readonly #sets = new Map<string, Set<string>>();
   readonly #texts: TextWrite[] = [];
-  /** Elements that are written even if the set has them. */
+  /** The `cellName` of each element that is written even if its set has it. */
   readonly #renewed = new Set<string>();
   #exists: boolean;
-  #birth: { readonly createdMs?: number } | undefined;
+  /** Defined once `insert` was called. Without `createdMs`, the row is created at the time of the write. */
+  #insertion: { readonly createdMs?: number } | undefined;
 
   constructor(read: StateReader, name: RowName) {
     checkStoredName(name.table);
@@ -64,22 +85,27 @@ export class RowDraft {
     return this.#exists;
   }
 
+  /** False for a row that was never written. */
   get isDeleted(): boolean {
-    return !this.#exists && (this.stored.existence !== undefined || this.#birth !== undefined);
+    const wasWritten = this.stored.existence !== undefined || this.#insertion !== undefined;
+    return !this.#exists && wasWritten;
   }
 
-  /** A row that stays deleted is written only to change its marks. */
+  /** Whether the row exists neither before nor after, and needs no write. Such a row is written only to change its marks. */
   get staysAbsent(): boolean {
     if (this.#exists || this.stored.exists) return false;
-    return this.#birth !== undefined || !this.changes().some(({ field }) => field === SEEN_FIELD);
+    const wasInsertedAndDeleted = this.#insertion !== undefined;
+    return wasInsertedAndDeleted || !this.changes().some(({ field }) => field === SEEN_FIELD);
   }
 
+  /** Counts the insertions over an earlier row of this id, so that a new row does not get the rich texts of the old one. */
   get generation(): number {
-    const isReborn = this.#birth !== undefined && this.stored.existence !== undefined;
-    return (this.stored.generation + Number(isReborn)) >>> 0;
+    const replacesRow = this.#insertion !== undefined && this.stored.existence !== undefined;
+    // An op has 32 bits for it, and another writer may have stored the highest number.
+    return (this.stored.generation + Number(replacesRow)) >>> 0;
   }
 
-  /** For errors. */
+  /** Names the row in errors. */
   get label(): string {
     return `the row "${this.stored.id}" of "${shownName(this.stored.table)}"`;
   }
@@ -93,62 +119,76 @@ export class RowDraft {
     throw new LatticeError("not-found", message);
   }
 
+  /** A new row inherits nothing from a deleted one of the same id, so this removes all fields of that. */
   insert(createdMs?: number): void {
     if (this.#exists)
       throw new LatticeError("already-exists", `${this.label} already exists: update it, or use another id`);
+    // A cropped row is so large that it was not read whole, so some of its fields would stay.
     if (this.stored.isCropped)
       throw new LatticeError(
         "too-large",
         `${this.label} is deleted, and too large to replace: use another id`,
       );
-    const changed = Array.from(this.#cells.values(), ({ field }) => field);
-    for (const field of [...this.stored.fields.keys(), ...this.stored.sets.keys(), ...changed])
+
+    const draftedFields = Array.from(this.#cells.values(), ({ field }) => field);
+    for (const field of [...this.stored.fields.keys(), ...this.stored.sets.keys(), ...draftedFields])
       this.set(field, REMOVED);
     this.#exists = true;
-    this.#birth = createdMs === undefined ? {} : { createdMs };
+    this.#insertion = createdMs === undefined ? {} : { createdMs };
   }
 
-  /** A delete that lost to an edit has left its marks, which must not count for this one. A redo renews its own. */
+  /** Does nothing if the row does not exist. */
   delete(): void {
     if (!this.#exists) return;
-    for (const element of this.stored.sets.get(SEEN_FIELD) ?? [])
-      if (!this.#renewed.has(cellName({ field: SEEN_FIELD, element }))) this.remove(SEEN_FIELD, element);
+    // An earlier delete that lost against a concurrent edit has left its marks, which must not count for this one. A redo of a
+    // delete has just renewed its own, so those stay.
+    for (const mark of this.stored.sets.get(SEEN_FIELD) ?? []) {
+      const isRenewed = this.#renewed.has(cellName({ field: SEEN_FIELD, element: mark }));
+      if (!isRenewed) this.remove(SEEN_FIELD, mark);
+    }
     this.#exists = false;
   }
 
+  /** Does nothing unless the row is deleted. */
   restore(): void {
-    if (this.isDeleted) for (const mark of this.elements(SEEN_FIELD)) this.remove(SEEN_FIELD, mark);
-    this.#exists ||= this.isDeleted;
+    if (!this.isDeleted) return;
+    for (const mark of this.elements(SEEN_FIELD)) this.remove(SEEN_FIELD, mark);
+    this.#exists = true;
   }
 
+  /** What the field will show, apart from a set of that name. */
   content(field: string): string {
-    return this.#cells.get(field)?.after ?? this.#storedContent({ field, element: "" });
+    return this.#cells.get(field)?.after ?? this.#storedContent({ field, element: NO_ELEMENT });
   }
 
+  /** The elements that the set will have. */
   elements(field: string): ReadonlySet<string> {
     return this.#elements(field);
   }
 
-  /** Also empties a set of that name. */
-  set(field: string, content: string, scope: Scope = ALL): void {
+  /** Also empties a set of that name, which would otherwise hide the value. */
+  set(field: string, content: string, scope: Scope = ALL_HEADS): void {
+    // The test saves creating a set for each plain field.
     if (this.#sets.has(field) || this.stored.sets.has(field))
       for (const element of this.#elements(field)) this.#setElement(field, element, REMOVED);
-    this.#change({ field, element: "" }, content, scope);
+    this.#setCell({ field, element: NO_ELEMENT }, content, scope);
   }
 
+  /** Adds an element to a set. If the set has it already, nothing is written. */
   add(field: string, element: string): void {
-    this.#makeSet(field);
+    this.#turnIntoSet(field);
     this.#setElement(field, element, PRESENT);
   }
 
-  /** Like `add`. If the set has the element already, the addition still wins over a removal that has not seen it. */
+  /** Like `add`, but writes even an element that the set has. So the addition wins over a removal that has not seen it. */
   renew(field: string, element: string): void {
     this.add(field, element);
     this.#renewed.add(cellName({ field, element }));
   }
 
+  /** Removes an element from a set, or from an array, which then becomes a set. */
   remove(field: string, element: string): void {
-    if (this.#arrayElements(field).includes(element)) this.#makeSet(field);
+    if (this.#arrayElements(field).includes(element)) this.#turnIntoSet(field);
     this.#setElement(field, element, REMOVED);
   }
 
@@ -166,88 +206,98 @@ export class RowDraft {
     return [...this.#cells.values()].filter(({ before, after }) => before !== after);
   }
 
-  /** The files that the row will show, and that the node may not have kept for it. */
+  /** The files that the node must get before the write. It need not keep those of a deleted row, so a restore lists all. */
   newFiles(): FileField[] {
     if (!this.#exists) return [];
-    const restored = this.stored.exists ? [] : this.stored.fields.keys();
-    const changed = this.changes().filter(({ after }) => isFile(after));
-    const fields = new Set([...restored, ...changed.map(({ field }) => field)]);
+    const restoredFields = this.stored.exists ? [] : this.stored.fields.keys();
+    const changedFiles = this.changes().filter(({ after }) => isFile(after));
+    const fields = new Set([...restoredFields, ...changedFiles.map(({ field }) => field)]);
     return [...fields]
       .filter((field) => isFile(this.content(field)))
       .map((field) => fileOf(field, this.content(field)));
   }
 
-  /** Undefined if nothing changes. Throws `too-large` if the row grows beyond a limit. */
+  /** Returns the row's part of an op, or undefined if nothing changes. Throws `too-large` if the row grows beyond a limit. */
   write(): RowWrite | undefined {
     const { stored } = this;
     if (this.staysAbsent) return undefined;
+
     const cells = [...this.#cells.values()]
       .map((cell) => this.#cellWrite(cell))
       .filter((cell) => cell !== undefined);
-    const isSame = this.#exists === stored.exists && this.#birth === undefined;
-    if (isSame && cells.length + this.#texts.length === 0) return undefined;
+    const keepsExistence = this.#exists === stored.exists && this.#insertion === undefined;
+    if (keepsExistence && cells.length === 0 && this.#texts.length === 0) return undefined;
     this.#checkSize();
-    const supersedes = this.#heads(EXISTENCE, stored.existence).map(({ head }) => head.id);
+
+    // Every write sets whether the row exists, which is a register too. So is its birth, which only an insertion sets.
     const write = {
       table: stored.table,
       id: stored.id,
       isDeleted: !this.#exists,
-      supersedes,
+      supersedes: this.#heads(EXISTENCE, stored.existence).map(({ head }) => head.id),
       cells,
       texts: this.#texts,
     };
-    if (this.#birth === undefined) return write;
-    const births = this.#heads(BIRTH, stored.birth).map(({ head }) => head.id);
-    return { ...write, birth: { ...this.#birth, generation: this.generation, supersedes: births } };
+    if (this.#insertion === undefined) return write;
+    const earlierBirths = this.#heads(BIRTH, stored.birth).map(({ head }) => head.id);
+    return {
+      ...write,
+      birth: { ...this.#insertion, generation: this.generation, supersedes: earlierBirths },
+    };
   }
 
-  /** Replaces a value. An import or an older app may have written the set as an array, whose elements stay. */
-  #makeSet(field: string): void {
+  /** Removes the field's value. An import or an older app may have written the set as an array, so the elements of that stay. */
+  #turnIntoSet(field: string): void {
     if (this.content(field) === REMOVED) return;
     for (const element of this.#arrayElements(field)) this.#setElement(field, element, PRESENT);
-    this.#change({ field, element: "" }, REMOVED, ALL);
+    this.#setCell({ field, element: NO_ELEMENT }, REMOVED, ALL_HEADS);
   }
 
+  /** If the field shows an array, returns those of its items that a set can have. A set of the same name hides the array. */
   #arrayElements(field: string): string[] {
     const content = this.content(field);
-    if (content[0] !== "[" || this.#elements(field).size > 0) return [];
+    const showsArray = content[0] === "[" && this.#elements(field).size === 0;
+    if (!showsArray) return [];
     return (valueOf(content) as Json[]).map((value) => JSON.stringify(value)).filter(isElement);
   }
 
   #setElement(field: string, element: string, content: string): void {
-    this.#elements(field)[content === REMOVED ? "delete" : "add"](element);
-    this.#change({ field, element }, content, ALL);
+    const elements = this.#elements(field);
+    if (content === REMOVED) elements.delete(element);
+    else elements.add(element);
+    this.#setCell({ field, element }, content, ALL_HEADS);
   }
 
-  #change({ field, element }: Cell, after: string, scope: Scope): void {
-    const key = element === "" ? field : `${field}\0${element}`;
+  #setCell({ field, element }: Cell, after: string, scope: Scope): void {
+    const key = element === NO_ELEMENT ? field : `${field}\0${element}`;
     const earlier = this.#cells.get(key);
     const before = earlier?.before ?? this.#storedContent({ field, element });
-    const scopes = scope === ALL ? [ALL] : [...(earlier?.scopes ?? []), scope];
+    const scopes = scope === ALL_HEADS ? [ALL_HEADS] : [...(earlier?.scopes ?? []), scope];
     this.#cells.set(key, { field, element, before, after, scopes });
   }
 
-  /** Replacing a removal or an equal value loses nothing, so every scope includes those. */
-  #cellWrite({
-    field,
-    element,
-    before,
-    after,
-    scopes,
-  }: CellChange & { readonly scopes: readonly Scope[] }): CellWrite | undefined {
+  /** Returns undefined if the cell needs no write. */
+  #cellWrite({ field, element, before, after, scopes }: DraftCell): CellWrite | undefined {
     const register = this.#register({ field, element });
+    // For speed in imports: the first value of a cell replaces nothing. The steps below would give the same.
     if (register === undefined && isValue(after)) return { field, element, value: after, supersedes: [] };
+
+    // Replacing a removal or an equal value loses nothing, so every scope includes those.
     const heads = this.#heads(cellName({ field, element }), register);
     const chosen = new Set(scopes.flatMap((scope) => scope(heads)));
     const replaced = heads.filter(
       (each) => chosen.has(each) || each.content === REMOVED || each.content === after,
     );
+
     // A new row writes even the values that the deleted one had, so that they are its own.
-    const isForced = this.#birth !== undefined || this.#renewed.has(cellName({ field, element }));
-    const isShown = after === REMOVED || (before === after && !isForced);
-    const replacesOther =
-      replaced.some(({ content }) => content !== after) && (element === "" || before !== after);
-    if (isShown && !replacesOther) return undefined;
+    const isForced = this.#insertion !== undefined || this.#renewed.has(cellName({ field, element }));
+    const addsContent = after !== REMOVED && (before !== after || isForced);
+    // Otherwise a write is useful only to replace another content, as a removal does, or the end of a conflict. An element has
+    // no conflicts, so one that stays as it is needs no write.
+    const isUnchangedElement = element !== NO_ELEMENT && before === after;
+    const replacesOtherContent = !isUnchangedElement && replaced.some(({ content }) => content !== after);
+    if (!addsContent && !replacesOtherContent) return undefined;
+
     return {
       field,
       element,
@@ -256,27 +306,33 @@ export class RowDraft {
     };
   }
 
+  /** Concurrent writes can take a row beyond its limits. So this refuses only growth, and such a row can still be repaired. */
   #checkSize(): void {
-    let bytes = 0;
-    let count = 0;
+    let addedBytes = 0;
+    let addedCount = 0;
     for (const { field, element, before, after } of this.changes()) {
-      const added =
-        element !== ""
-          ? after === REMOVED
-            ? -1
-            : 1
-          : Number(!this.stored.fields.has(field) && after !== REMOVED);
-      count += added;
-      bytes +=
-        added * byteCount(field + element) + (element === "" ? byteCount(after) - byteCount(before) : 0);
+      if (element !== NO_ELEMENT) {
+        const sign = after === REMOVED ? -1 : 1;
+        addedCount += sign;
+        addedBytes += sign * byteCount(field + element);
+        continue;
+      }
+      // A removed field keeps its register, so its name still counts.
+      if (!this.stored.fields.has(field) && after !== REMOVED) {
+        addedCount += 1;
+        addedBytes += byteCount(field);
+      }
+      addedBytes += byteCount(after) - byteCount(before);
     }
-    if (bytes > 0 && this.stored.bytes + bytes > ROW_BYTES_MAX) {
+
+    const bytes = this.stored.bytes + addedBytes;
+    if (addedBytes > 0 && bytes > ROW_BYTES_MAX) {
       throw new LatticeError(
         "too-large",
-        `${this.label} would have ${this.stored.bytes + bytes} bytes; at most ${sizeText(ROW_BYTES_MAX)} are allowed: store large values as files`,
+        `${this.label} would have ${bytes} bytes; at most ${sizeText(ROW_BYTES_MAX)} are allowed: store large values as files`,
       );
     }
-    if (count > 0 && this.stored.entryCount + count > ROW_ENTRY_COUNT_MAX) {
+    if (addedCount > 0 && this.stored.entryCount + addedCount > ROW_ENTRY_COUNT_MAX) {
       throw new LatticeError(
         "too-large",
         `${this.label} would have more than ${ROW_ENTRY_COUNT_MAX} fields and elements: move some to rows of their own`,
@@ -294,10 +350,11 @@ export class RowDraft {
     return register === undefined ? REMOVED : contentOf(register.shown);
   }
 
+  /** The stored row has the registers of its fields, unless it was too large to read whole. Others are read from the state. */
   #register(cell: Cell): Register | undefined {
     const { stored } = this;
     if (stored.existence === undefined) return undefined;
-    if (cell.element === "" && !stored.isCropped) return stored.fields.get(cell.field)?.register;
+    if (cell.element === NO_ELEMENT && !stored.isCropped) return stored.fields.get(cell.field)?.register;
     return readRegister(readCells(this.#read), cellKey(stored, cellName(cell)));
   }
 

@@ -1,54 +1,70 @@
-/** Turns drafts into one write. */
+/**
+ * The last step of a command that changes rows: it turns the command's drafts into one op, checks that, and submits it. A *draft*
+ * is a row with the changes that the command wants.
+ *
+ * An op lists the earlier writes that it replaces, and others can write during each `await`. So no `await` may come between
+ * making the drafts and submitting them.
+ */
 import { bytesKey, ID_BYTES, LatticeError } from "@lattice/model";
 import type { CommandContext } from "@lattice/store";
 import type { CellWrite, FileField, RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { WRITE_BYTES_MAX } from "../limits.ts";
 import { forbiddenText, hasRule, mayWriteRow } from "../rules.ts";
 import type { RowName } from "../state/keys.ts";
-import type { RowDraft } from "./row-draft.ts";
 import { byteCount } from "../utf8.ts";
+import type { RowDraft } from "./row-draft.ts";
 
 export type Context = CommandContext<RowsOp>;
 
-/** Covers the tags, lengths and numbers of a message. */
-const FRAME_BYTES = 16;
-const FILE_BYTES = 128;
+/** An upper bound for the tags, lengths and numbers of a small protobuf message. */
+const MESSAGE_OVERHEAD_BYTES = 16;
+/** The same for a file without its name and type, and for an edit of a rich text without its update. */
+const LARGE_MESSAGE_OVERHEAD_BYTES = 128;
+/** The id of a write in a list, with its tag and length. */
+const LISTED_ID_BYTES = ID_BYTES + 2;
 
 /**
  * Submits the drafts that `plan` makes, and returns them. If they name files, it first gets their content onto this node, and
- * then plans again, because others may have written meanwhile.
+ * then calls `plan` again, because others may have written meanwhile.
  */
 export async function submitDrafts(
   context: Context,
   plan: () => readonly RowDraft[],
 ): Promise<readonly RowDraft[]> {
-  const held = new Set<string>();
-  const keyOf = ({ size, hash }: FileField): string => bytesKey(hash) + size;
+  const heldFiles = new Set<string>();
   for (;;) {
     const drafts = plan();
     const rows = drafts.flatMap((draft) => draft.write() ?? []);
     checkSize(rows);
     for (const row of rows) assertAllowed(context, row);
-    let hasWaited = false;
-    for (const [draft, files] of drafts.map((each) => [each, each.newFiles()] as const)) {
-      for (const file of files) {
-        if (context.holdFile === undefined || held.has(keyOf(file))) continue;
-        if (!(await context.holdFile(file))) throw missing(draft, file);
-        held.add(keyOf(file));
-        hasWaited = true;
-      }
+
+    let isPlanOutdated = false;
+    const needed = drafts.flatMap((draft) => draft.newFiles().map((file) => ({ draft, file })));
+    for (const { draft, file } of needed) {
+      const key = bytesKey(file.hash) + file.size;
+      // `holdFile` is absent on a node that keeps no files.
+      if (context.holdFile === undefined || heldFiles.has(key)) continue;
+      const isHeld = await context.holdFile(file);
+      if (!isHeld) throw missingFileError(draft, file);
+      heldFiles.add(key);
+      isPlanOutdated = true;
     }
-    if (hasWaited) continue;
+    if (isPlanOutdated) continue;
+
     if (rows.length > 0) await context.submit(opOf(rows));
     return drafts;
   }
 }
 
+/** An op with `hasRules` needs schema 2. So only one that writes a table with a write rule gets it, and release 0.3 reads the rest. */
 export function opOf(rows: RowWrite[]): RowsOp {
   return rows.some(hasRule) ? { rows, hasRules: true } : { rows };
 }
 
-/** Every node would cut the write. A reader gets the error of its role later. */
+/**
+ * Throws if the table's write rule forbids this node to write the row. Without this, the write would succeed, but have no effect
+ * on any node. A reader passes here, because `submit` gives it the error of its role. `advice` is appended to the message.
+ */
 export function assertAllowed({ role, author, person = author }: Context, row: RowName, advice = ""): void {
   if (role !== "reader" && !mayWriteRow(row, { role, people: [person] }))
     throw new LatticeError("permission-denied", forbiddenText(row) + advice);
@@ -63,32 +79,31 @@ export function checkSize(rows: readonly RowWrite[]): void {
     );
 }
 
-/** An upper bound for the encoded size. */
+/** An upper bound for the encoded size, which is cheaper than encoding. */
 export function rowBytes({ table, id, supersedes, birth, cells, texts }: RowWrite): number {
-  let bytes =
-    2 * FRAME_BYTES +
-    byteCount(table) +
-    byteCount(id) +
-    idBytes(supersedes) +
-    idBytes(birth?.supersedes ?? []);
+  // The row and its birth are a message each.
+  let bytes = 2 * MESSAGE_OVERHEAD_BYTES + byteCount(table) + byteCount(id);
+  bytes += idListBytes(supersedes) + idListBytes(birth?.supersedes ?? []);
   for (const cell of cells) bytes += cellBytes(cell);
-  for (const { field, update, snapshot } of texts)
-    bytes += FILE_BYTES + byteCount(field) + update.length + idBytes(snapshot?.keptGroups ?? []);
+  for (const { field, update, snapshot } of texts) {
+    bytes += LARGE_MESSAGE_OVERHEAD_BYTES + byteCount(field) + update.length;
+    bytes += idListBytes(snapshot?.keptGroups ?? []);
+  }
   return bytes;
 }
 
+/** Like `rowBytes`, for the write of one field or element. */
 export function cellBytes({ field, element, value, file, supersedes }: CellWrite): number {
-  const fileBytes = file === undefined ? 0 : FILE_BYTES + byteCount(file.name + file.type);
-  return (
-    FRAME_BYTES + byteCount(field) + byteCount(element) + byteCount(value) + fileBytes + idBytes(supersedes)
-  );
+  const textBytes = byteCount(field) + byteCount(element) + byteCount(value);
+  const fileBytes = file === undefined ? 0 : LARGE_MESSAGE_OVERHEAD_BYTES + byteCount(file.name + file.type);
+  return MESSAGE_OVERHEAD_BYTES + textBytes + fileBytes + idListBytes(supersedes);
 }
 
-function idBytes({ length }: readonly Uint8Array[]): number {
-  return length * (ID_BYTES + 2);
+function idListBytes(ids: readonly Uint8Array[]): number {
+  return ids.length * LISTED_ID_BYTES;
 }
 
-function missing({ label }: RowDraft, { field }: FileField): LatticeError {
+function missingFileError({ label }: RowDraft, { field }: FileField): LatticeError {
   return new LatticeError(
     "unavailable",
     `nothing written: the file "${field}" of ${label} is neither on this node nor with a member that is online: try again when one that has it is online, upload it again, or unset the field`,

@@ -1,75 +1,115 @@
-/** The changes that take a write back. Core; no I/O. */
+/**
+ * Computes the changes that take a write back. The method `Write` returns them, and an app sends them as a new write when its
+ * user undoes that step. Core; no I/O.
+ *
+ * Others may write before the undo, and it must leave their work alone. So each change has `expected`, which makes it
+ * conditional: a field is reverted only if it still shows what this write gave it, and a missing row is not an error. An inserted
+ * row is deleted only if others have written nothing to it beyond the writes listed in `seen`.
+ */
 import { HEAD_COUNT_MAX, readHeads } from "@lattice/kvstore/internal";
 import { bytesKey, equalBytes } from "@lattice/model";
 import { Change_Kind, type Change, type FileField, type SetChange } from "../gen/lattice/rows/v1/rows.ts";
 import { ENTRY_WEIGHT, UNDO_BYTES_MAX } from "../limits.ts";
 import { cellsIn, readCells } from "../state/cells.ts";
 import { fileOf, isFile, isValue, REMOVED } from "../state/content.ts";
-import { rangeUnder, CELLS, rowKey } from "../state/keys.ts";
+import { CELLS, NO_ELEMENT, rangeUnder, rowKey } from "../state/keys.ts";
 import type { StoredRow } from "../state/stored-row.ts";
 import { lastTextWrites } from "../text/document-name.ts";
+import { byteCount } from "../utf8.ts";
 import type { CellChange, RowDraft } from "./row-draft.ts";
 import type { Context } from "./submit.ts";
-import { byteCount } from "../utf8.ts";
 
+/** An estimate for the tags and lengths around a change, or around one of its fields. */
+const OVERHEAD_BYTES = 16;
+
+/** Takes the rows as the write will change them. Returns no changes if they would be too large for a reply. */
 export function undoOf(drafts: readonly RowDraft[], context: Context): Change[] {
   const undo: Change[] = [];
   let bytes = 0;
   for (const draft of drafts.toReversed()) {
-    const { stored, exists } = draft;
     if (draft.staysAbsent) continue;
-    const { table, id } = stored;
-    const add = (kind: Change_Kind, rest?: Partial<Change>): void => {
-      undo.push({ kind, table, id, fields: "", files: [], unset: [], sets: [], references: [], ...rest });
-      bytes += byteCount(table + id) + 16 + (rest?.seen?.ids.length ?? 0) * ENTRY_WEIGHT;
-    };
-    const changes = stored.existence === undefined ? [] : draft.changes();
-    for (const { field, element, before, after } of changes)
-      bytes += 16 + byteCount(field + field + element + before + after);
-    if (!exists && stored.exists) add(Change_Kind.RESTORE, { expected: { fields: "", files: [] } });
-    if (changes.length > 0) add(Change_Kind.UPDATE, reverted(changes));
-    if (exists && !stored.exists)
-      add(Change_Kind.DELETE, {
-        expected: { fields: "", files: [] },
-        seen: { ids: foreignWrites(stored, context) },
-      });
+    // A row that was never written has no earlier values, so deleting it is enough.
+    const cellChanges = draft.stored.existence === undefined ? [] : draft.changes();
+    // The name of a field is in the change twice: with its old value, and with the expected one.
+    for (const { field, element, before, after } of cellChanges)
+      bytes += OVERHEAD_BYTES + byteCount(field + field + element + before + after);
+
+    for (const change of undoOfRow(draft, cellChanges, context)) {
+      undo.push(change);
+      const seenCount = change.seen?.ids.length ?? 0;
+      bytes += OVERHEAD_BYTES + byteCount(change.table + change.id) + seenCount * ENTRY_WEIGHT;
+    }
     if (bytes > UNDO_BYTES_MAX) return [];
   }
   return undo;
 }
 
-/** The ids of the writes of other members that the row has. A rich text does not keep its authors, so its last write counts too. */
-export function foreignWrites(row: StoredRow, { read, author }: Context): Uint8Array[] {
+/** The fields of a row change only while it exists. So a restore comes before them, and a delete after them. */
+function undoOfRow(draft: RowDraft, cellChanges: readonly CellChange[], context: Context): Change[] {
+  const { stored } = draft;
+  const { table, id } = stored;
+  const changes: Change[] = [];
+  const add = (kind: Change_Kind, parts: Partial<Change>): void => {
+    changes.push({ kind, table, id, fields: "", files: [], unset: [], sets: [], references: [], ...parts });
+  };
+
+  // An empty `expected` names no field, but still makes the change conditional.
+  if (stored.exists && !draft.exists) add(Change_Kind.RESTORE, { expected: { fields: "", files: [] } });
+  if (cellChanges.length > 0) add(Change_Kind.UPDATE, reverted(cellChanges));
+  if (!stored.exists && draft.exists)
+    add(Change_Kind.DELETE, {
+      expected: { fields: "", files: [] },
+      seen: { ids: writesOfOthers(stored, context) },
+    });
+  return changes;
+}
+
+/**
+ * Returns the ids of other devices' writes that a row still has, in any of its fields, elements or other registers. A rich text
+ * does not keep its authors, so its last write always counts as one.
+ */
+export function writesOfOthers(row: StoredRow, { read, author }: Context): Uint8Array[] {
   if (row.existence === undefined) return [];
-  const cells = [...read.table(CELLS).range(rangeUnder(rowKey(row)))].flatMap(([key, value]) =>
-    cellsIn(key, value),
-  );
-  const heads = cells.flatMap(([key, { winner, loserCount }]) =>
+  const entries = [...read.table(CELLS).range(rangeUnder(rowKey(row)))];
+  const registers = entries.flatMap(([key, value]) => cellsIn(key, value));
+  const heads = registers.flatMap(([key, { winner, loserCount }]) =>
     loserCount === 0 ? [winner] : readHeads(readCells(read), key, HEAD_COUNT_MAX),
   );
   const ids = heads.filter((head) => !equalBytes(head.author, author)).map(({ id }) => id);
-  return [...new Map([...ids, ...lastTextWrites(read, row)].map((id) => [bytesKey(id), id])).values()];
+
+  // One write usually sets several cells, but is listed once.
+  const distinctIds = new Map([...ids, ...lastTextWrites(read, row)].map((id) => [bytesKey(id), id]));
+  return [...distinctIds.values()];
 }
 
+/** The parts of an update that gives fields and elements their contents from before. */
 function reverted(changes: readonly CellChange[]): Partial<Change> {
   const sets = new Map<string, SetChange>();
   for (const { field, element, before } of changes) {
-    if (element === "") continue;
+    if (element === NO_ELEMENT) continue;
     if (!sets.has(field)) sets.set(field, { field, add: [], remove: [] });
-    sets.get(field)![before === REMOVED ? "remove" : "add"].push(element);
+    const { add, remove } = sets.get(field)!;
+    if (before === REMOVED) remove.push(element);
+    else add.push(element);
   }
-  const fields = changes.filter(({ element }) => element === "");
-  const unset = fields.filter(({ before }) => before === REMOVED).map(({ field }) => field);
-  return { ...sideOf(fields, "before"), unset, sets: [...sets.values()], expected: sideOf(fields, "after") };
+
+  const ofFields = changes.filter(({ element }) => element === NO_ELEMENT);
+  return {
+    ...valuesAndFiles(ofFields, "before"),
+    unset: ofFields.filter(({ before }) => before === REMOVED).map(({ field }) => field),
+    sets: [...sets.values()],
+    expected: valuesAndFiles(ofFields, "after"),
+  };
 }
 
-function sideOf(
+/** Values are stored as JSON, so the object is joined from them without parsing. */
+function valuesAndFiles(
   changes: readonly CellChange[],
   side: "before" | "after",
 ): { fields: string; files: FileField[] } {
-  const pairs = changes
+  const jsonMembers = changes
     .filter((each) => isValue(each[side]))
     .map((each) => `${JSON.stringify(each.field)}:${each[side]}`);
   const files = changes.filter((each) => isFile(each[side])).map((each) => fileOf(each.field, each[side]));
-  return { fields: `{${pairs.join()}}`, files };
+  return { fields: `{${jsonMembers.join()}}`, files };
 }

@@ -1,17 +1,29 @@
-/** The method `Write`: the changes of an app, as one write. */
+/**
+ * The method `Write`, through which apps change rows. It runs a list of changes against *drafts*, which are rows in memory, and
+ * submits the result as one write. If one change is refused, nothing is written. The reply has the changes that undo the write.
+ *
+ * A change with `expected` is *conditional*, as those of an undo or a redo are. It skips whatever others have changed since,
+ * instead of failing. A change with `seen` replaces only the versions that its user has seen, so that others stay as a conflict.
+ *
+ * `relations` name the fields that refer to a parent row. Deleting a parent does not write its child rows. Instead, it puts
+ * *marks* into the parent's set `SEEN_FIELD`. Each covers one device's writes up to some point, and readers hide the rows below
+ * the parent whose latest writes are covered. They also hide those that the delete's own write has changed.
+ */
 import { bytesKey, equalBytes, LatticeError, toHex } from "@lattice/model";
 import {
   Change_Kind,
   type Change,
   type Reference,
   type Relation,
+  type SetChange,
   type WriteReply,
   type WriteRequest,
 } from "../gen/lattice/rows/v1/rows.ts";
 import { parseJson, parseObject } from "../json.ts";
 import { checkFieldName, idProblem } from "../names.ts";
 import { graphOf } from "../parents/hidden.ts";
-import { marksFor, uncovered, type Mark } from "../parents/seen.ts";
+import type { RowTip } from "../parents/row-graph.ts";
+import { marksFor, uncovered } from "../parents/seen.ts";
 import { shownName } from "../rules.ts";
 import { isValue, REMOVED, valueOf } from "../state/content.ts";
 import { rowKey, SEEN_FIELD, type RowName } from "../state/keys.ts";
@@ -20,13 +32,14 @@ import { contentsOf, elementOf } from "./contents.ts";
 import { erasedError, isErased } from "./erased.ts";
 import { RowDraft, type Scope } from "./row-draft.ts";
 import { submitDrafts, type Context } from "./submit.ts";
-import { foreignWrites, undoOf } from "./undo.ts";
+import { undoOf, writesOfOthers } from "./undo.ts";
 
 export async function write(
   context: Context,
   { changes = [], relations = [] }: Partial<WriteRequest>,
 ): Promise<WriteReply> {
   let undo: Change[] = [];
+  // The plan runs again if the node first has to fetch a file. The undo must be that of the last run, which is submitted.
   await submitDrafts(context, () => {
     const drafts = new Transaction(context, relations).run(changes);
     undo = undoOf(drafts, context);
@@ -38,9 +51,10 @@ export async function write(
 class Transaction {
   readonly #context: Context;
   readonly #relations: readonly Relation[];
+  /** By `rowKey`. It also has the rows that were only looked at, whose drafts write nothing. */
   readonly #drafts = new Map<string, RowDraft>();
-  /** The erased rows that an undo would have restored. It skips their other changes too. */
-  readonly #skipped = new Set<RowDraft>();
+  /** The rows that an undo would have restored, if an erasure had not emptied them. Their further changes are skipped too. */
+  readonly #erased = new Set<RowDraft>();
   /** The parents that an undo or a redo deletes. */
   readonly #undoneParents = new Set<RowDraft>();
 
@@ -49,39 +63,29 @@ class Transaction {
     this.#relations = relations;
   }
 
-  /** A change may also refer to a row that a later one inserts. */
+  /** Returns the drafts to submit. */
   run(changes: readonly Change[]): RowDraft[] {
-    const open: (readonly [from: RowDraft, to: Reference])[] = [];
+    const unresolved: { readonly from: RowDraft; readonly to: Reference }[] = [];
     for (const change of changes) {
       const draft = this.#draft(change);
-      if (this.#skipped.has(draft) || !this.#begin(draft, change)) continue;
-      this.#edit(draft, change);
-      for (const to of change.references) if (!this.#draft(to).exists) open.push([draft, to]);
+      if (this.#erased.has(draft)) continue;
+      const editsFields = this.#changeExistence(draft, change);
+      if (!editsFields) continue;
+
+      this.#editFields(draft, change);
+      for (const to of change.references) if (!this.#draft(to).exists) unresolved.push({ from: draft, to });
     }
-    for (const [from, to] of open) {
+
+    // A change may refer to a row that a later one inserts, so a reference fails only now.
+    for (const { from, to } of unresolved) {
       if (this.#draft(to).exists) continue;
       throw new LatticeError(
         "not-found",
         `"${shownName(to.table)}" has no row "${to.id}", to which ${from.label} refers`,
       );
     }
-    return [...this.#drafts.values()].filter((draft) => !this.#wouldHideSharedRow(draft));
-  }
 
-  /** A delete hides the rows that its own write changes. So an undo leaves those of others as they are. */
-  #wouldHideSharedRow(draft: RowDraft): boolean {
-    if (this.#undoneParents.size === 0 || !draft.exists) return false;
-    const above = new Set([draft]);
-    for (const each of above) {
-      if (this.#undoneParents.has(each)) return foreignWrites(draft.stored, this.#context).length > 0;
-      for (const { table, field, parent } of this.#relations) {
-        const content = each.exists && table === each.stored.table ? each.content(field) : REMOVED;
-        const id = isValue(content) ? valueOf(content) : undefined;
-        if (typeof id === "string" && idProblem(id) === undefined)
-          above.add(this.#draft({ table: parent, id }));
-      }
-    }
-    return false;
+    return [...this.#drafts.values()].filter((draft) => !this.#wouldHideSharedRow(draft));
   }
 
   #draft(name: RowName): RowDraft {
@@ -90,97 +94,166 @@ class Transaction {
     return this.#drafts.get(key)!;
   }
 
-  /** Returns whether the change goes on to the fields. */
-  #begin(draft: RowDraft, { kind, sets, seen, expected, defaults = "" }: Change): boolean {
-    switch (kind) {
+  /** Inserts, deletes or restores the row. Like the functions that it calls, it returns whether the change goes on to the fields. */
+  #changeExistence(draft: RowDraft, change: Change): boolean {
+    switch (change.kind) {
       case Change_Kind.UPDATE:
-        if (expected === undefined) draft.assertExists();
-        // An undo also takes back the marks of a second delete.
-        return draft.exists || (draft.isDeleted && sets.some(({ field }) => field === SEEN_FIELD));
+        return beginUpdate(draft, change);
       case Change_Kind.INSERT:
+        // A conditional insertion is only for a row that was never written.
+        if (isConditional(change) && (draft.exists || draft.isDeleted)) return false;
+        insertWithDefaults(draft, change);
+        return true;
       case Change_Kind.UPSERT:
-        if (expected !== undefined && kind === Change_Kind.INSERT && (draft.exists || draft.isDeleted))
-          return false;
-        if (kind === Change_Kind.UPSERT && draft.exists) return true;
-        draft.insert();
-        if (defaults === "") return true;
-        for (const [field, content] of contentsOf({ values: parseObject(defaults, "the defaults") }))
-          draft.set(field, content);
+        if (!draft.exists) insertWithDefaults(draft, change);
         return true;
-      case Change_Kind.DELETE: {
-        const known = new Set(seen?.ids.map(bytesKey));
-        const others = expected === undefined ? [] : foreignWrites(draft.stored, this.#context);
-        if (others.every((id) => known.has(bytesKey(id)))) draft.delete();
-        if (draft.isDeleted) this.#noteSeen(draft, expected !== undefined);
+      case Change_Kind.DELETE:
+        this.#delete(draft, change);
         return false;
-      }
       case Change_Kind.RESTORE:
-        if (!draft.isDeleted) return false;
-        if (isErased(this.#context, draft)) {
-          if (expected === undefined) throw erasedError(draft);
-          this.#skipped.add(draft);
-          return false;
-        }
-        draft.restore();
-        return true;
+        return this.#restore(draft, change);
       default:
         throw new LatticeError(
           "unimplemented",
-          `this node knows no change of kind ${String(kind)}: update it`,
+          `this node knows no change of kind ${String(change.kind)}: update it`,
         );
     }
   }
 
-  #noteSeen(draft: RowDraft, isUndo: boolean): void {
-    if (!this.#relations.some(({ parent }) => parent === draft.stored.table)) return;
+  #delete(draft: RowDraft, change: Change): void {
+    // A conditional delete leaves the row alone if others have written to it since.
+    const seenIds = new Set(change.seen?.ids.map(bytesKey));
+    const idsOfOthers = isConditional(change) ? writesOfOthers(draft.stored, this.#context) : [];
+    if (idsOfOthers.every((id) => seenIds.has(bytesKey(id)))) draft.delete();
+
+    // A row that was deleted already gets marks too. That is how a user hides the child rows that have arrived since.
+    if (draft.isDeleted) this.#markChildRows(draft, change);
+  }
+
+  #restore(draft: RowDraft, change: Change): boolean {
+    if (!draft.isDeleted) return false;
+    if (isErased(this.#context, draft)) {
+      if (!isConditional(change)) throw erasedError(draft);
+      this.#erased.add(draft);
+      return false;
+    }
+    draft.restore();
+    return true;
+  }
+
+  /** Gives a deleted row the marks that cover the *tips* of all rows below it, which are their latest writes. */
+  #markChildRows(draft: RowDraft, change: Change): void {
+    const isParentTable = this.#relations.some(({ parent }) => parent === draft.stored.table);
+    if (!isParentTable) return;
+    const isUndo = isConditional(change);
     if (isUndo) this.#undoneParents.add(draft);
+
     const graph = graphOf(this.#context, this.#relations);
     const tips = uncovered(draft.elements(SEEN_FIELD), graph.tipsBelow(draft.stored));
-    for (const mark of marksFor(isUndo ? this.#ownWork(tips) : tips)) draft.add(SEEN_FIELD, mark);
+    for (const mark of marksFor(isUndo ? this.#onlyOwnWork(tips) : tips)) draft.add(SEEN_FIELD, mark);
   }
 
-  /** An undo or a redo hides no new work of others. A mark covers all earlier writes, so it ends before the first shared row. */
-  #ownWork(tips: readonly (Mark & { readonly row: RowName })[]): Mark[] {
+  /**
+   * An undo or a redo must hide no work of others, so it covers only this device's tips. A mark also covers all earlier writes of
+   * its device, so the tips end before the first row that somebody else has written too.
+   */
+  #onlyOwnWork(tips: readonly RowTip[]): RowTip[] {
     const context = this.#context;
-    const self = toHex(this.#context.author);
-    const own = tips.filter(({ device }) => device === self).sort((a, b) => a.seq - b.seq);
-    const shared = own.find(({ row }) => foreignWrites(new StoredRow(context.read, row), context).length > 0);
-    return own.filter(({ seq }) => seq < (shared?.seq ?? Infinity));
+    const thisDevice = toHex(context.author);
+    const own = tips.filter(({ device }) => device === thisDevice).sort((a, b) => a.seq - b.seq);
+    const firstShared = own.find(
+      ({ row }) => writesOfOthers(new StoredRow(context.read, row), context).length > 0,
+    );
+    return own.filter(({ seq }) => seq < (firstShared?.seq ?? Infinity));
   }
 
-  #edit(draft: RowDraft, { kind, fields, files, unset, sets, seen, expected }: Change): void {
+  /**
+   * Whether a row is below a parent that an undo deletes, and others have written it too. The undo must not change such a row,
+   * because a delete hides the rows that its own write changes.
+   */
+  #wouldHideSharedRow(draft: RowDraft): boolean {
+    if (this.#undoneParents.size === 0 || !draft.exists) return false;
+    // The loop also visits what it adds to the set, and so walks up through all ancestors, each once.
+    const ancestors = new Set([draft]);
+    for (const ancestor of ancestors) {
+      if (this.#undoneParents.has(ancestor)) return writesOfOthers(draft.stored, this.#context).length > 0;
+      if (!ancestor.exists) continue;
+      for (const { table, field, parent } of this.#relations) {
+        if (table !== ancestor.stored.table) continue;
+        const content = ancestor.content(field);
+        const id = isValue(content) ? valueOf(content) : undefined;
+        if (typeof id === "string" && idProblem(id) === undefined)
+          ancestors.add(this.#draft({ table: parent, id }));
+      }
+    }
+    return false;
+  }
+
+  #editFields(draft: RowDraft, { kind, fields, files, unset, sets, seen, expected }: Change): void {
     const contents = contentsOf({ values: parseObject(fields, "the fields"), files, unset });
-    const wanted =
+    const expectedContents =
       expected &&
       contentsOf({ values: parseObject(expected.fields, "the expected fields"), files: expected.files });
-    const ofSeen = seen && seenScope(seen.ids, this.#context.author);
-    const set = (field: string, content: string): void => {
-      if (wanted === undefined) return draft.set(field, content, ofSeen);
-      const shown = wanted.get(field) ?? REMOVED;
-      if (draft.content(field) !== shown || draft.elements(field).size > 0) return;
-      draft.set(field, content, ofSeen ?? ((heads) => heads.filter((head) => head.content === shown)));
+    const seenScope = seen && scopeOfSeen(seen.ids, this.#context.author);
+
+    const setField = (field: string, content: string): void => {
+      if (expectedContents === undefined) return draft.set(field, content, seenScope);
+      const expectedContent = expectedContents.get(field) ?? REMOVED;
+      const isAsExpected = draft.content(field) === expectedContent && draft.elements(field).size === 0;
+      if (!isAsExpected) return;
+      // Concurrent versions with another content are the work of others, so they stay.
+      const expectedScope: Scope = (heads) => heads.filter((head) => head.content === expectedContent);
+      draft.set(field, content, seenScope ?? expectedScope);
     };
+
     // In this order, one change can turn a value into a set, or a set into a value.
-    for (const field of new Set(unset)) set(field, REMOVED);
-    for (const { field, add, remove } of sets) {
-      checkFieldName(field);
-      const parsed = (element: string): string =>
-        elementOf(field, parseJson(element, `an element of "${field}"`));
-      for (const element of remove) draft.remove(field, parsed(element));
-      // An app may repeat an upsert at each start, which must not write each time.
-      for (const element of add) draft[kind === Change_Kind.UPDATE ? "renew" : "add"](field, parsed(element));
-    }
-    for (const [field, content] of contents) if (content !== REMOVED) set(field, content);
+    for (const field of new Set(unset)) setField(field, REMOVED);
+    for (const set of sets) editSet(draft, set, kind);
+    for (const [field, content] of contents) if (content !== REMOVED) setField(field, content);
   }
 }
 
-/** Readers get equal heads as one version, so seeing one is seeing all. */
-function seenScope(ids: readonly Uint8Array[], author: Uint8Array): Scope {
-  const known = new Set(ids.map(bytesKey));
+function isConditional({ expected }: Change): boolean {
+  return expected !== undefined;
+}
+
+function beginUpdate(draft: RowDraft, change: Change): boolean {
+  if (!isConditional(change)) draft.assertExists();
+  if (draft.exists) return true;
+  // Deleting a deleted row again only adds marks. The undo of that is an update of a row that does not exist.
+  return draft.isDeleted && change.sets.some(({ field }) => field === SEEN_FIELD);
+}
+
+/** The change's own fields are set afterwards, so they win over the defaults. */
+function insertWithDefaults(draft: RowDraft, { defaults = "" }: Change): void {
+  draft.insert();
+  if (defaults === "") return;
+  for (const [field, content] of contentsOf({ values: parseObject(defaults, "the defaults") }))
+    draft.set(field, content);
+}
+
+function editSet(draft: RowDraft, { field, add, remove }: SetChange, kind: Change_Kind): void {
+  checkFieldName(field);
+  const checked = (json: string): string => elementOf(field, parseJson(json, `an element of "${field}"`));
+  for (const json of remove) draft.remove(field, checked(json));
+  for (const json of add) {
+    // An update writes even an element that the set has, so that it wins over a concurrent removal. An upsert does not,
+    // because an app may repeat that at each start.
+    if (kind === Change_Kind.UPDATE) draft.renew(field, checked(json));
+    else draft.add(field, checked(json));
+  }
+}
+
+/**
+ * Chooses the concurrent writes of a field that the user has seen, and this device's own. Readers get writes with equal contents
+ * as one version with one id, so seeing one of them is seeing all.
+ */
+function scopeOfSeen(ids: readonly Uint8Array[], author: Uint8Array): Scope {
+  const seenIds = new Set(ids.map(bytesKey));
   return (heads) => {
-    const seen = new Set(
-      heads.filter(({ head }) => known.has(bytesKey(head.id))).map(({ content }) => content),
+    const seenContents = new Set(
+      heads.filter(({ head }) => seenIds.has(bytesKey(head.id))).map(({ content }) => content),
     );
-    return heads.filter(({ head, content }) => seen.has(content) || equalBytes(head.author, author));
+    return heads.filter(({ head, content }) => seenContents.has(content) || equalBytes(head.author, author));
   };
 }
