@@ -1,10 +1,10 @@
-/** Measures writes, and two nodes with a long history: their first sync, reconciliation and upkeep. */
+/** Measures writes, and two nodes with a long history: their first sync, reconciliation and maintenance. */
 import { join } from "node:path";
 import { benchDurablePut } from "./durable-put.ts";
 import { measureFirstSync, STORE } from "./first-sync.ts";
 import { measureReconciliation } from "./reconcile.ts";
 import { withScratch } from "../scratch.ts";
-import { measureUpkeep } from "./upkeep.ts";
+import { measureMaintenance } from "./maintenance.ts";
 import { WatchedDaemon } from "./watched-daemon.ts";
 
 const COUNT = Number(process.env["BENCH_SCALE_COUNT"] ?? 1_000_000);
@@ -16,6 +16,6 @@ export async function benchScale(): Promise<void> {
     await measureFirstSync(directory, { count: COUNT, batchCount: 1 });
     await measureReconciliation(directory);
     await using daemon = await WatchedDaemon.start(join(directory, "guest"));
-    await measureUpkeep(daemon, STORE);
+    await measureMaintenance(daemon, STORE);
   });
 }

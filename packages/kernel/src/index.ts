@@ -32,7 +32,7 @@ export { ownRole } from "./driver/call-permission.ts";
 export { decodeOps } from "./state/decode-ops.ts";
 export type { Posted, PresenceBoard } from "./driver/presence-board.ts";
 export type { Projected } from "./state/projection.ts";
-export type { TableSum } from "./state/state-ledger.ts";
+export type { TableSum } from "./state/state-metadata.ts";
 export { rebuildStore, type RebuildOptions, type RebuiltLog } from "./repair/rebuild.ts";
 export {
   assertEffect,
@@ -56,7 +56,7 @@ export { syncStores } from "./embed/sync-stores.ts";
 export { LOG_TABLES, stateTables } from "./base/tables.ts";
 export type { Tip } from "./base/tips.ts";
 export { verifyStore, type Verification, type VerifyOptions } from "./repair/verify.ts";
-export type { UpkeepOptions, UpkeepProgress } from "./repair/upkeep.ts";
+export type { UpkeepOptions, UpkeepProgress } from "./repair/maintenance-options.ts";
 export { StepBudget } from "./base/step-budget.ts";
 // Nodes tell each other their level in sessions.
 export { STORE_LEVEL } from "@lattice/systemstore";

@@ -165,7 +165,7 @@ export const UNLOCK_PAUSE_MS_MAX = MINUTE_MS;
 export const KEEPERS_MAX = 4;
 
 /** How long a node tries to tell a keeper that it is none any more. */
-export const PARTING_MS = 7 * DAY_MS;
+export const FORMER_KEEPER_MS = 7 * DAY_MS;
 /** A keeper that goes on refusing a root is shown its token only this often. */
 export const RENEWAL_PAUSE_MS = MINUTE_MS;
 /** The pause between two requests to an app for a token doubles up to this. */

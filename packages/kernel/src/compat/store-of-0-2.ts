@@ -13,7 +13,7 @@ import type { Pipelined, PipelinedCall } from "../driver/pipeline.ts";
 import { stateOf, type State } from "../driver/state.ts";
 import { blockReason } from "../gate/block-error.ts";
 import type { Gate } from "../gate/gate.ts";
-import type { TableSum } from "../state/state-ledger.ts";
+import type { TableSum } from "../state/state-metadata.ts";
 
 export abstract class StoreOf02 {
   abstract readonly history: History;

@@ -45,7 +45,7 @@ import type { Projected } from "../state/projection.ts";
 import type { Replica } from "../core/replica.ts";
 import type { Cipher, Sealable } from "../base/cipher.ts";
 import { toMessage } from "../base/to-message.ts";
-import type { TableSum } from "../state/state-ledger.ts";
+import type { TableSum } from "../state/state-metadata.ts";
 import type { CatchUp } from "./catch-up.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import { runPipeline, type Pipelined, type PipelinedCall } from "./pipeline.ts";

@@ -20,7 +20,7 @@ import { readCheckpointRef, Snapshot } from "../log/snapshot.ts";
 import type { LogRows, SoundRecords } from "./sound-records.ts";
 import type { Store } from "../driver/store.ts";
 import { stateTables } from "../base/tables.ts";
-import type { UpkeepOptions } from "./upkeep.ts";
+import type { UpkeepOptions } from "./maintenance-options.ts";
 
 /** The result of `rebuildStore`. */
 export interface RebuiltLog {

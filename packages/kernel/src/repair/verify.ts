@@ -22,11 +22,11 @@ import { LogCheck } from "./log-check.ts";
 import type { Pacer } from "../base/pacer.ts";
 import { Projection } from "../state/projection.ts";
 import type { LogHead } from "../log/records.ts";
-import type { TableSum } from "../state/state-ledger.ts";
+import type { TableSum } from "../state/state-metadata.ts";
 import { StepBudget } from "../base/step-budget.ts";
 import type { Store } from "../driver/store.ts";
 import { stateTables } from "../base/tables.ts";
-import type { UpkeepOptions } from "./upkeep.ts";
+import type { UpkeepOptions } from "./maintenance-options.ts";
 import { stateOf } from "../driver/state.ts";
 
 const PROBLEM_COUNT_MAX = 20;

@@ -28,7 +28,7 @@ import { decodeOps } from "./decode-ops.ts";
 import { isJudgedOtherwise } from "./judged-otherwise.ts";
 import type { PendingSums } from "./pending-sums.ts";
 import { genesisAt } from "./projection-step.ts";
-import { codeOf, type StateLedger } from "./state-ledger.ts";
+import { codeOf, type StateMetadata } from "./state-metadata.ts";
 import { systemTx } from "./system-tx.ts";
 
 export interface CorrectionsOptions {
@@ -38,8 +38,8 @@ export interface CorrectionsOptions {
   readonly context: FoldContext;
   readonly system: SystemState;
   readonly standings: AppliedStandings;
-  /** The projection reads a new ledger after each rollback. */
-  readonly ledger: () => StateLedger;
+  /** The projection reads the metadata again after each rollback. */
+  readonly metadata: () => StateMetadata;
 }
 
 /** What a correction asks for besides its changes to the system table. */
@@ -57,12 +57,12 @@ export class Corrections {
 
   /** Restarts the store type's part if code with another schema or layout has written the state. */
   adoptCode(): void {
-    const ledger = this.#options.ledger();
-    const { schema, typeLayout, systemLayout } = ledger.cursor.code;
+    const metadata = this.#options.metadata();
+    const { schema, typeLayout, systemLayout } = metadata.cursor.code;
     const code = codeOf(this.#options.type);
     if (schema === code.schema && typeLayout === code.typeLayout && systemLayout === code.systemLayout)
       return;
-    ledger.indexes.startOver();
+    metadata.indexes.startOver();
     this.#correct((tx) => {
       if (systemLayout !== code.systemLayout) this.#foldFromGenesis(tx);
       return { restarts: true };
@@ -71,8 +71,8 @@ export class Corrections {
 
   /** Takes out the system ops that the log lacks or has after `systemWseq`, and restarts the store type's part. */
   rewindTo(systemWseq: number): void {
-    const { log, ledger } = this.#options;
-    ledger().indexes.startOver();
+    const { log, metadata } = this.#options;
+    metadata().indexes.startOver();
     this.#correct((tx) => {
       const ops = tx.table("system-ops");
       for (const id of Array.from(ops.range(), ([key]) => key as IntentionId))
@@ -100,13 +100,13 @@ export class Corrections {
    * type's part restarts, which it does if another schema now applies to one of its writes.
    */
   refold({ fromGenesis }: { fromGenesis: boolean }): boolean {
-    const { log, type, context, system, ledger } = this.#options;
+    const { log, type, context, system, metadata } = this.#options;
     this.#options.standings.isReviewed = false;
     return this.#correct((tx, table) => {
       const before = system.raises();
       if (fromGenesis) this.#foldFromGenesis(tx);
       else refold(tx, context);
-      const projected = { log, type, poison: table(POISON_TABLE), latestOp: ledger().cursor.latestOp };
+      const projected = { log, type, poison: table(POISON_TABLE), latestOp: metadata().cursor.latestOp };
       return { restarts: isJudgedOtherwise(before, new SystemState(tx).raises(), projected) };
     }).restarts;
   }
@@ -119,16 +119,16 @@ export class Corrections {
   }
 
   #correct<T extends Corrected>(change: (tx: StateTx, table: (name: string) => Table) => T): T {
-    const ledger = this.#options.ledger();
-    const sums = ledger.pendingSums();
+    const metadata = this.#options.metadata();
+    const sums = metadata.pendingSums();
     const done = this.#options.storage.transaction((table) => {
       const corrected = change(systemTx(table, sums), table);
-      const { restarts, systemWseq = ledger.cursor.systemWseq } = corrected;
+      const { restarts, systemWseq = metadata.cursor.systemWseq } = corrected;
       if (restarts) forgetApp(sums, this.#options.type);
-      const wseq = restarts ? 0 : ledger.cursor.wseq;
-      return { corrected, cursor: ledger.write(table, sums, { ...ledger.cursor, wseq, systemWseq }) };
+      const wseq = restarts ? 0 : metadata.cursor.wseq;
+      return { corrected, cursor: metadata.write(table, sums, { ...metadata.cursor, wseq, systemWseq }) };
     });
-    ledger.keep(done.cursor, sums);
+    metadata.keep(done.cursor, sums);
     return done.corrected;
   }
 }

@@ -54,7 +54,7 @@ import type { Witnessed } from "../log/records.ts";
 import type { Replaced } from "../log/replace-in-log.ts";
 import { RowRemover } from "../base/row-remover.ts";
 import { assertReadable, isLoading, loadNextPart, partOpener } from "./snapshot-loader.ts";
-import { StateLedger, type TableSum } from "./state-ledger.ts";
+import { StateMetadata, type TableSum } from "./state-metadata.ts";
 import { StepBudget } from "../base/step-budget.ts";
 import {
   appTable,
@@ -110,7 +110,7 @@ export class Projection {
   readonly #corrections: Corrections;
   readonly system: SystemState;
   readonly lineage: Lineage;
-  #ledger: StateLedger;
+  #metadata: StateMetadata;
   #missingSchema: number | undefined;
   #refoldCount = 0;
   #restartCount = 0;
@@ -146,7 +146,7 @@ export class Projection {
         return standing && options.roles ? withCuts(standing, (name) => this.system.cutOf(name)) : standing;
       },
     });
-    this.#ledger = this.#readLedger();
+    this.#metadata = this.#readMetadata();
     this.#corrections = new Corrections({
       storage: this.#storage,
       log: this.#log,
@@ -154,12 +154,12 @@ export class Projection {
       context: this.#context,
       system: this.system,
       standings: this.#standings,
-      ledger: () => this.#ledger,
+      metadata: () => this.#metadata,
     });
   }
 
   get cursor(): Cursor {
-    return this.#ledger.cursor;
+    return this.#metadata.cursor;
   }
 
   /** Of the store type's rows. */
@@ -227,7 +227,7 @@ export class Projection {
   /** Whether there is something to project now, or an index to rebuild. */
   get isBehind(): boolean {
     if (this.#isLoading) return true;
-    if (this.#ledger.indexes.isBehind || this.#standings.isReapplying || !this.#standings.isReviewed)
+    if (this.#metadata.indexes.isBehind || this.#standings.isReapplying || !this.#standings.isReviewed)
       return true;
     return this.#missingSchema === undefined ? this.cursor.wseq < this.#endWseq : this.isSystemBehind;
   }
@@ -249,7 +249,7 @@ export class Projection {
 
   /** Whether the store type's part is behind the system's part, lacks indexes, or has cut writes. It should not be read then. */
   get isRebuilding(): boolean {
-    if (this.#isLoading || this.#ledger.indexes.isBehind || this.#standings.isReapplying) return true;
+    if (this.#isLoading || this.#metadata.indexes.isBehind || this.#standings.isReapplying) return true;
     return this.#missingSchema === undefined && this.cursor.wseq < this.cursor.systemWseq;
   }
 
@@ -297,7 +297,7 @@ export class Projection {
   /** Whether the state is the fold of a part of this log. */
   belongsToLog(): boolean {
     const { wseq, systemWseq, chainHash } = this.cursor;
-    if (systemWseq === 0) return this.#ledger.isEmpty;
+    if (systemWseq === 0) return this.#metadata.isEmpty;
     if (wseq > systemWseq || systemWseq > this.#log.head.wseq) return false;
     return equalBytes(this.#log.chainHashAt(systemWseq), chainHash);
   }
@@ -313,10 +313,10 @@ export class Projection {
    */
   advance(limit = PROJECT_COUNT_MAX, budget: StepBudget = new StepBudget(Infinity)): Projected {
     if (!this.isBehind) return this.#outcome(NOTHING);
-    if (limit > 0 && (this.#removeOldRows() || this.#loadPart() || this.#ledger.fillIndexes()))
+    if (limit > 0 && (this.#removeOldRows() || this.#loadPart() || this.#metadata.fillIndexes()))
       return this.#outcome(NOTHING);
     const head = this.#endWseq;
-    const sums = this.#ledger.pendingSums();
+    const sums = this.#metadata.pendingSums();
     const done = this.#transaction((table) => {
       const step = new ProjectionStep({
         table,
@@ -343,9 +343,9 @@ export class Projection {
       if (step.restart) forgetApp(sums, this.#type);
       const { systemWseq, latestOp } = step;
       const cursor = { wseq: step.restart ? 0 : wseq, systemWseq, latestOp };
-      return { step, cursor: this.#ledger.write(table, sums, cursor) };
+      return { step, cursor: this.#metadata.write(table, sums, cursor) };
     });
-    this.#ledger.keep(done.cursor, sums);
+    this.#metadata.keep(done.cursor, sums);
     const { events, systemChanged, restart, hasReapplied, missingSchema } = done.step;
     this.#missingSchema = restart ? undefined : missingSchema;
     if (systemChanged) this.#reviewPause();
@@ -380,7 +380,7 @@ export class Projection {
   /** Returns false if all of the snapshot is in the state. */
   #loadPart(): boolean {
     if (!this.#isLoading) return false;
-    const sums = this.#ledger.pendingSums();
+    const sums = this.#metadata.pendingSums();
     const cursor = this.#transaction((table) => {
       const storeId = storeIdOf(this.#log.at(1).intention.hash);
       loadNextPart(this.#log.snapshot!, {
@@ -391,10 +391,10 @@ export class Projection {
         layout: this.layout,
         layered: this.#layered,
       });
-      this.#ledger.indexes.markOutdated(table(META_TABLE));
-      return this.#ledger.write(table, sums, this.cursor);
+      this.#metadata.indexes.markOutdated(table(META_TABLE));
+      return this.#metadata.write(table, sums, this.cursor);
     });
-    this.#ledger.keep(cursor, sums);
+    this.#metadata.keep(cursor, sums);
     return true;
   }
 
@@ -415,7 +415,7 @@ export class Projection {
     this.#oldRows.reset();
     this.lineage.reload();
     this.#standings.reload();
-    this.#ledger = this.#readLedger();
+    this.#metadata = this.#readMetadata();
     this.#missingSchema = undefined;
   }
 
@@ -452,17 +452,17 @@ export class Projection {
 
   /** The sums of all tables that the digest covers. */
   tableSums(): TableSum[] {
-    return this.#ledger.tableSums();
+    return this.#metadata.tableSums();
   }
 
   /** The sums of the indexes. They may differ between nodes, because some programs do not know the indexes. */
   indexSums(): TableSum[] {
-    return this.#ledger.tableSums(indexTables(this.#type));
+    return this.#metadata.tableSums(indexTables(this.#type));
   }
 
   /** A hash of the digests of all tables (weaver.md §8). */
   digest(): Hash {
-    return this.#ledger.digest().slice() as Hash;
+    return this.#metadata.digest().slice() as Hash;
   }
 
   /** Returns at most `limit` stored rows with keys greater than `after`. */
@@ -482,8 +482,8 @@ export class Projection {
 
   /** Changes with the set of writes that are cut, locked or above the agreed schema. Undefined while it is empty. */
   cuts(): Uint8Array | undefined {
-    const isOnlyCuts = this.#type.cipher === undefined && this.#ledger.sumOf(UNAGREED_SUM).count === 0;
-    const sum = this.#ledger.sumOf(isOnlyCuts ? CUT_SUM : POISON_TABLE);
+    const isOnlyCuts = this.#type.cipher === undefined && this.#metadata.sumOf(UNAGREED_SUM).count === 0;
+    const sum = this.#metadata.sumOf(isOnlyCuts ? CUT_SUM : POISON_TABLE);
     return sum.count === 0 ? undefined : sum.sum();
   }
 
@@ -495,11 +495,11 @@ export class Projection {
 
   /** They are part of `poisonCount`. */
   cutCount(): number {
-    return this.#ledger.sumOf(CUT_SUM).count;
+    return this.#metadata.sumOf(CUT_SUM).count;
   }
 
   poisonCount(): number {
-    return this.#ledger.sumOf(POISON_TABLE).count;
+    return this.#metadata.sumOf(POISON_TABLE).count;
   }
 
   #outcome({
@@ -530,15 +530,15 @@ export class Projection {
       storeId,
       open: partOpener(type, storeId),
       tables: type.tables.map(appTable),
-      countOf: (table) => this.#ledger.sumOf(table).count,
+      countOf: (table) => this.#metadata.sumOf(table).count,
     });
   }
 
-  #readLedger(): StateLedger {
+  #readMetadata(): StateMetadata {
     const isGuarded = (): boolean =>
       this.system.hasLevelOps() || this.#context.roles?.hasLevelOps?.() === true;
     const isLayered = (): boolean => this.#layered?.hasParts === true;
-    return new StateLedger({
+    return new StateMetadata({
       storage: this.#storage,
       log: this.#log,
       type: this.#type,

@@ -6,8 +6,8 @@ import { PresenceExtension } from "@lattice/sync";
 import type { NodeFeature } from "../feature.ts";
 import { filesFeature } from "../features/copies/files/files-feature.ts";
 import { AdminWatch } from "../features/membership/lockout/admin-watch.ts";
-import { CutWork } from "../features/membership/members/cut-work.ts";
-import { memberDuties } from "../features/membership/members/member-duties.ts";
+import { CutFindings } from "../features/membership/members/cut-findings.ts";
+import { memberFollowUp } from "../features/membership/members/member-follow-up.ts";
 import { pushTrees } from "../sessions/push-trees.ts";
 import { sessionEvents } from "../sessions/session-events.ts";
 import { SystemChanges } from "../stores/system-changes.ts";
@@ -40,9 +40,9 @@ export function listFeatures(
     parts.retirements,
     parts.returns,
     departures,
-    new CutWork({ catalog, clock, membership }),
+    new CutFindings({ catalog, clock, membership }),
     parts.clockWarnings,
-    memberDuties({ random, catalog, connector, startup, childCuts, departures }),
+    memberFollowUp({ random, catalog, connector, startup, childCuts, departures }),
     soleKeys,
     new AdminWatch({ clock, catalog, connector, holdings, inventory, soleKeys }),
     parts.lastSeen,

@@ -28,7 +28,7 @@ import { TEAM_WINDOW_MS } from "../../../limits.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
 import { Turns } from "../../../turns.ts";
 import type { Encryption } from "../../secrecy/encryption/encryption.ts";
-import { mayWriteUnasked } from "../../secrecy/encryption/key-duties.ts";
+import { mayWriteUnasked } from "../../secrecy/encryption/key-distributor.ts";
 import { keyActor } from "../people/actor.ts";
 import { foundingSteps } from "../people/enrolment.ts";
 import { keysOfPhrase, newRecoveryKey } from "../people/phrase/phrase.ts";

@@ -110,9 +110,9 @@ function cutDeviceOf(system: SystemState, key: PubKey): CutDevice | undefined {
   // No key of the person has vouched for it.
   if (system.isTicket(author)) return equalBytes(person, key) ? undefined : { consent: undefined };
   // Anybody who has seen the token could have used a closed invite, or one that another device has used too.
-  const isDoubtful = isByInvite && (hasGrant(system, author) || admissionCountOf(system, author) > 1);
+  const isSuspect = isByInvite && (hasGrant(system, author) || admissionCountOf(system, author) > 1);
   return {
-    consent: hasGrant(system, person) && isKeyOf(system, author, person) && !isDoubtful ? consent : undefined,
+    consent: hasGrant(system, person) && isKeyOf(system, author, person) && !isSuspect ? consent : undefined,
   };
 }
 

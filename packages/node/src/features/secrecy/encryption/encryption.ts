@@ -3,11 +3,11 @@
  *
  * Each root has one cipher, which its children share. The kernel calls it for whatever it writes and reads. The rest is here:
  *
- *   KeyDuties   passes keys on, and names this node
- *   Locks       reports writes whose key is missing, and gives them their effect when it comes
- *   keyScreen   lets the keys of a peer arrive before the writes that need them
- *   Keepers     adds and removes keepers
- *   TeamFounder creates a root together with its keeper
+ *   KeyDistributor  passes keys on, and names this node
+ *   Locks           reports writes whose key is missing, and gives them their effect when it comes
+ *   keyScreen       lets the keys of a peer arrive before the writes that need them
+ *   Keepers         adds and removes keepers
+ *   TeamFounder     creates a root together with its keeper
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
@@ -21,12 +21,12 @@ import { Keepers, type KeepersOptions } from "../keepers/keepers.ts";
 import { TeamFounder, type TeamFounderOptions } from "../keepers/team-founder.ts";
 import { recoveryKeysOf } from "../../membership/people/boxes.ts";
 import { keysOfPhrase, seedInBox } from "../../membership/people/phrase/phrase.ts";
-import { KeyDuties, mayWriteUnasked, type KeyDutiesOptions } from "./key-duties.ts";
+import { KeyDistributor, mayWriteUnasked, type KeyDistributorOptions } from "./key-distributor.ts";
 import { keyScreen } from "./key-screen.ts";
 import { failIfBroken, Locks, type LocksOptions } from "./locks.ts";
 
 export interface EncryptionOptions
-  extends KeyDutiesOptions, LocksOptions, KeepersOptions, TeamFounderOptions {
+  extends KeyDistributorOptions, LocksOptions, KeepersOptions, TeamFounderOptions {
   readonly seed: Uint8Array | undefined;
   readonly people: { readonly firstLevel: number };
 }
@@ -48,7 +48,7 @@ export class Encryption {
   readonly #arrivals = new WeakMap<Store, readonly (() => Promise<void>)[]>();
   /** Each function ends the loan of a recovery key. */
   readonly #loans = new WeakMap<Store, () => void>();
-  readonly #duties: KeyDuties;
+  readonly #distributor: KeyDistributor;
   readonly #locks: Locks;
 
   readonly keepers: Keepers;
@@ -57,12 +57,12 @@ export class Encryption {
 
   constructor(options: EncryptionOptions) {
     this.#options = options;
-    this.#duties = new KeyDuties(options);
+    this.#distributor = new KeyDistributor(options);
     this.#locks = new Locks(options);
     this.keepers = new Keepers(options);
     this.founder = new TeamFounder(options, this.keepers);
     this.features = [
-      this.#duties,
+      this.#distributor,
       this.#locks,
       this.keepers,
       this.keepers.quotas,
@@ -71,7 +71,7 @@ export class Encryption {
       { onSessionSame: ({ store }) => this.#arriveLate(store) },
       { onPhraseUsed: (root, phrase) => this.#beforeRemoval(root, phrase) },
       // A newcomer may meet only a keeper, which must then have a key for the invite.
-      { onInvited: (root) => this.#duties.passOn(root).then(() => this.keepers.tell(root)) },
+      { onInvited: (root) => this.#distributor.passOn(root).then(() => this.keepers.tell(root)) },
     ];
   }
 
@@ -102,15 +102,15 @@ export class Encryption {
     const { catalog, logged } = this.#options;
     const { keyring } = cipherOf(root) as RootCipher;
     const giveBack = secret && keyring.borrow(recipientOf(inviteSeed(secret)));
-    const resume = this.#duties.pause(root);
+    const resume = this.#distributor.pause(root);
     const take = async (): Promise<void> => {
       giveBack?.();
       if (phrase !== undefined) this.#borrowPhrase(root, phrase);
       const unlocking = [root, ...catalog.below(root)].map((each) => this.#locks.unlock(each));
-      await Promise.all([...unlocking, this.#duties.arrive(root, name)]);
+      await Promise.all([...unlocking, this.#distributor.arrive(root, name)]);
     };
     let taking: Promise<void> | undefined;
-    // The duties repeat what has failed.
+    // The distributor repeats what has failed.
     const arrive = (): Promise<void> =>
       (taking ??= take()
         .catch((error: unknown) => failIfBroken(root, error))
@@ -124,7 +124,7 @@ export class Encryption {
   async #beforeRemoval(root: Store, phrase: string): Promise<void> {
     if (cipherOf(root) === undefined || !root.isOpen) return;
     this.#borrowPhrase(root, phrase);
-    await this.#duties.passOn(root);
+    await this.#distributor.passOn(root);
     await Promise.all([root, ...this.#options.catalog.below(root)].map((each) => this.#locks.unlock(each)));
   }
 

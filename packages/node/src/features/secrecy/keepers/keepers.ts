@@ -35,13 +35,13 @@ import { askKeeper, findKeeper, parseKeeperChoice, type KeeperChoice } from "./a
 import { KeeperList, keeperOp, type NamedKeeper } from "../../../stores/keeper-list.ts";
 import { keeperStatuses, type KeeperStatus, type KeeperStatusPorts } from "./keeper-status.ts";
 import { membersNotMoved, notMovedText } from "./members-not-moved.ts";
-import { Partings, type PartingsOptions } from "./partings.ts";
+import { FormerKeepers, type FormerKeepersOptions } from "./former-keepers.ts";
 import { Quotas } from "./quotas.ts";
 import { Renewals, type RenewalsOptions } from "./renewals.ts";
 
 export type KeepersOptions = RescueOptions &
   KeeperStatusPorts &
-  PartingsOptions &
+  FormerKeepersOptions &
   RenewalsOptions & { readonly upgrades: Upgrades };
 
 interface KeeperRemoval {
@@ -53,8 +53,8 @@ interface KeeperRemoval {
 
 interface Kept {
   readonly list: KeeperList;
-  readonly partings: Partings;
-  /** Those that `partings` and the address book have got. */
+  readonly formerKeepers: FormerKeepers;
+  /** Those that `formerKeepers` and the address book have got. */
   seen: readonly NamedKeeper[];
   /** See `follow`. */
   readonly linked: Set<PubKey>;
@@ -87,12 +87,12 @@ export class Keepers implements NodeFeature {
     return { present: this.#present(kept), changeId: kept?.list.changeId() };
   }
 
-  /** The former keepers of a root that have not heard of that yet; see `Partings`. Empty for a child. */
+  /** The former keepers of a root that have not heard of that yet; see `FormerKeepers`. Empty for a child. */
   partingFrom(store: Store): PubKey[] {
     return (
       this.#kept
         .get(store)
-        ?.partings.recent()
+        ?.formerKeepers.recent()
         .flatMap(({ identity, isTold }) => (isTold ? [] : [identity])) ?? []
     );
   }
@@ -105,7 +105,9 @@ export class Keepers implements NodeFeature {
     const kept = this.#kept.get(store);
     if (kept?.linked.size) return [...kept.linked].filter((key) => !kept.list.isNamed(key));
     const isAlone = kept !== undefined && this.#present(kept).length === 0;
-    return isAlone ? kept.partings.recent().flatMap(({ identity, isTold }) => (isTold ? identity : [])) : [];
+    return isAlone
+      ? kept.formerKeepers.recent().flatMap(({ identity, isTold }) => (isTold ? identity : []))
+      : [];
   }
 
   /**
@@ -280,8 +282,8 @@ export class Keepers implements NodeFeature {
     if (store.parent !== undefined || cipherOf(store) === undefined) return;
     const list = new KeeperList(store);
     const contact = this.#options.catalog.entryOf(store)?.row.inviter;
-    const partings = new Partings(store, { list, contact }, this.#options);
-    this.#kept.set(store, { list, partings, seen: [], linked: new Set() });
+    const formerKeepers = new FormerKeepers(store, { list, contact }, this.#options);
+    this.#kept.set(store, { list, formerKeepers, seen: [], linked: new Set() });
     this.onMembersChanged(store);
   }
 
@@ -290,7 +292,7 @@ export class Keepers implements NodeFeature {
   }
 
   onSessionSame({ store, peer }: SyncSession): void {
-    if (this.#kept.get(store)?.partings.noteSame(peer) === true) this.#options.reach.evaluate();
+    if (this.#kept.get(store)?.formerKeepers.noteSame(peer) === true) this.#options.reach.evaluate();
   }
 
   /** A warning for each keeper that refuses the root, as after a restore from an older backup. */
@@ -356,7 +358,7 @@ export class Keepers implements NodeFeature {
   /** A thief may have replaced the keeper, which then gives a recovered device only the root. */
   #leftBehind(store: Store): Reason[] {
     const { connector, holdings, membership } = this.#options;
-    const [former] = this.#of(store)?.partings.recent() ?? [];
+    const [former] = this.#of(store)?.formerKeepers.recent() ?? [];
     if (former === undefined || connector.sessions(store).length > 0 || holdings.isFetched(store)) return [];
     return [
       reason`this node has not fetched its writes, and the removed keeper ${membership.labelOf(store, former.identity)} holds them for 30 days: if a thief has removed it, remove the thief as of before that, or ${ADD_AGAIN}`,
@@ -370,7 +372,7 @@ export class Keepers implements NodeFeature {
     const before = kept.seen;
     if (present === before) return present;
     kept.seen = present;
-    kept.partings.review();
+    kept.formerKeepers.review();
     for (const keeper of present)
       if (!before.includes(keeper)) this.#options.reach.book.trustKeeper(keeper.identity, keeper.addresses);
     return present;

@@ -13,7 +13,7 @@ import type { RootCipher } from "@lattice/keyring";
 import { equalBytes, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, signStandingConsent, verifyStandingConsent } from "@lattice/systemstore";
-import { mayWriteUnasked } from "../../../secrecy/encryption/key-duties.ts";
+import { mayWriteUnasked } from "../../../secrecy/encryption/key-distributor.ts";
 import { isUnconfirmed } from "../../people/grants.ts";
 import { consentIn } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";

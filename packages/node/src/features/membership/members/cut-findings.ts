@@ -31,7 +31,7 @@ interface CutSummary {
   readonly lastSeq: number;
 }
 
-export class CutWork implements NodeFeature {
+export class CutFindings implements NodeFeature {
   readonly #catalog: StoreCatalog;
   readonly #clock: Clock;
   readonly #membership: Membership;

@@ -15,7 +15,7 @@ export interface TableSum {
   readonly sum: SetSum;
 }
 
-export interface StateLedgerOptions {
+export interface StateMetadataOptions {
   readonly storage: Pick<Storage, "table" | "transaction">;
   readonly log: WitnessLog;
   readonly type: StoreType;
@@ -29,9 +29,9 @@ type Position = Pick<Cursor, "wseq" | "systemWseq" | "latestOp">;
 const CURSOR_KEY = utf8("cursor");
 const START: Position = { wseq: 0, systemWseq: 0, latestOp: ZERO_ID };
 
-/** Reads the rows once. After other code has changed them, a new ledger is needed. */
-export class StateLedger {
-  readonly #options: StateLedgerOptions;
+/** Reads the rows once. After other code has changed them, a new instance is needed. */
+export class StateMetadata {
+  readonly #options: StateMetadataOptions;
   readonly #sums = new Map<string, SetSum>();
   #cursor: Cursor;
   readonly indexes: IndexUpdater;
@@ -41,7 +41,7 @@ export class StateLedger {
     () => sha256Parts(...this.tableSums().flatMap(({ table, sum }) => [utf8(`${table}\0`), sum.encode()])),
   );
 
-  constructor(options: StateLedgerOptions) {
+  constructor(options: StateMetadataOptions) {
     const { storage, type } = options;
     this.#options = options;
     const meta = storage.table(META_TABLE);

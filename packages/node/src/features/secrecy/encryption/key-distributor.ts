@@ -9,7 +9,7 @@ import { KEY_DELAY_MS, KEY_DELAY_PER_SESSION_MS } from "../../../limits.ts";
 import type { NodeName } from "../../../stores/node-name.ts";
 import type { Connector } from "../../../sessions/connector.ts";
 
-export interface KeyDutiesOptions {
+export interface KeyDistributorOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly connector: Connector;
@@ -17,25 +17,26 @@ export interface KeyDutiesOptions {
   readonly logged: Logged;
 }
 
-interface Duty {
-  /** This node's last sequence number when the duty last looked. */
+interface RootState {
+  /** This node's last sequence number at the last call of `#consider`. */
   ownSeq: number;
   pauseCount: number;
   isNaming: boolean;
   cancel?: (() => void) | undefined;
 }
 
-export class KeyDuties implements NodeFeature {
-  readonly #options: KeyDutiesOptions;
-  readonly #duties = new Map<Store, Duty>();
+export class KeyDistributor implements NodeFeature {
+  readonly #options: KeyDistributorOptions;
+  readonly #stateByRoot = new Map<Store, RootState>();
 
-  constructor(options: KeyDutiesOptions) {
+  constructor(options: KeyDistributorOptions) {
     this.#options = options;
   }
 
   /** Writes the keys that are due now. */
   async passOn(root: Store): Promise<void> {
-    if (this.#duties.has(root) && mayWriteUnasked(root)) await (cipherOf(root) as RootCipher).passKeysOn();
+    if (this.#stateByRoot.has(root) && mayWriteUnasked(root))
+      await (cipherOf(root) as RootCipher).passKeysOn();
   }
 
   /** A user has asked for this, so it also runs in a restored copy. Until it has, the keys of a newcomer are only in memory. */
@@ -47,34 +48,38 @@ export class KeyDuties implements NodeFeature {
 
   /** Does nothing if this node has a name in the store. */
   async #name(root: Store, name: string): Promise<void> {
-    const duty = this.#duties.get(root);
-    if (duty?.isNaming !== false || name === "") return;
+    const state = this.#stateByRoot.get(root);
+    if (state?.isNaming !== false || name === "") return;
     if (root.system.deviceName(root.author) !== "") return;
-    duty.isNaming = true;
+    state.isNaming = true;
     await root
       .submitSystem({ oneofKind: "setMemberName", setMemberName: { name } })
-      .finally(() => (duty.isNaming = false));
+      .finally(() => (state.isNaming = false));
   }
 
   /** A node that joins knows too little for a good key. Returns the function that ends the pause. */
   pause(root: Store): () => void {
-    const duty = this.#duties.get(root)!;
-    duty.pauseCount += 1;
-    return () => void (duty.pauseCount -= 1);
+    const state = this.#stateByRoot.get(root)!;
+    state.pauseCount += 1;
+    return () => void (state.pauseCount -= 1);
   }
 
   attach(store: Store): void {
     if (store.parent !== undefined || cipherOf(store) === undefined) return;
-    this.#duties.set(store, { ownSeq: store.history.local.ownTip().seq, pauseCount: 0, isNaming: false });
+    this.#stateByRoot.set(store, {
+      ownSeq: store.history.local.ownTip().seq,
+      pauseCount: 0,
+      isNaming: false,
+    });
   }
 
   detach(store: Store): void {
-    this.#duties.get(store)?.cancel?.();
-    this.#duties.delete(store);
+    this.#stateByRoot.get(store)?.cancel?.();
+    this.#stateByRoot.delete(store);
   }
 
   stop(): void {
-    for (const root of this.#duties.keys()) this.detach(root);
+    for (const root of this.#stateByRoot.keys()) this.detach(root);
   }
 
   onSystemChanged(store: Store): Promise<void> | undefined {
@@ -89,20 +94,20 @@ export class KeyDuties implements NodeFeature {
   /** The author of a change writes the key at once. The others wait for that key, each for a different time. */
   #consider(root: Store): Promise<void> | undefined {
     const { clock, random, connector, logged } = this.#options;
-    const duty = this.#duties.get(root);
-    if (duty?.pauseCount !== 0 || !mayWriteUnasked(root)) return undefined;
-    const before = duty.ownSeq;
-    duty.ownSeq = root.history.local.ownTip().seq;
-    if (duty.ownSeq > before) return this.#fulfil(root);
+    const state = this.#stateByRoot.get(root);
+    if (state?.pauseCount !== 0 || !mayWriteUnasked(root)) return undefined;
+    const before = state.ownSeq;
+    state.ownSeq = root.history.local.ownTip().seq;
+    if (state.ownSeq > before) return this.#writeDue(root);
     const spreadMs = KEY_DELAY_MS + KEY_DELAY_PER_SESSION_MS * connector.sessions(root).length;
-    duty.cancel ??= clock.after(KEY_DELAY_MS + (spreadMs * random.bytes(1)[0]!) / 256, () => {
-      duty.cancel = undefined;
-      if (duty.pauseCount === 0) this.#fulfil(root).catch(logged("pass keys on"));
+    state.cancel ??= clock.after(KEY_DELAY_MS + (spreadMs * random.bytes(1)[0]!) / 256, () => {
+      state.cancel = undefined;
+      if (state.pauseCount === 0) this.#writeDue(root).catch(logged("pass keys on"));
     });
     return undefined;
   }
 
-  async #fulfil(root: Store): Promise<void> {
+  async #writeDue(root: Store): Promise<void> {
     await this.passOn(root);
     if (mayWriteUnasked(root)) await this.#name(root, this.#options.name.value);
   }

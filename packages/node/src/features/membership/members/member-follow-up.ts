@@ -20,7 +20,7 @@ import { revokeBlindDevices } from "./blind-grants.ts";
 import type { ChildCuts } from "./child-cuts.ts";
 import type { Departures } from "./departures.ts";
 
-interface MemberDutiesOptions {
+interface MemberFollowUpOptions {
   readonly random: Random;
   readonly catalog: StoreCatalog;
   readonly connector: Connector;
@@ -29,7 +29,7 @@ interface MemberDutiesOptions {
   readonly departures: Departures;
 }
 
-export function memberDuties(options: MemberDutiesOptions): NodeFeature {
+export function memberFollowUp(options: MemberFollowUpOptions): NodeFeature {
   const { random, catalog, connector, startup, childCuts, departures } = options;
   const follow = (store: Store): Promise<unknown> =>
     Promise.all([

@@ -2,7 +2,7 @@
 import { report } from "../report.ts";
 import type { WatchedDaemon } from "./watched-daemon.ts";
 
-export async function measureUpkeep(daemon: WatchedDaemon, store: string): Promise<void> {
+export async function measureMaintenance(daemon: WatchedDaemon, store: string): Promise<void> {
   const { client } = daemon;
   await measure("store verify", daemon, async () => (await client.store.verify({ store })).problems);
   await measure("store rebuild", daemon, async () => (await client.store.rebuild({ store })).lost);

@@ -6,11 +6,11 @@
 import type { Store } from "@lattice/kernel";
 import { fromHex, toHex, type Clock, type PubKey } from "@lattice/model";
 import type { Logged } from "../../../error-log.ts";
-import { PARTING_MS } from "../../../limits.ts";
+import { FORMER_KEEPER_MS } from "../../../limits.ts";
 import { keeperKey, type Inventory } from "../../../stores/inventory.ts";
 import type { KeeperList, NamedKeeper } from "../../../stores/keeper-list.ts";
 
-export interface PartingsOptions {
+export interface FormerKeepersOptions {
   readonly clock: Clock;
   readonly inventory: Inventory;
   readonly logged: Logged;
@@ -19,8 +19,8 @@ export interface PartingsOptions {
 /** By the keeper's identity in hex. A present keeper has neither field. */
 type Known = Record<string, { sinceMs?: number; isTold?: boolean }>;
 
-export class Partings {
-  readonly #options: PartingsOptions;
+export class FormerKeepers {
+  readonly #options: FormerKeepersOptions;
   readonly #list: KeeperList;
   readonly #setting: string;
   readonly #known: Known;
@@ -30,7 +30,7 @@ export class Partings {
   constructor(
     root: Store,
     { list, contact }: { list: KeeperList; contact: PubKey | undefined },
-    options: PartingsOptions,
+    options: FormerKeepersOptions,
   ) {
     this.#options = options;
     this.#list = list;
@@ -47,13 +47,13 @@ export class Partings {
     this.review();
     const nowMs = this.#options.clock.now();
     return Object.entries(this.#known).flatMap(([hex, { sinceMs, isTold = false }]) =>
-      sinceMs !== undefined && Math.abs(nowMs - sinceMs) < PARTING_MS
+      sinceMs !== undefined && Math.abs(nowMs - sinceMs) < FORMER_KEEPER_MS
         ? { identity: fromHex(hex) as PubKey, isTold }
         : [],
     );
   }
 
-  /** To be called when a peer has the same root as this node. Returns whether that ends a parting. */
+  /** To be called when a peer has the same root as this node. Returns whether it is a former keeper that has only now heard of its removal. */
   noteSame(peer: PubKey): boolean {
     this.review();
     const known = this.#known[toHex(peer)];
