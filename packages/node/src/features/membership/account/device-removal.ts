@@ -23,7 +23,7 @@ import {
 } from "@lattice/model";
 import { KeyKind } from "@lattice/systemstore";
 import { teamName } from "../../../stores/store-name.ts";
-import { assertNoEviction } from "../members/cut-warnings.ts";
+import { assertNoEviction } from "../members/preview/cut-warnings.ts";
 import { RoleChanges } from "../members/role-changes.ts";
 import type { AccountParts } from "./account-parts.ts";
 import type { OwnAccount } from "./own-account.ts";

@@ -42,12 +42,12 @@ import {
   evictions,
   unseenJoins,
   unseenWarnings,
-} from "./cut-warnings.ts";
-import { afterUndo, previewCut, type CutPreview, type PreviewPorts } from "./preview-cut.ts";
+} from "./preview/cut-warnings.ts";
+import { afterUndo, previewCut, type CutPreview, type PreviewPorts } from "./preview/preview-cut.ts";
 import { RevocationPlan, type RevocationRequest } from "./revocation-plan.ts";
 import { revocationsIn, timeOf } from "./revocations.ts";
 import { seenWrites } from "./seen-writes.ts";
-import { undoneChanges } from "./undone-changes.ts";
+import { undoneChanges } from "./preview/undone-changes.ts";
 
 export interface RevokerOptions extends PreviewPorts {
   readonly random: Random;

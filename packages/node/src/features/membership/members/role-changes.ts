@@ -32,7 +32,7 @@ import { risksText } from "../../copies/custody/risk.ts";
 import { actorOf, ownActor, type Actor } from "../people/actor.ts";
 import { isUnconfirmed, lastingKeys, presentKeys } from "../people/grants.ts";
 import { mayCloseLater, needsClosing, withdrawInvite } from "../people/closings.ts";
-import { unseenJoins } from "./cut-warnings.ts";
+import { unseenJoins } from "./preview/cut-warnings.ts";
 import { keysToReadmit } from "../people/has-gone-alone.ts";
 import { handOver } from "./hand-over.ts";
 import { keepWrites, type KeepRequest, type Kept } from "./keep-writes.ts";

@@ -9,7 +9,7 @@ import { oneOf } from "../people/role-words.ts";
 import type { Actor } from "../people/actor.ts";
 import { grantStep, isUnconfirmed, presentKeys } from "../people/grants.ts";
 import { systemStep } from "../people/key-chain.ts";
-import type { CutPreview } from "./preview-cut.ts";
+import type { CutPreview } from "./preview/preview-cut.ts";
 import type { Revoked } from "./revoker.ts";
 
 export interface RoleRequest {

@@ -12,13 +12,13 @@ import {
 } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { Role } from "@lattice/systemstore";
-import type { NodeFeature } from "../../../feature.ts";
-import type { Connector } from "../../../sessions/connector.ts";
-import type { Startup } from "../../../stores/startup.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
+import type { NodeFeature } from "../../../../feature.ts";
+import type { Connector } from "../../../../sessions/connector.ts";
+import type { Startup } from "../../../../stores/startup.ts";
+import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
 import { revokeBlindDevices } from "./blind-grants.ts";
-import type { ChildCuts } from "./child-cuts.ts";
-import type { Departures } from "./departures.ts";
+import type { ChildCuts } from "../child-cuts.ts";
+import type { Departures } from "../departures.ts";
 
 interface MemberFollowUpOptions {
   readonly random: Random;

@@ -3,9 +3,9 @@ import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@la
 import { shortForm } from "@lattice/model/internal/short-form";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, Role } from "@lattice/systemstore";
-import { teamName } from "../../../stores/store-name.ts";
-import { isKeeperOp } from "../../../stores/keeper-list.ts";
-import type { RevocationPlan } from "./revocation-plan.ts";
+import { teamName } from "../../../../stores/store-name.ts";
+import { isKeeperOp } from "../../../../stores/keeper-list.ts";
+import type { RevocationPlan } from "../revocation-plan.ts";
 
 /** Names the removals, returns, lower roles and changes of keepers that a cut undoes. After a theft that is its purpose, but its time may be too early. */
 export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {

@@ -4,13 +4,13 @@ import { cutTips, type Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { KeyKind, type Member } from "@lattice/systemstore";
-import { conditionOf } from "../../../stores/invite-condition.ts";
-import type { Membership } from "../../../stores/membership.ts";
-import type { Receipts } from "../../copies/receipts/receipts.ts";
-import { grantsAfterCut } from "./grants-after-cut.ts";
-import type { Dependent } from "./revocation-plan.ts";
-import { timeOf } from "./revocations.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
+import { conditionOf } from "../../../../stores/invite-condition.ts";
+import type { Membership } from "../../../../stores/membership.ts";
+import type { Receipts } from "../../../copies/receipts/receipts.ts";
+import { grantsAfterCut } from "../grants-after-cut.ts";
+import type { Dependent } from "../revocation-plan.ts";
+import { timeOf } from "../revocations.ts";
+import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
 
 export interface PreviewPorts {
   readonly clock: Clock;

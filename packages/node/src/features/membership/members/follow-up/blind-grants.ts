@@ -8,7 +8,7 @@ import { writeRevocation, type Store } from "@lattice/kernel";
 import { bytesKey, equalBytes, type PubKey, type Random } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, NONCE_BYTES, remainingRole, Role } from "@lattice/systemstore";
-import { admissionCuts, hadSeen, revocationsIn, timeOf } from "./revocations.ts";
+import { admissionCuts, hadSeen, revocationsIn, timeOf } from "../revocations.ts";
 
 export interface BlindGrant {
   readonly key: PubKey;

@@ -15,11 +15,11 @@ import {
   type Reason,
 } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
-import type { Reach } from "../../../reach/reach.ts";
-import type { Connector } from "../../../sessions/connector.ts";
-import { teamName } from "../../../stores/store-name.ts";
+import type { Reach } from "../../../../reach/reach.ts";
+import type { Connector } from "../../../../sessions/connector.ts";
+import { teamName } from "../../../../stores/store-name.ts";
 import type { CutPreview, PreviewPorts } from "./preview-cut.ts";
-import type { RevocationPlan, RevocationRequest } from "./revocation-plan.ts";
+import type { RevocationPlan, RevocationRequest } from "../revocation-plan.ts";
 
 /** Names the other people who lose their role, because their admission is cut. */
 export function evictions(

@@ -14,15 +14,15 @@ import {
 } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { KeyKind } from "@lattice/systemstore";
-import { CUT_WARNING_MS } from "../../../limits.ts";
-import type { StoreCatalog } from "../../../stores/store-catalog.ts";
-import type { NodeFeature } from "../../../feature.ts";
-import type { Membership } from "../../../stores/membership.ts";
+import { CUT_WARNING_MS } from "../../../../limits.ts";
+import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
+import type { NodeFeature } from "../../../../feature.ts";
+import type { Membership } from "../../../../stores/membership.ts";
 import { blindGrants } from "./blind-grants.ts";
 import { missedRemovals } from "./missed-removals.ts";
-import { recentlyMissed } from "./missed-writes.ts";
-import { hadSeen } from "./revocations.ts";
-import { writeOf } from "../people/write-of.ts";
+import { recentlyMissed } from "../missed-writes.ts";
+import { hadSeen } from "../revocations.ts";
+import { writeOf } from "../../people/write-of.ts";
 
 interface CutSummary {
   /** See `State.cutWrites`. */

@@ -3,7 +3,7 @@ import type { Store } from "@lattice/kernel";
 import { keySourceOf } from "@lattice/kernel/internal";
 import { bytesKey, compareBytes, type IntentionId, type PubKey } from "@lattice/model";
 import { VoidReason } from "@lattice/systemstore";
-import { revocationsIn, timeOf } from "./revocations.ts";
+import { revocationsIn, timeOf } from "../revocations.ts";
 
 export interface MissedRemoval {
   readonly id: IntentionId;
