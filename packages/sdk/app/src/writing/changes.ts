@@ -1,4 +1,10 @@
-/** Checks what an app wants to write against its schema, and turns it into a change that a node takes. */
+/**
+ * Checks what an app passes to `insert`, `update`, `upsert` or `$set` against the table's schema, and turns it into the
+ * `Change` that a node takes.
+ *
+ * Only the app knows the schema, so this is the only check of the values. It is synchronous, so invalid input throws before
+ * any query shows it. A change names tables and fields by their stored names, which differ from the app's after `storedAs`.
+ */
 import { kindOf, LatticeError, sizeText, utf8 } from "@lattice/model";
 import { checkRowId, rowsV1, VALUE_BYTES_MAX, type Json } from "@lattice/rows/client";
 import { fileFieldOf } from "../content/stored-file.ts";
@@ -7,6 +13,7 @@ import { isPlainObject, validateToStore } from "../schema/validate.ts";
 
 const { Change_Kind: Kind } = rowsV1;
 
+/** Returns a change that names only its row. That is all that a delete or a restore needs. */
 export function bareChange(schema: TableSchema, kind: rowsV1.Change_Kind, id: string): rowsV1.Change {
   if (typeof id !== "string")
     throw invalid(`the id of a row of ${schema.name} must be a text, not ${kindOf(id)}`);
@@ -15,91 +22,104 @@ export function bareChange(schema: TableSchema, kind: rowsV1.Change_Kind, id: st
 }
 
 /**
- * Adds the fields of `input` to a bare change. Throws `invalid-argument` or `too-large`, with the field in `details.field`
- * and the schema's own words in `details.problem`.
+ * Adds the fields of `input` to a bare change, and returns that change. Throws `invalid-argument` or `too-large`, with the
+ * field in `details.field` and the schema's own words in `details.problem`.
  */
 export function withFields(schema: TableSchema, change: rowsV1.Change, input: unknown): rowsV1.Change {
   if (!isPlainObject(input))
     throw invalid(`a row of ${schema.name} must be a plain object, not ${kindOf(input)}`);
+
+  const names = new Set(Object.keys(input));
+  // A change that can create the row also checks the fields that the input lacks: each is optional or has a default.
+  if (change.kind !== Kind.UPDATE) for (const name of schema.fields.keys()) names.add(name);
+
   const values: Record<string, Json> = {};
+  /** An upsert must not reset the fields that it leaves out. The node uses these only if the row is new. */
   const defaults: Record<string, Json> = {};
-  const isWhole = change.kind !== Kind.UPDATE;
-  for (const name of new Set([...Object.keys(input), ...(isWhole ? schema.fields.keys() : [])])) {
+  for (const name of names) {
     const field = schema.field(name);
     const given = input[name];
     const writer = new FieldWriter(change, schema, name);
-    // An upsert must not reset the fields that it leaves out.
-    const isNeeded = change.kind === Kind.INSERT || Object.hasOwn(input, name);
+    const isWritten = change.kind === Kind.INSERT || Object.hasOwn(input, name);
+
     if (field.kind === "value") {
-      const value = writer.checked(field, given);
-      if (value !== undefined) (isNeeded ? values : defaults)[schema.storedField(name)] = value;
-      else if (isNeeded) writer.unset();
-    } else if (field.kind === "set") writer.set(field, given);
-    else if (field.kind === "file" && isNeeded) writer.file(given);
-    else if (given !== undefined)
+      const value = writer.checkValue(field, given);
+      const target = isWritten ? values : defaults;
+      if (value !== undefined) target[schema.storedField(name)] = value;
+      else if (isWritten) writer.unset();
+    } else if (field.kind === "set") {
+      writer.changeSet(field, given);
+    } else if (field.kind === "file" && isWritten) {
+      writer.setFile(given);
+    } else if (given !== undefined) {
       writer.refuse("a rich text is edited through its document: use open() of the field");
+    }
   }
+
   change.fields = JSON.stringify(values);
   if (change.kind === Kind.UPSERT) change.defaults = JSON.stringify(defaults);
   return change;
 }
 
+/** Adds one field to a change, and names that field in its errors. */
 class FieldWriter {
   readonly #change: rowsV1.Change;
   readonly #name: string;
-  readonly #stored: string;
+  readonly #storedName: string;
+  /** Such as `tasks.title`. */
   readonly #path: string;
 
   constructor(change: rowsV1.Change, schema: TableSchema, name: string) {
     this.#change = change;
     this.#name = name;
-    this.#stored = schema.storedField(name);
+    this.#storedName = schema.storedField(name);
     this.#path = `${schema.name}.${name}`;
   }
 
-  checked({ schema, refersTo }: Validated, given: unknown): Json | undefined {
+  /**
+   * Returns the schema's result for a value or an element of a set, or undefined if there is nothing to store. A ref is also
+   * listed in the change, so that the node checks that its row exists.
+   */
+  checkValue({ schema, refersTo }: Validated, given: unknown): Json | undefined {
     const verdict = validateToStore(schema, given);
     if (verdict.problem !== undefined) return this.refuse(verdict.problem);
-    if (verdict.value === undefined) return undefined;
     const { value } = verdict;
-    // A code unit takes at most six bytes, so most values need no encoding.
-    const mayBeLarge =
-      typeof value === "string" ? value.length > VALUE_BYTES_MAX / 8 : typeof value === "object";
-    const length = mayBeLarge ? utf8(JSON.stringify(value)).length : 0;
-    if (length > VALUE_BYTES_MAX)
-      this.refuse(
-        `${sizeText(length)} is over the limit of ${sizeText(VALUE_BYTES_MAX)}: use file() or richText()`,
-        "too-large",
-      );
-    if (refersTo !== undefined)
-      this.#change.references.push({ table: refersTo, id: verdict.value as string });
-    return verdict.value as Json;
+    if (value === undefined) return undefined;
+
+    this.#checkSize(value);
+    if (refersTo !== undefined) this.#change.references.push({ table: refersTo, id: value as string });
+    return value as Json;
   }
 
+  /** Removes the field from the row. A new row has nothing to remove. */
   unset(): void {
-    if (this.#change.kind !== Kind.INSERT) this.#change.unset.push(this.#stored);
+    if (this.#change.kind !== Kind.INSERT) this.#change.unset.push(this.#storedName);
   }
 
-  file(given: unknown): void {
+  setFile(given: unknown): void {
     if (given === undefined) return this.unset();
-    const file = fileFieldOf(this.#stored, given);
-    this.#change.files.push(
-      file ?? this.refuse(`expected the result of team.upload(), not ${kindOf(given)}`),
-    );
+    const file = fileFieldOf(this.#storedName, given);
+    if (file === undefined) return this.refuse(`expected the result of team.upload(), not ${kindOf(given)}`);
+    this.#change.files.push(file);
   }
 
-  set(field: Validated, given: unknown): void {
+  /** An update takes `{ add, remove }`. An insert or an upsert takes an array of the elements to add. */
+  changeSet(field: Validated, given: unknown): void {
     if (given === undefined) return;
     const isUpdate = this.#change.kind === Kind.UPDATE;
+    const expected = `expected ${isUpdate ? "{ add: […], remove: […] }" : "an array"}`;
+
     const patch: unknown = isUpdate ? given : { add: given };
-    const { add = [], remove = [], ...others } = isPlainObject(patch) ? patch : { patch };
+    if (!isPlainObject(patch)) return this.refuse(expected);
+    const { add = [], remove = [], ...others } = patch;
     if (!Array.isArray(add) || !Array.isArray(remove) || Object.keys(others).length > 0)
-      return this.refuse(`expected ${isUpdate ? "{ add: […], remove: […] }" : "an array"}`);
+      return this.refuse(expected);
+
     this.#change.sets.push({
-      field: this.#stored,
-      add: add.map((element) => this.#element(this.checked(field, element))),
-      // What another app has added can be removed, even if it fails this schema.
-      remove: remove.map((element) => this.#element(element)),
+      field: this.#storedName,
+      add: add.map((element) => this.#encodeElement(this.checkValue(field, element))),
+      // An element that another version of the app has added can be removed, even if it fails this schema.
+      remove: remove.map((element) => this.#encodeElement(element)),
     });
   }
 
@@ -109,7 +129,21 @@ class FieldWriter {
     });
   }
 
-  #element(value: unknown): string {
+  #checkSize(value: unknown): void {
+    // A code unit takes at most six bytes in JSON, so a short text is surely small enough, and need not be encoded.
+    const mayBeLarge =
+      typeof value === "string" ? value.length > VALUE_BYTES_MAX / 8 : typeof value === "object";
+    if (!mayBeLarge) return;
+
+    const bytes = utf8(JSON.stringify(value)).length;
+    if (bytes > VALUE_BYTES_MAX)
+      this.refuse(
+        `${sizeText(bytes)} is over the limit of ${sizeText(VALUE_BYTES_MAX)}: use file() or richText()`,
+        "too-large",
+      );
+  }
+
+  #encodeElement(value: unknown): string {
     if (typeof value === "string" || typeof value === "boolean" || Number.isFinite(value))
       return JSON.stringify(value);
     return this.refuse(`an element of a set must be a text, a number or a boolean, not ${kindOf(value)}`);

@@ -1,16 +1,27 @@
-/** Which teams of this program have edits that their node lacks, such as typing that waits for its turn. */
+/**
+ * Tracks which open teams of this program have edits that their node lacks, such as typing that is written with a delay.
+ *
+ * The node cannot know of such edits, so its status of the account would call those teams saved. Each open team reports
+ * here, and the account reads the list to correct its status.
+ */
 import { Listeners } from "@lattice/store/live";
 
-const teamIds = new Map<object, string>();
+/** The key is the handle of the root store, because a program can open one team several times. */
+const teamIdByHandle = new Map<object, string>();
 const listeners = new Listeners();
 
 export const heldEdits = {
-  teamIds: (): string[] => [...teamIds.values()],
+  teamIds: (): string[] => [...teamIdByHandle.values()],
+
+  /** Returns a function that stops watching. */
   watch: (onChange: () => void): (() => void) => listeners.add(onChange),
-  note(team: { readonly id: string }, hasEdits: boolean): void {
-    if (hasEdits === teamIds.has(team)) return;
-    if (hasEdits) teamIds.set(team, team.id);
-    else teamIds.delete(team);
+
+  note(handle: { readonly id: string }, hasEdits: boolean): void {
+    const hadEdits = teamIdByHandle.has(handle);
+    if (hasEdits === hadEdits) return;
+
+    if (hasEdits) teamIdByHandle.set(handle, handle.id);
+    else teamIdByHandle.delete(handle);
     listeners.notify();
   },
 };

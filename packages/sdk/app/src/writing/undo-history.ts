@@ -1,42 +1,59 @@
 /**
- * Undo and redo of own writes. The node answers each write with the changes that take it back, so a step is exact, even for
- * rows and fields that this app has never loaded.
+ * The two stacks behind `team.undo()` and `team.redo()`. `Writer` records each write of this open team here.
+ *
+ * The node answers each write with its *inverse*: the changes that take it back. So a step is exact, even for rows and fields
+ * that this app has never loaded. An undo writes the inverses of a step, and the inverse of that write becomes the step for redo.
+ *
+ * Writes are recorded at once, but undos and redos wait for the node and run one after another. So the app can call `undo()`
+ * and write again before the undo runs. Each call therefore gets a number, and acts only on the steps of earlier calls.
  */
 import type { rowsV1 } from "@lattice/rows/client";
 import { UNDO_PAUSE_MS, UNDO_STEP_COUNT_MAX } from "../limits.ts";
 
+/** The value of `team.history`, for enabling the buttons of undo and redo. */
 export interface UndoState {
+  /** Whether `team.undo()` has a step to take back. */
   readonly canUndo: boolean;
+  /** Whether `team.redo()` has a step to repeat. A new write ends that, unless it is refused. */
   readonly canRedo: boolean;
 }
 
+export type Direction = "undo" | "redo";
+
 type Changes = readonly rowsV1.Change[];
 
+/** What one undo takes back: a write, a transaction, or all writes of typing without a pause. */
 interface Step {
-  /** One for each write, the latest first. */
+  /** One for each write, the latest first. They never reject: the inverse of a failed write is empty. */
   inverses: Promise<Changes>[];
-  /** Names the fields, if the writes are typing. */
-  readonly typing: string | undefined;
+  /** Names the row and the fields, if the writes are typing. */
+  readonly typingTarget: string | undefined;
+  /** The time of the step's latest write. It matters only for typing. */
   lastMs: number;
   /** The number of the call that has made the step. */
   readonly call: number;
 }
 
 export interface UndoOptions {
-  /** Writes changes, and resolves to those that take them back. */
+  /** Writes changes, and resolves with their inverse. */
   readonly write: (changes: Changes) => Promise<Changes>;
+  /** Is called when `state` may have changed. */
   readonly onChange: () => void;
 }
 
 export class UndoHistory {
   readonly #options: UndoOptions;
+  /** The steps to undo, the latest last. */
   readonly #done: Step[] = [];
+  /** The steps to redo, the next one last. */
   readonly #undone: Step[] = [];
-  #turn: Promise<unknown> = Promise.resolve();
-  /** Counts writes, undos and redos. An undo runs a little later, and must not take back a write that was made after its call. */
+  /** The end of the queue of undos and redos. It never rejects. */
+  #queue: Promise<unknown> = Promise.resolve();
+  /** Counts new steps, undos and redos, and so gives each its number. */
   #callCount = 0;
+  /** The number of the latest write that the node has accepted. */
   #lastWriteCall = 0;
-  /** Writes that the node has not answered. Each ends redo, unless it is refused. */
+  /** The inverses of the writes that the node has not answered. Each write ends redo, unless it is refused. */
   readonly #pending = new Set<Promise<Changes>>();
 
   constructor(options: UndoOptions) {
@@ -49,81 +66,103 @@ export class UndoHistory {
 
   /** Resolves when all undos and redos so far are on disk or have failed. */
   get idle(): Promise<unknown> {
-    return this.#turn;
+    return this.#queue;
   }
 
-  /** A write that fails or changes nothing leaves no step. Does not call `onChange`, because the write is not sent yet. */
-  record(inverse: Promise<Changes>, typing: string | undefined): void {
-    const last = this.#done.at(-1);
+  /**
+   * Adds a write, given the promise of its inverse. If it fails or changes nothing, it leaves no step. This does not call
+   * `onChange`: the write is not sent yet, and a listener that wrote would overtake it.
+   */
+  record(reply: Promise<Changes>, typingTarget: string | undefined): void {
     const nowMs = Date.now();
-    const continues = typing !== undefined && last?.typing === typing && nowMs - last.lastMs < UNDO_PAUSE_MS;
-    const step =
-      continues && last.call === this.#callCount
-        ? last
-        : { inverses: [], typing, lastMs: 0, call: ++this.#callCount };
-    if (step !== last && this.#done.push(step) > UNDO_STEP_COUNT_MAX) this.#done.shift();
+    const step = this.#stepToContinue(typingTarget, nowMs) ?? this.#addStep(typingTarget);
+
     const settle = (changes: Changes): Changes => {
-      this.#pending.delete(settled);
-      if (changes.length === 0) this.#drop(step, settled);
+      this.#pending.delete(inverse);
+      if (changes.length === 0) this.#removeWrite(step, inverse);
       return changes;
     };
-    const settled: Promise<Changes> = inverse.then(
+    const inverse: Promise<Changes> = reply.then(
       (changes) => {
-        this.#lastWriteCall = Math.max(this.#lastWriteCall, step.call);
-        this.#undone.splice(0, this.#undone.findLastIndex(({ call }) => call < step.call) + 1);
+        this.#endRedoBefore(step);
         return settle(changes);
       },
       // The caller of the write gets its error.
       () => settle([]),
     );
-    this.#pending.add(settled);
-    step.inverses.unshift(settled);
+    this.#pending.add(inverse);
+    step.inverses.unshift(inverse);
     step.lastMs = nowMs;
   }
 
-  /** Resolves to whether there was a step. */
-  undo(): Promise<boolean> {
-    return this.#inTurn(this.#done, this.#undone);
-  }
-
-  redo(): Promise<boolean> {
-    return this.#inTurn(this.#undone, this.#done);
-  }
-
-  #inTurn(from: Step[], to: Step[]): Promise<boolean> {
-    const call = ++this.#callCount;
-    const moved = this.#turn.then(() => this.#move(from, to, call));
-    // The caller gets the error. The next step must run all the same.
-    this.#turn = moved.catch(() => undefined);
+  /** Undoes or redoes one step, after all earlier undos and redos. Resolves to whether there was a step. */
+  move(direction: Direction): Promise<boolean> {
+    this.#callCount += 1;
+    const call = this.#callCount;
+    const moved = this.#queue.then(() => this.#moveNow(direction, call));
+    // The caller gets the error. The next undo or redo must still run.
+    this.#queue = moved.catch(() => undefined);
     return moved;
   }
 
-  async #move(from: Step[], to: Step[], call: number): Promise<boolean> {
-    if (from === this.#undone && this.#pending.size > 0) await Promise.all(this.#pending);
+  /** Returns the latest step if a write continues its typing: into the same fields, soon enough, and with no call in between. */
+  #stepToContinue(typingTarget: string | undefined, nowMs: number): Step | undefined {
+    const last = this.#done.at(-1);
+    if (typingTarget === undefined || last?.typingTarget !== typingTarget) return undefined;
+    return nowMs - last.lastMs < UNDO_PAUSE_MS && last.call === this.#callCount ? last : undefined;
+  }
+
+  #addStep(typingTarget: string | undefined): Step {
+    this.#callCount += 1;
+    const step: Step = { inverses: [], typingTarget, lastMs: 0, call: this.#callCount };
+    this.#done.push(step);
+    if (this.#done.length > UNDO_STEP_COUNT_MAX) this.#done.shift();
+    return step;
+  }
+
+  /** The node has accepted a write of `step`, so what was undone before that step can no longer be redone. */
+  #endRedoBefore(step: Step): void {
+    this.#lastWriteCall = Math.max(this.#lastWriteCall, step.call);
+    const earlierCount = this.#undone.findLastIndex(({ call }) => call < step.call) + 1;
+    this.#undone.splice(0, earlierCount);
+  }
+
+  /** Forgets a write that had no effect, and also its step if that has no other write. */
+  #removeWrite(step: Step, inverse: Promise<Changes>): void {
+    step.inverses = step.inverses.filter((each) => each !== inverse);
+    if (step.inverses.length === 0 && this.#done.includes(step))
+      this.#done.splice(this.#done.indexOf(step), 1);
+    this.#options.onChange();
+  }
+
+  async #moveNow(direction: Direction, call: number): Promise<boolean> {
+    const isUndo = direction === "undo";
+    const from = isUndo ? this.#done : this.#undone;
+    const to = isUndo ? this.#undone : this.#done;
+    // Only the answers to the pending writes show whether there is still something to redo.
+    if (!isUndo && this.#pending.size > 0) await Promise.all(this.#pending);
+
     const at = from.findLastIndex((step) => step.call < call);
     if (at < 0) return false;
     const step = from.splice(at, 1)[0]!;
+
     try {
       const changes = (await Promise.all(step.inverses)).flat();
-      if (changes.length === 0) return await this.#move(from, to, call);
+      // The step's writes have turned out to have no effect, so the step before it is the one to move.
+      if (changes.length === 0) return await this.#moveNow(direction, call);
+
       const inverse = await this.#options.write(changes);
-      const isOutdated = to === this.#undone && this.#lastWriteCall > call;
-      if (inverse.length > 0 && !isOutdated)
-        to.push({ inverses: [Promise.resolve(inverse)], typing: undefined, lastMs: 0, call });
+      const hasLaterWriteEndedRedo = isUndo && this.#lastWriteCall > call;
+      if (inverse.length > 0 && !hasLaterWriteEndedRedo)
+        to.push({ inverses: [Promise.resolve(inverse)], typingTarget: undefined, lastMs: 0, call });
       return true;
     } catch (error) {
-      // A step that can never be written, such as one that is too large, would hide all earlier ones.
+      // The step goes back only after a temporary error. One that can never be written, such as one that is too large,
+      // would block all earlier ones.
       if ((error as { retry?: boolean }).retry === true) from.splice(at, 0, step);
       throw error;
     } finally {
       this.#options.onChange();
     }
-  }
-
-  #drop(step: Step, inverse: Promise<Changes>): void {
-    step.inverses = step.inverses.filter((each) => each !== inverse);
-    if (step.inverses.length === 0 && this.#done.includes(step))
-      this.#done.splice(this.#done.indexOf(step), 1);
-    this.#options.onChange();
   }
 }

@@ -1,77 +1,98 @@
 /**
- * Saves the typing of a page that ends.
+ * Saves the last typing of a page that is closed or reloaded. Each team sets this up while it opens.
  *
- * Typing waits for a moment before it is written, and a page that closes or reloads has no time left to reach IndexedDB. Only
- * `localStorage` is synchronous. So the page leaves its unsaved typing there, and the next one writes it. Each of these writes
- * is harmless if it has happened already.
+ * Typing waits for a moment before it is written, and a page that closes has no time left to reach IndexedDB. Only
+ * `localStorage` is synchronous. So the page leaves its unsaved typing there, and the next page that opens the team writes it.
+ * Each of these writes is harmless if it has happened already.
  */
 import { fromHex, LatticeError, toHex } from "@lattice/model";
 import { rowsV1, type RowsClient } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
 
 export interface Unsaved {
-  /** Each has `expected`, so it never replaces a later value or deletion. */
+  /** Typing into fields, and new rows. Each change has `expected`, so it never replaces a later value or deletion. */
   readonly changes: readonly rowsV1.Change[];
+  /** Updates of rich texts, which Yjs can apply twice. */
   readonly texts: readonly rowsV1.PushTextRequest[];
 }
 
 export interface UnsavedTypingOptions {
-  /** Names the store and the member. */
+  /** Names the store and the member, so that no other team or identity of this site writes the typing. */
   readonly owner: string;
   readonly client: Pick<Methods<RowsClient>, "write" | "pushText">;
+  /** Returns what is not on disk at this moment. */
   readonly unsaved: () => Unsaved;
+  /** Writes all of that in the usual way. */
   readonly flush: () => Promise<void>;
+  /** Aborts when the team closes. */
   readonly closed: AbortSignal;
 }
 
-/** Writes what earlier pages have left, and watches for the end of this one. Does nothing outside a page. */
-export async function keepUnsavedTyping({
-  owner,
-  client,
-  unsaved,
-  flush,
-  closed,
-}: UnsavedTypingOptions): Promise<void> {
-  if (!("document" in globalThis)) return;
-  const prefix = `lattice:unsaved:${owner}:`;
-  const onEnd = ({ type }: Event): void => {
-    const { changes, texts } = unsaved();
-    if (changes.length + texts.length === 0) return;
-    const key = prefix + Date.now() + toHex(crypto.getRandomValues(new Uint8Array(4)));
-    const saved: Saved = {
-      changes: changes.map((change) => toHex(rowsV1.Change.toBinary(change))),
-      texts: texts.map((text) => toHex(rowsV1.PushTextRequest.toBinary(text))),
-    };
-    if (type === "pagehide") withStorage((storage) => storage.setItem(key, JSON.stringify(saved)));
-    void flush().then(() => withStorage((storage) => storage.removeItem(key)));
-  };
-  for (const name of ["pagehide", "visibilitychange"]) {
-    addEventListener(name, onEnd, true);
-    closed.addEventListener("abort", () => removeEventListener(name, onEnd, true));
-  }
-  const keys = withStorage((storage) => Object.keys(storage).filter((key) => key.startsWith(prefix))) ?? [];
-  for (const key of keys.sort())
-    if (await write(client, localStorage.getItem(key))) localStorage.removeItem(key);
-}
-
-interface Saved {
+/** The JSON of an entry in `localStorage`: the messages of `Unsaved`, encoded and in hex. Later releases read it too. */
+interface Entry {
   readonly changes: readonly string[];
   readonly texts: readonly string[];
 }
 
-/** Returns false if it is worth another try at the next start. A part that is refused does not stop the others. */
-function write(client: UnsavedTypingOptions["client"], json: string | null): Promise<boolean> {
+/** Watches for the end of this page, and writes what earlier pages have left. Does nothing outside a page. */
+export async function keepUnsavedTyping(options: UnsavedTypingOptions): Promise<void> {
+  if (!("document" in globalThis)) return;
+  const prefix = `lattice:unsaved:${options.owner}:`;
+  saveWhenPageEnds(prefix, options);
+
+  const keys = withStorage((storage) => Object.keys(storage).filter((key) => key.startsWith(prefix))) ?? [];
+  // A time follows the prefix, so this is the order in which the pages have ended.
+  for (const key of keys.sort()) {
+    const isFinished = await writeEntry(options.client, localStorage.getItem(key));
+    if (isFinished) localStorage.removeItem(key);
+  }
+}
+
+/** A page that is only hidden keeps running, so it just writes its typing at once. `pagehide` means that it may end. */
+function saveWhenPageEnds(prefix: string, { unsaved, flush, closed }: UnsavedTypingOptions): void {
+  const onEvent = ({ type }: Event): void => {
+    const { changes, texts } = unsaved();
+    if (changes.length + texts.length === 0) return;
+
+    // The random end keeps the entries of two tabs apart that close in the same millisecond.
+    const key = prefix + Date.now() + toHex(crypto.getRandomValues(new Uint8Array(4)));
+    const entry: Entry = {
+      changes: changes.map((change) => toHex(rowsV1.Change.toBinary(change))),
+      texts: texts.map((text) => toHex(rowsV1.PushTextRequest.toBinary(text))),
+    };
+    if (type === "pagehide") withStorage((storage) => storage.setItem(key, JSON.stringify(entry)));
+    // If the page lives long enough to finish the write, the next one has nothing to do.
+    void flush().then(() => withStorage((storage) => storage.removeItem(key)));
+  };
+
+  const useCapture = true;
+  for (const name of ["pagehide", "visibilitychange"]) {
+    addEventListener(name, onEvent, useCapture);
+    closed.addEventListener("abort", () => removeEventListener(name, onEvent, useCapture));
+  }
+}
+
+/**
+ * Resolves to whether the entry is finished, or else is worth another try at the next start. Each change and text is a write
+ * of its own, so one that is refused does not stop the others. A damaged entry counts as finished.
+ */
+function writeEntry(client: UnsavedTypingOptions["client"], json: string | null): Promise<boolean> {
   return attempt(async () => {
-    const { changes = [], texts = [] } = JSON.parse(json ?? "{}") as Partial<Saved>;
-    const parts = [
+    // Another tab may have removed the entry meanwhile.
+    const { changes = [], texts = [] } = JSON.parse(json ?? "{}") as Partial<Entry>;
+    const writes = [
       ...changes.map((hex) => () => client.write({ changes: [rowsV1.Change.fromBinary(fromHex(hex)!)] })),
       ...texts.map((hex) => () => client.pushText(rowsV1.PushTextRequest.fromBinary(fromHex(hex)!))),
     ];
-    for (const part of parts) if (!(await attempt(part))) return false;
+    for (const write of writes) {
+      const isFinished = await attempt(write);
+      if (!isFinished) return false;
+    }
     return true;
   });
 }
 
+/** Resolves to false if `save` does so or fails for a temporary reason, and to true if it succeeds or can never succeed. */
 async function attempt(save: () => Promise<object | boolean>): Promise<boolean> {
   try {
     return (await save()) !== false;
@@ -79,7 +100,8 @@ async function attempt(save: () => Promise<object | boolean>): Promise<boolean> 
     const error = LatticeError.from(caught);
     // oxlint-disable-next-line no-console
     console.warn(`Lattice: the last typing before this page was closed could not be saved: ${error.message}`);
-    return !error.retry && error.code !== "closed";
+    const isTemporary = error.retry || error.code === "closed";
+    return !isTemporary;
   }
 }
 
@@ -87,7 +109,7 @@ function withStorage<T>(use: (storage: Storage) => T): T | undefined {
   try {
     return use(localStorage);
   } catch {
-    // It is blocked or full. The write to IndexedDB may still succeed.
+    // The storage is blocked or full. The write to IndexedDB may still succeed.
     return undefined;
   }
 }

@@ -1,8 +1,13 @@
 /**
- * Sends the changes of an app to its node, in order, and shows them until the node reports them.
+ * Sends an app's changes of rows to its node, in the order of the calls. Each open team has one writer for all its tables.
  *
- *   write ──▶ shown at once ──▶ held, if it continues typing ──▶ sent ──▶ on disk ──▶ in all slices
- *                                                                  └────▶ refused: taken away, and reported
+ * Writes are optimistic: live queries show a change at once, on top of the rows that they have from the node.
+ *
+ *   call ──▶ shown ──▶ held, only for typing ──▶ sent ──▶ on disk ──▶ hidden, once the node's rows include it
+ *                                                  └────▶ refused ──▶ hidden, and the error is reported
+ *
+ * Typing is throttled, because every write stays in the log. The first keystroke is sent at once. Later ones into the same
+ * fields replace each other in a *held* batch, which is sent when `TYPING_MS` have passed, or before any other write.
  */
 import { LatticeError } from "@lattice/model";
 import { rowsV1, type Json, type RowsClient } from "@lattice/rows/client";
@@ -10,44 +15,59 @@ import type { Methods } from "@lattice/store";
 import { TYPING_MS } from "../limits.ts";
 import { invalid } from "../schema/table-schema.ts";
 import { Batch } from "./batch.ts";
-import { UndoHistory } from "./undo-history.ts";
+import { UndoHistory, type Direction } from "./undo-history.ts";
+
+const { Change_Kind: Kind } = rowsV1;
+
+type FieldValues = Readonly<Record<string, Json>>;
 
 export interface WriterOptions {
   readonly client: Pick<Methods<RowsClient>, "write" | "writeRelated">;
+  /** The refs of the schema that cascade. The store does not know them, so a delete of a parent row must name them. */
   readonly relations: rowsV1.Relation[];
-  /** Throws if this device may not write that now. */
+  /** Throws if this device may not write the change now. */
   readonly assertWritable: (change: rowsV1.Change) => void;
-  /** Lays a change over the rows, and returns a function that takes it away. */
+  /** Makes live queries show a change, and returns a function that hides it again. */
   readonly show: (change: rowsV1.Change) => () => void;
-  /** Calls back when the slices have all that the node has now. */
+  /** Is called after a write. It calls back when live queries have loaded all that the node has now. */
   readonly whenCurrent: (callback: () => void) => void;
+  /** Is called when the shown changes or the state of undo have changed. */
   readonly onChange: () => void;
-  /** Returns whether anybody listens. */
+  /** Reports a failed write, and returns whether the app listens for such errors. */
   readonly onError: (error: LatticeError) => boolean;
 }
 
-/** The fields that somebody is typing into, and the change that waits for the next turn. */
+/** The `TYPING_MS` after a keystroke was sent, during which further ones into the same fields are held. */
 interface Typing {
+  /** Names the row and the fields. See `typingTarget`. */
   readonly target: string;
   readonly timer: ReturnType<typeof setTimeout>;
+  /** The batch that has started this interval. */
   readonly sent: Batch;
   held: Batch | undefined;
 }
 
 export class Writer {
   readonly #options: WriterOptions;
+  /** The batches that are held or sent, and that the node has not answered. */
   readonly #unsaved = new Set<Batch>();
   readonly history: UndoHistory;
+  /** Set while the function of a transaction runs. All writes then go into this batch. */
   #transaction: Batch | undefined;
   #typing: Typing | undefined;
-  /** A node may wait for the content of files before it writes, and later writes must not overtake it then. */
+  /**
+   * A node may wait for the content of files before it writes, and later writes must not overtake that one. So from such a
+   * write on, each write waits for the answer to the one before. This is the end of that queue, until the queue is empty.
+   */
   #barrier: Promise<unknown> | undefined;
 
   constructor(options: WriterOptions) {
     this.#options = options;
-    const write = (changes: readonly rowsV1.Change[]): Promise<rowsV1.Change[]> =>
-      this.#call([...changes], true);
-    this.history = new UndoHistory({ write, onChange: options.onChange });
+    this.history = new UndoHistory({
+      // An undo can bring back files.
+      write: (changes) => this.#request([...changes], { mayWaitForFiles: true }),
+      onChange: options.onChange,
+    });
   }
 
   /** The number of writes that are not on this device's disk yet. */
@@ -55,22 +75,28 @@ export class Writer {
     return this.#unsaved.size;
   }
 
-  /** The typing that is not on disk yet, as changes that have no effect after a later write of their fields. A new row counts too. */
+  /**
+   * The typing and the single new rows that are not on disk yet, for a page that is about to close. Its next start writes
+   * them. `expected` makes each a conditional write, which leaves a later value or a deletion alone.
+   */
   get unsavedTyping(): rowsV1.Change[] {
-    return [...this.#unsaved].flatMap(({ changes, replaced }) => {
-      const isNewRow = changes.length === 1 && changes[0]!.kind === rowsV1.Change_Kind.INSERT;
-      if (replaced === undefined && !isNewRow) return [];
-      return { ...changes[0]!, expected: { fields: replaced ?? "", files: [] } };
+    return [...this.#unsaved].flatMap(({ changes, replacedFields }) => {
+      const isTyping = replacedFields !== undefined;
+      const isNewRow = changes.length === 1 && changes[0]!.kind === Kind.INSERT;
+      if (!isTyping && !isNewRow) return [];
+      return { ...changes[0]!, expected: { fields: replacedFields ?? "", files: [] } };
     });
   }
 
-  /** Resolves when the change is on disk. */
+  /** Resolves when the change is on disk. Throws at once if this device may not write it. */
   write(change: rowsV1.Change): Promise<void> {
     return this.writeWith(change, undefined);
   }
 
+  /** Like `write`, but resolves with `result`. A promise that the caller derived would escape `Batch.markHandled`. */
   writeWith<Result>(change: rowsV1.Change, result: Result): Promise<Result> {
     this.#options.assertWritable(change);
+
     const batch = this.#transaction ?? new Batch();
     const promise = batch.promise(result);
     batch.changes.push(change);
@@ -78,160 +104,195 @@ export class Writer {
     return promise;
   }
 
-  /** Like `write`. If the change only sets the same texts or numbers as the one before, it may wait for more of them. `before` has the fields of the row. */
-  type(change: rowsV1.Change, before: Readonly<Record<string, Json>>): Promise<void> {
+  /** Like `write`, but throttles a change that looks like typing. `before` has the fields that the row shows now. */
+  type(change: rowsV1.Change, before: FieldValues): Promise<void> {
     const target = this.#transaction === undefined ? typingTarget(change) : undefined;
     if (target === undefined) return this.write(change);
     this.#options.assertWritable(change);
-    const typing = this.#typing?.target === target ? this.#typing : undefined;
-    if (typing === undefined) this.#hurry();
-    const batch = typing?.held ?? new Batch();
-    // The person has not seen what arrived since the first letter, because the typing covered it.
-    batch.changes[0] = { ...change, seen: (batch.changes[0] ?? change).seen! };
-    const names = Object.keys(JSON.parse(change.fields) as object);
-    batch.replaced ??=
-      typing?.sent.changes[0]!.fields ??
-      JSON.stringify(Object.fromEntries(names.map((name) => [name, before[name]])));
+
+    const ongoing = this.#typing?.target === target ? this.#typing : undefined;
+    if (ongoing === undefined) this.#endTyping();
+
+    const batch = ongoing?.held ?? new Batch();
+    // `seen` lists the versions that a change replaces. The typing has covered any version that arrived since the batch's
+    // first keystroke, so the person has not seen it, and it must stay as a conflict.
+    const { seen } = batch.changes[0] ?? change;
+    batch.changes[0] = { ...change, seen: seen! };
+    batch.replacedFields ??= ongoing?.sent.changes[0]!.fields ?? fieldsReplacedBy(change, before);
     this.#show(batch, target);
-    if (typing === undefined) this.#sendTyped(batch, target);
-    else typing.held = batch;
+
+    if (ongoing === undefined) this.#sendTyped(batch, target);
+    else ongoing.held = batch;
     this.#options.onChange();
     return batch.written;
   }
 
-  /** Makes one write of all that `collect` writes. If it throws, nothing is written. */
+  /** Makes one write of all that `collect` writes. If it throws, nothing is written. A nested call joins the outer one. */
   transaction(collect: () => unknown): Promise<void> {
-    if (Object.prototype.toString.call(collect) === "[object AsyncFunction]")
+    if (isAsyncFunction(collect))
       throw invalid(
         "a transaction cannot wait: await what it needs first, and pass a function that is not async",
       );
+
     const outer = this.#transaction;
-    const batch = (this.#transaction = outer ?? new Batch());
-    const count = batch.changes.length;
+    const isOutermost = outer === undefined;
+    const batch = outer ?? new Batch();
+    const earlierCount = batch.changes.length;
+    this.#transaction = batch;
     try {
       collect();
     } catch (error) {
-      batch.changes.length = count;
-      if (outer === undefined) batch.reply.reject(error);
+      // An outer transaction may catch the error, and then keeps its own changes.
+      batch.changes.length = earlierCount;
+      if (isOutermost) batch.reply.reject(error);
       throw error;
     } finally {
       this.#transaction = outer;
-      batch.noteReported();
+      // Apps do not await the writes inside a transaction. Only its own promise, made below, reports a failure.
+      batch.markHandled();
     }
+
     const written = batch.promise(undefined);
-    if (outer === undefined) this.#submit(batch);
+    if (isOutermost) this.#submit(batch);
     return written;
   }
 
-  /** Resolves to whether there was a step, when the slices show the result. */
-  move(direction: "undo" | "redo"): Promise<boolean> {
-    this.#hurry();
-    const moved: Promise<boolean> = this.history[direction]().then(
+  /** Undoes or redoes one step. Resolves to whether there was one, when live queries show the result. */
+  move(direction: Direction): Promise<boolean> {
+    this.#endTyping();
+    const moved: Promise<boolean> = this.history.move(direction).then(
       (wasStep) => new Promise((resolve) => this.#options.whenCurrent(() => resolve(wasStep))),
       (error: unknown) => {
-        // A listener has the error then.
-        if (this.#options.onError(LatticeError.from(error))) moved.catch(() => undefined);
+        const isReported = this.#options.onError(LatticeError.from(error));
+        // A listener has the error, so it must not also become an unhandled rejection.
+        if (isReported) moved.catch(() => undefined);
         throw error;
       },
     );
     return moved;
   }
 
-  /** Sends what is held. */
-  #hurry(): void {
+  /** Sends the held typing, and resolves when all writes so far are on disk or have failed. */
+  async flush(): Promise<void> {
+    this.#endTyping();
+    // Each write reports its own error.
+    await Promise.allSettled([this.history.idle, ...Array.from(this.#unsaved, ({ reply }) => reply.promise)]);
+  }
+
+  /** Shows and sends a batch that is not typing. */
+  #submit(batch: Batch): void {
+    if (batch.changes.length === 0) return batch.reply.resolve([]);
+
+    this.#endTyping();
+    this.#show(batch, undefined);
+    void this.#send(batch);
+    this.#options.onChange();
+  }
+
+  /** Sends the held batch now, so that the next write comes after it. */
+  #endTyping(): void {
     const typing = this.#typing;
     this.#typing = undefined;
     clearTimeout(typing?.timer);
     if (typing?.held !== undefined) void this.#send(typing.held);
   }
 
-  /** Resolves when all writes so far are on disk or have failed. */
-  async flush(): Promise<void> {
-    this.#hurry();
-    // Each write reports its own error.
-    await Promise.allSettled([this.history.idle, ...Array.from(this.#unsaved, ({ reply }) => reply.promise)]);
-  }
-
-  #submit(batch: Batch): void {
-    if (batch.changes.length === 0) return batch.reply.resolve([]);
-    this.#hurry();
-    this.#show(batch, undefined);
-    void this.#send(batch);
-    this.#options.onChange();
-  }
-
-  #show(batch: Batch, typing: string | undefined): void {
+  /** A held batch comes here again with each keystroke. Its new change then replaces the shown one. */
+  #show(batch: Batch, target: string | undefined): void {
     batch.hide();
     for (const change of batch.changes) batch.hiders.push(this.#options.show(change));
     if (this.#unsaved.has(batch)) return;
+
     this.#unsaved.add(batch);
-    this.history.record(batch.reply.promise, typing);
+    this.history.record(batch.reply.promise, target);
   }
 
+  /** Sends typing, and starts the interval in which more of it is held. */
   #sendTyped(batch: Batch, target: string): void {
-    const onTurn = (): void => {
+    const onIntervalEnd = (): void => {
       const held = this.#typing?.held;
       this.#typing = undefined;
       if (held !== undefined) this.#sendTyped(held, target);
     };
-    this.#typing = { target, timer: setTimeout(onTurn, TYPING_MS), sent: batch, held: undefined };
+    this.#typing = { target, timer: setTimeout(onIntervalEnd, TYPING_MS), sent: batch, held: undefined };
     void this.#send(batch);
   }
 
+  /** Never rejects: the outcome goes to `batch.reply`. */
   async #send(batch: Batch): Promise<void> {
-    const mayWait = batch.changes.some(
-      ({ kind, files }) => files.length > 0 || kind === rowsV1.Change_Kind.RESTORE,
+    // A restored row may have files.
+    const mayWaitForFiles = batch.changes.some(
+      ({ kind, files }) => files.length > 0 || kind === Kind.RESTORE,
     );
     try {
-      const inverse = await this.#call(batch.changes, mayWait);
+      const inverse = await this.#request(batch.changes, { mayWaitForFiles });
       this.#unsaved.delete(batch);
+      // Hiding the changes any earlier would show the old rows for a moment.
       this.#options.whenCurrent(() => batch.hide());
       batch.reply.resolve(inverse);
     } catch (caught) {
-      const error = LatticeError.from(caught);
-      this.#unsaved.delete(batch);
-      batch.hide();
-      this.#options.onChange();
-      if (this.#options.onError(error)) batch.noteReported();
-      batch.reply.reject(error);
+      this.#rollBack(batch, LatticeError.from(caught));
     }
   }
 
-  async #call(changes: rowsV1.Change[], mayWait: boolean): Promise<rowsV1.Change[]> {
+  #rollBack(batch: Batch, error: LatticeError): void {
+    this.#unsaved.delete(batch);
+    batch.hide();
+    this.#options.onChange();
+
+    const isReported = this.#options.onError(error);
+    if (isReported) batch.markHandled();
+    batch.reply.reject(error);
+  }
+
+  /** Asks the node to write. Resolves with the changes that would undo the write. */
+  async #request(
+    changes: rowsV1.Change[],
+    { mayWaitForFiles }: { readonly mayWaitForFiles: boolean },
+  ): Promise<rowsV1.Change[]> {
     const { client, relations } = this.#options;
     const deletesParent = changes.some(
-      ({ kind, table }) =>
-        kind === rowsV1.Change_Kind.DELETE && relations.some(({ parent }) => parent === table),
+      ({ kind, table }) => kind === Kind.DELETE && relations.some(({ parent }) => parent === table),
     );
+    // A node in a tab of release 0.4 lacks `writeRelated`, so only the writes that need it use it.
     const send = (): Promise<rowsV1.WriteReply> =>
       deletesParent ? client.writeRelated({ changes, relations }) : client.write({ changes });
+
     const reply = this.#barrier?.then(send) ?? send();
-    if (mayWait || this.#barrier !== undefined) {
-      // The caller gets the error.
-      const barrier = (this.#barrier = reply
-        .catch(() => undefined)
-        .then(() => {
-          if (this.#barrier === barrier) this.#barrier = undefined;
-        }));
-    }
+    if (mayWaitForFiles || this.#barrier !== undefined) this.#makeLaterWritesWait(reply);
     return (await reply).undo;
+  }
+
+  #makeLaterWritesWait(reply: Promise<unknown>): void {
+    // The caller of `#request` gets the error.
+    const answered = reply.catch(() => undefined);
+    const barrier = answered.then(() => {
+      if (this.#barrier === barrier) this.#barrier = undefined;
+    });
+    this.#barrier = barrier;
   }
 }
 
-/** Names the row and the fields of a change that could be a keystroke or the move of a slider. */
-function typingTarget({
-  table,
-  id,
-  fields,
-  files,
-  sets,
-  unset,
-  references,
-}: rowsV1.Change): string | undefined {
+/**
+ * Returns a text that names the row and the fields of a change, if that could be a keystroke or the move of a slider: it only
+ * sets texts or numbers. Two changes with the same target can replace each other.
+ */
+function typingTarget(change: rowsV1.Change): string | undefined {
+  const { table, id, fields, files, sets, unset, references } = change;
   const values = JSON.parse(fields) as Record<string, unknown>;
-  const isTyped = Object.values(values).every(
+  const areTypable = Object.values(values).every(
     (value) => typeof value === "string" || typeof value === "number",
   );
-  const isPlain = files.length + sets.length + unset.length + references.length === 0;
-  return isTyped && isPlain ? JSON.stringify([table, id, Object.keys(values).sort()]) : undefined;
+  const setsOnlyValues = files.length + sets.length + unset.length + references.length === 0;
+  return areTypable && setsOnlyValues ? JSON.stringify([table, id, Object.keys(values).sort()]) : undefined;
+}
+
+/** Returns the JSON of the values in `before` that the change overwrites. */
+function fieldsReplacedBy(change: rowsV1.Change, before: FieldValues): string {
+  const names = Object.keys(JSON.parse(change.fields) as object);
+  return JSON.stringify(Object.fromEntries(names.map((name) => [name, before[name]])));
+}
+
+function isAsyncFunction(value: unknown): boolean {
+  return Object.prototype.toString.call(value) === "[object AsyncFunction]";
 }
