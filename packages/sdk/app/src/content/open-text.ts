@@ -1,4 +1,10 @@
-/** Connects a Yjs document to a field of a row. Only this file imports Yjs, and it loads when the first text is opened. */
+/**
+ * Opens a rich text: a Yjs document that stays in sync with one field of a row. `Texts` calls this for each `open()` of an app.
+ * Only this file imports Yjs, and it loads when the first text is opened.
+ *
+ * A `LatticeProvider` exchanges the updates with the node. This file adds what the team needs to know: whether the text has
+ * edits that are not on disk, for its status, and which ones, for a page that closes before they are written.
+ */
 import type { LatticeError } from "@lattice/model";
 import type { RowsClient, rowsV1 } from "@lattice/rows/client";
 import { textClient, type TextPlace } from "@lattice/rows/text";
@@ -11,63 +17,77 @@ import type { OpenText } from "./rich-text.ts";
 
 export interface OpenTextOptions {
   readonly client: Methods<RowsClient>;
+  /** The person whose name the other members see at the cursor. */
   readonly me: Person;
-  /** Called when the text gets its first unsaved edit. The returned function is called when it has none again. */
+  /** Is called when the text gets its first unsaved edit. The returned function is called when it has none again. */
   readonly onUnsaved: () => () => void;
   readonly onError: (error: LatticeError) => void;
-  readonly onClose: (text: Opened) => void;
+  readonly onClose: (text: TrackedText) => void;
 }
 
-export interface Opened extends OpenText {
-  /** The edits that may not be on disk yet. */
+/** An open text as the team sees it. */
+export interface TrackedText extends OpenText {
+  /** Returns one request with all edits that may not be on disk yet. */
   readonly unsaved: () => rowsV1.PushTextRequest;
 }
 
-export async function openText(place: TextPlace, options: OpenTextOptions): Promise<Opened> {
+/** Resolves when the document has the content that the node has. */
+export async function openText(place: TextPlace, options: OpenTextOptions): Promise<TrackedText> {
   const doc = new Doc();
   const client = textClient(options.client, place);
+  /** The local updates since the text was last saved completely. */
   const edits: Uint8Array[] = [];
-  let noteSaved: (() => void) | undefined;
-  const compare = (isOver = false): void => {
-    if (provider.hasUnsavedEdits && !isOver) return void (noteSaved ??= options.onUnsaved());
-    noteSaved?.();
-    noteSaved = undefined;
+  /** Set while the team counts this text as unsaved. */
+  let reportSaved: (() => void) | undefined;
+
+  const endUnsaved = (): void => {
+    reportSaved?.();
+    reportSaved = undefined;
     edits.length = 0;
   };
+  const checkSaved = (): void => {
+    if (provider.hasUnsavedEdits) reportSaved ??= options.onUnsaved();
+    else endUnsaved();
+  };
+  // The provider has no event for a finished write, so this wraps the call with which it writes.
   const push: typeof client.push = async (request, callOptions) => {
     const reply = await client.push(request, callOptions);
     // The provider must first see the reply.
-    setTimeout(compare);
+    setTimeout(checkSaved);
     return reply;
   };
+
   const provider = new LatticeProvider({ ...client, push }, place.field, doc, { mergeMs: TYPING_MS });
   doc.on("update", (update, origin) => {
-    if (origin !== provider) edits.push(update);
-    compare();
+    const isLocal = origin !== provider;
+    if (isLocal) edits.push(update);
+    checkSaved();
   });
-  provider.on("error", options.onError);
-  provider.on("connection-error", (error) => {
-    if (error.code !== "closed") return;
-    // The provider would wait for the store forever.
-    if (provider.hasUnsavedEdits) options.onError(error);
-    provider.destroy();
-  });
+  reportErrors(provider, options);
   provider.awareness.setLocalStateField("user", userOf(options.me));
-  let closed: Promise<void> | undefined;
-  const close = async (): Promise<void> => {
+
+  const saveAndClose = async (): Promise<void> => {
     try {
       if (!provider.hasUnsavedEdits) return;
-      // An editor may have disconnected it.
+      // An editor may have disconnected the provider.
       provider.connect();
       await provider.flush();
     } finally {
+      // The provider ends with its document.
       doc.destroy();
-      compare(true);
+      endUnsaved();
       options.onClose(text);
     }
   };
-  const unsaved = (): rowsV1.PushTextRequest => ({ ...place, update: mergeUpdates(edits) });
-  const text = { doc, awareness: provider.awareness, provider, unsaved, close: () => (closed ??= close()) };
+  let closing: Promise<void> | undefined;
+  const text: TrackedText = {
+    doc,
+    awareness: provider.awareness,
+    provider,
+    unsaved: () => ({ ...place, update: mergeUpdates(edits) }),
+    close: () => (closing ??= saveAndClose()),
+  };
+
   try {
     await provider.whenSynced;
     return text;
@@ -77,10 +97,23 @@ export async function openText(place: TextPlace, options: OpenTextOptions): Prom
   }
 }
 
+function reportErrors(provider: LatticeProvider, options: Pick<OpenTextOptions, "onError">): void {
+  provider.on("error", options.onError);
+  // The provider retries after a lost connection. A closed store never comes back, so it would wait forever.
+  provider.on("connection-error", (error) => {
+    if (error.code !== "closed") return;
+    if (provider.hasUnsavedEdits) options.onError(error);
+    provider.destroy();
+  });
+}
+
 /** Editors want colours in hex. These are dark enough for white text. */
 const COLORS = ["#b42318", "#b54708", "#067647", "#0e7090", "#175cd3", "#5925dc", "#9f1ab1", "#c11574"];
 
+/** Returns what editors show at a person's cursor. The colour follows from the id, so it is the same on all devices. */
 function userOf({ id, name }: Person): { name: string; color: string; colorLight: string } {
-  const color = COLORS[parseInt(id.slice(0, 2), 16) % COLORS.length]!;
+  const firstByte = parseInt(id.slice(0, 2), 16);
+  const color = COLORS[firstByte % COLORS.length]!;
+  // Editors mark a selection with the light colour, whose suffix means an opacity of 20%.
   return { name, color, colorLight: `${color}33` };
 }

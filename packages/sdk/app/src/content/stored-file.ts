@@ -1,57 +1,65 @@
-/** The value of a field of the kind `file()`. */
+/**
+ * Converts between the two forms of a field of the kind `file()`: the `FileField` in a node's rows, and the `StoredFile`
+ * that an app reads and writes. Both only describe a file. Its content is stored apart, by its hash, and is fetched on demand.
+ */
 import { fileTooLarge, problemOf, type TransferOptions } from "@lattice/handle";
 import { fromHex, isFileRef, LatticeError, toHex, type FileRef } from "@lattice/model";
 import type { rowsV1 } from "@lattice/rows/client";
 
+/** The value of a field of the kind `file()`, and the result of `team.upload`. */
 export interface StoredFile {
-  /** As the author gave it. Do not trust it as a path. */
+  /** The name that the author has given to the file. Do not trust it as a path. */
   readonly name: string;
-  /** Such as `image/png`. */
+  /** The media type that the author has given, such as `image/png`. */
   readonly type: string;
+  /** The length of the content, in bytes. */
   readonly size: number;
-  /** Names the content, in hex. */
+  /** The hash that names the content, in hex. */
   readonly hash: string;
   /**
-   * Fetches the content if it is not on this device. Throws `unavailable` if no member that is online has it. The blob has the
-   * type only if browsers run no script in it, so its URL is safe to open.
+   * Returns the content, and first fetches it if it is not on this device. Throws `unavailable` if no member that is online
+   * has it. The blob has the file's `type` only if browsers run no script in that type, so its URL is safe to open.
    */
   readonly blob: (options?: TransferOptions) => Promise<Blob>;
 }
 
 export type Download = (file: FileRef, options?: TransferOptions) => Promise<Blob>;
 
-/** A page that opens the URL of an HTML or SVG blob runs its scripts, with access to the identity of this site. */
+/** The types without scripts. A page that opens the URL of an HTML or SVG blob runs its scripts, with access to the identity of this site. */
 const PASSIVE_TYPE =
   /^(image\/(png|jpeg|gif|webp|avif|bmp)|(audio|video)\/[\w.-]+|text\/plain|application\/pdf)$/i;
 
+/** `place` names the row in errors. A file that was just uploaded has none. */
 export function storedFileOf(
   { name, type, size, hash }: Omit<rowsV1.FileField, "field">,
   download: Download,
   place?: { readonly table: string; readonly row: string },
 ): StoredFile {
   const blobType = PASSIVE_TYPE.test(type) ? type : "application/octet-stream";
-  const named = (error: unknown): never => {
+  // A download knows only the size and the hash, so its error cannot name the file.
+  const rethrowWithName = (error: unknown): never => {
     const { code, data } = problemOf(error);
-    throw code === "file-too-large"
-      ? new LatticeError("unavailable", fileTooLarge({ ...data, ...place, file: name }))
-      : error;
+    if (code !== "file-too-large") throw error;
+    throw new LatticeError("unavailable", fileTooLarge({ ...data, ...place, file: name }));
   };
-  const blob: StoredFile["blob"] = async (options) =>
-    new Blob([await download({ size, hash }, options).catch(named)], { type: blobType });
+  const blob: StoredFile["blob"] = async (options) => {
+    const content = await download({ size, hash }, options).catch(rethrowWithName);
+    return new Blob([content], { type: blobType });
+  };
+
   const file = { name, type, size: Number(size), hash: toHex(hash) };
-  return Object.freeze(Object.defineProperty(file, "blob", { value: blob })) as StoredFile;
+  // The function is not enumerable, so the file copies, compares and prints as its plain data.
+  Object.defineProperty(file, "blob", { value: blob });
+  return Object.freeze(file) as StoredFile;
 }
 
-/** Undefined unless `given` is a `StoredFile`, or a copy of one. */
+/** Returns undefined unless `given` is a `StoredFile`, or a copy of its plain data. `field` is the stored name of the field. */
 export function fileFieldOf(field: string, given: unknown): rowsV1.FileField | undefined {
   const { name, type, size, hash } = (given ?? {}) as Partial<StoredFile>;
-  if (
-    typeof name !== "string" ||
-    typeof type !== "string" ||
-    typeof hash !== "string" ||
-    !Number.isSafeInteger(size)
-  )
-    return undefined;
+  const hasTexts = typeof name === "string" && typeof type === "string" && typeof hash === "string";
+  if (!hasTexts || !Number.isSafeInteger(size)) return undefined;
+
+  // A hash that is not hex becomes an empty one, which `isFileRef` refuses.
   const file = { field, name, type, size: BigInt(size!), hash: fromHex(hash) ?? new Uint8Array(0) };
   return isFileRef(file) ? file : undefined;
 }

@@ -1,33 +1,43 @@
-/** The rich texts of a team that the app has touched, and those that are open. */
+/**
+ * The rich texts of one open team. A rich text is a Yjs document in a field of a row, and its edits do not go through the
+ * writer of rows.
+ *
+ * Rows get the value of such a field from `at`. This class also tracks the documents that the app has opened, so that the team
+ * can save their edits when it flushes or closes.
+ */
 import type { rowsV1 } from "@lattice/rows/client";
 import type { TextPlace } from "@lattice/rows/text";
-import type { Opened, OpenTextOptions } from "./open-text.ts";
+import type { OpenTextOptions, TrackedText } from "./open-text.ts";
 import type { RichText } from "./rich-text.ts";
 
 export interface TextsOptions extends Pick<OpenTextOptions, "client" | "onError"> {
   readonly me: () => OpenTextOptions["me"];
   /** Resolves when the node has the rows that the app has inserted. */
   readonly whenWritten: () => Promise<void>;
+  /** Is called when a text gets its first unsaved edit. The returned function is called when it has none again. */
   readonly onUnsaved: (place: TextPlace) => () => void;
 }
 
 export class Texts {
   readonly #options: TextsOptions;
-  readonly #known = new Map<string, RichText>();
-  readonly #open = new Set<Opened>();
+  readonly #valueByPlace = new Map<string, RichText>();
+  readonly #open = new Set<TrackedText>();
 
   constructor(options: TextsOptions) {
     this.#options = options;
   }
 
+  /** One request for each open text whose edits may not be on disk, for a page that is about to close. */
   get unsavedEdits(): rowsV1.PushTextRequest[] {
     return this.#unsaved().map(({ unsaved }) => unsaved());
   }
 
+  /** Returns the same object for a field each time, so that an app does not reopen its editor when the row changes. */
   at(place: TextPlace): RichText {
     const key = JSON.stringify([place.table, place.id, place.field]);
-    if (!this.#known.has(key)) this.#known.set(key, Object.freeze({ open: () => this.#openAt(place) }));
-    return this.#known.get(key)!;
+    if (!this.#valueByPlace.has(key))
+      this.#valueByPlace.set(key, Object.freeze({ open: () => this.#openAt(place) }));
+    return this.#valueByPlace.get(key)!;
   }
 
   /** Resolves when all edits so far are on disk. Rejects if some are refused: unlike writes of rows, they stay in their text. */
@@ -35,31 +45,33 @@ export class Texts {
     await Promise.all(this.#unsaved().map(({ provider }) => provider.flush()));
   }
 
-  /** Resolves when all edits so far are on disk or were refused. */
+  /** Like `save`, but never rejects. */
   async flush(): Promise<void> {
-    // `onError` hears of those that are refused.
+    // `onError` reports the edits that are refused.
     await Promise.allSettled(this.#unsaved().map(({ provider }) => provider.flush()));
   }
 
+  /** Saves and closes all open texts. */
   async close(): Promise<void> {
-    // `onError` hears of edits that are refused.
+    // `onError` reports the edits that are refused.
     await Promise.allSettled(Array.from(this.#open, ({ close }) => close()));
   }
 
-  #unsaved(): Opened[] {
+  #unsaved(): TrackedText[] {
     return [...this.#open].filter(({ provider }) => provider.hasUnsavedEdits);
   }
 
-  async #openAt(place: TextPlace): Promise<Opened> {
+  async #openAt(place: TextPlace): Promise<TrackedText> {
     const { client, me, whenWritten, onUnsaved, onError } = this.#options;
+    // Yjs loads only now. And a query shows a new row before the node has it, so the text must wait for that write.
     const [{ openText }] = await Promise.all([import("./open-text.ts"), whenWritten()]);
-    const onClose = (text: Opened): void => void this.#open.delete(text);
+
     const text = await openText(place, {
       client,
       me: me(),
       onUnsaved: () => onUnsaved(place),
       onError,
-      onClose,
+      onClose: (closed) => void this.#open.delete(closed),
     });
     this.#open.add(text);
     return text;

@@ -1,4 +1,9 @@
-/** A node knows a file only as `table/row/field`. This gives the problems of a status the names that users know. */
+/**
+ * Rewrites the problem `file-too-large` in a team's status, so that it names a file as users know it.
+ *
+ * The node's status knows a file only by the key `table/row/field`, with stored names. This looks up the row, and puts the
+ * name of the file and the app's name of the table into the problem and into its line among the warnings.
+ */
 import { fileTooLarge, problemIn, type Problem, type StoreStatus } from "@lattice/handle";
 import type { RowsClient } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
@@ -9,25 +14,36 @@ export async function* withFileNames(
   client: Methods<RowsClient>,
   schemas: readonly TableSchema[],
 ): AsyncIterable<StoreStatus> {
-  const named = async (problem: Problem): Promise<Problem> => {
-    if (problem.code !== "file-too-large") return problem;
-    const { file: key, sizeBytes } = problem.data;
-    const schema = schemas.find(({ storedName }) => key.startsWith(`${storedName}/`));
-    if (schema === undefined) return problem;
-    const id = key.slice(schema.storedName.length + 1, key.lastIndexOf("/"));
-    // The row may have gone meanwhile, and the next status then lacks the problem.
-    const found = await client.get({ table: schema.storedName, id }).catch(() => undefined);
-    const file = found?.row?.files.find(
-      ({ field, size }) => key.endsWith(`/${field}`) && Number(size) === sizeBytes,
-    );
-    return problemIn(fileTooLarge({ file: file?.name ?? "", sizeBytes, table: schema.name, row: id }));
-  };
   for await (const status of statuses) {
-    const before = status.problems ?? [];
-    const problems = await Promise.all(before.map(named));
-    const warnings = status.warnings.map(
-      (line) => problems[before.findIndex(({ text }) => text === line)]?.text ?? line,
-    );
+    const original = status.problems ?? [];
+    const problems = await Promise.all(original.map((problem) => withFileName(problem, client, schemas)));
+
+    // A warning belongs to the problem with the same text. Some warnings have no problem.
+    const warnings = status.warnings.map((line) => {
+      const at = original.findIndex(({ text }) => text === line);
+      return problems[at]?.text ?? line;
+    });
     yield { ...status, problems, warnings };
   }
+}
+
+/** Returns any other problem as it is, and also one about a file outside the app's tables. */
+async function withFileName(
+  problem: Problem,
+  client: Methods<RowsClient>,
+  schemas: readonly TableSchema[],
+): Promise<Problem> {
+  if (problem.code !== "file-too-large") return problem;
+  const { file: key, sizeBytes } = problem.data;
+  const schema = schemas.find(({ storedName }) => key.startsWith(`${storedName}/`));
+  if (schema === undefined) return problem;
+
+  // The id of a row may contain slashes too.
+  const id = key.slice(schema.storedName.length + 1, key.lastIndexOf("/"));
+  // The row may have gone meanwhile, and the next status then lacks the problem.
+  const found = await client.get({ table: schema.storedName, id }).catch(() => undefined);
+  const file = found?.row?.files.find(
+    ({ field, size }) => key.endsWith(`/${field}`) && Number(size) === sizeBytes,
+  );
+  return problemIn(fileTooLarge({ file: file?.name ?? "", sizeBytes, table: schema.name, row: id }));
 }

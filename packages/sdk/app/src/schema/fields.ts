@@ -1,47 +1,71 @@
-/** The words in which an app describes its tables. A field is any Standard Schema, or one of the kinds here. */
+/**
+ * The functions with which an app describes its tables for `defineApp`. A field is any Standard Schema, such as one of Zod,
+ * or one of the kinds here, which merge or refer to other rows in their own way.
+ *
+ * The functions only return plain descriptions, which `TableSchema` checks later. The key `~lattice` says what each describes,
+ * as `~standard` marks a Standard Schema.
+ */
 import { LatticeError } from "@lattice/model";
 import { WRITE_RULES, type WriteRule } from "@lattice/rows/client";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { isPlainObject } from "./validate.ts";
 
+/** A field of a table: a Standard Schema, or the result of `ref`, `order`, `setOf`, `richText` or `file`. */
 export type Field = StandardSchemaV1 | SetField | RichTextField | FileField;
+
+/** The fields of a table, by name. */
 export type Fields = Readonly<Record<string, Field>>;
 
+/** The result of {@link table}. */
 export interface TableDefinition<Own extends Fields = Fields> {
   readonly "~lattice": "table";
+  /** The fields, as they were passed to {@link table}. */
   readonly fields: Own;
+  /** Who may write a row. See {@link TableOptions}. */
   readonly write?: WriteRule | undefined;
 }
 
+/** The second argument of {@link table}. */
 export interface TableOptions {
   /**
-   * Who may write a row: its `author` and admins, or only `admins`. Default: every writer. All nodes enforce it. It is part of
-   * the table's name, so another rule starts another table.
+   * Who may write a row: its `author` and admins, or only `admins`. Default: every writer. All nodes enforce the rule. It is
+   * part of the table's stored name, so changing the rule starts an empty table.
    */
   readonly write?: WriteRule | undefined;
 }
 
+/** The result of {@link setOf}. In a row, the field is a sorted array. */
 export interface SetField<Element extends StandardSchemaV1 = StandardSchemaV1> {
   readonly "~lattice": "set";
+  /** The schema of each element. */
   readonly element: Element;
 }
 
+/** The result of {@link richText}. In a row, the field is a {@link RichText}. */
 export interface RichTextField {
   readonly "~lattice": "text";
 }
 
+/** The result of {@link file}. In a row, the field is a {@link StoredFile} or undefined. */
 export interface FileField {
   readonly "~lattice": "file";
 }
 
+/** The result of {@link ref}. In a row, the field is the id of another row. */
 export interface RefField<Id = string> extends StandardSchemaV1<Id> {
   readonly "~lattice": "ref";
+  /** The name of the table that has the other row. */
   readonly table: string;
+  /** What deleting the other row does to this one. See {@link RefOptions}. */
   readonly onDelete?: RefOptions["onDelete"];
 }
 
+/** The second argument of {@link ref}. */
 export interface RefOptions {
-  /** With `cascade`, deleting the parent hides the rows that the delete has seen. Any other row stays, and is in `team.orphans`. */
+  /**
+   * With `cascade`, deleting a row also hides the rows that refer to it, as far as the deleting device has seen them. A row
+   * that somebody adds or changes at the same time stays, and is listed in `team.orphans`. By default, all of them stay.
+   */
   readonly onDelete?: "cascade" | undefined;
 }
 
@@ -62,8 +86,8 @@ export function table<const Own extends Fields>(
   fields: Own,
   options: TableOptions = {},
 ): TableDefinition<Own> {
-  // A slip must not leave a table open to all.
-  if (!isOnly(options, "write", WRITE_RULES))
+  // A misspelled option must not leave the table open to every writer.
+  if (!hasOnlyOption(options, "write", WRITE_RULES))
     throw new LatticeError(
       "invalid-argument",
       'the options of a table must be { write: "author" } or { write: "admins" }',
@@ -71,25 +95,29 @@ export function table<const Own extends Fields>(
   return { "~lattice": "table", fields, ...options };
 }
 
-/** A set of texts, numbers or booleans. An addition wins over a removal that had not seen it. */
+/**
+ * Describes a field that is a set of texts, numbers or booleans. Unlike an array, it merges the concurrent changes of several
+ * members. An addition wins over a removal that had not seen it.
+ */
 export function setOf<Element extends StandardSchemaV1<unknown, string | number | boolean>>(
   element: Element,
 ): SetField<Element> {
   return { "~lattice": "set", element };
 }
 
-/** A Yjs document, which several people can edit at once. */
+/** Describes a field that is a Yjs document, which several people can edit at once. See {@link RichText}. */
 export function richText(): RichTextField {
   return { "~lattice": "text" };
 }
 
-/** A file of up to 1 GiB, with its name and type. A row may always lack it. */
+/** Describes an optional field that holds a file of up to 1 GiB, with its name and type. Set it to the result of `team.upload`. */
 export function file(): FileField {
   return { "~lattice": "file" };
 }
 
 /**
- * The id of a row of a table. That row must exist when the field is written, but others can delete it later.
+ * Describes a field that holds the id of a row of `table`. That row must exist when the field is written, but others can
+ * delete it later.
  *
  * @example
  * ```ts
@@ -105,24 +133,28 @@ export function ref(
   table: string,
   options: RefOptions = {},
 ): RefField & { optional(): RefField<string | undefined> } {
-  if (!isOnly(options, "onDelete", ["cascade"]))
+  if (!hasOnlyOption(options, "onDelete", ["cascade"]))
     throw new LatticeError("invalid-argument", 'the options of a ref must be { onDelete: "cascade" }');
   return {
-    ...refTo<string>(table, false),
+    ...refTo<string>(table, "required"),
     ...options,
-    optional: () => ({ ...refTo(table, true), ...options }),
+    optional: () => ({ ...refTo(table, "optional"), ...options }),
   };
 }
 
-function refTo<Id>(table: string, isOptional: boolean): RefField<Id> {
-  const validate = (value: unknown): StandardSchemaV1.Result<Id> =>
-    (typeof value === "string" && value !== "") || (isOptional && value === undefined)
-      ? { value: value as Id }
-      : { issues: [{ message: `expected the id of a row of ${table}` }] };
+/** The schema checks only that the value could be an id. The node checks that the row exists. */
+function refTo<Id>(table: string, need: "required" | "optional"): RefField<Id> {
+  const validate = (value: unknown): StandardSchemaV1.Result<Id> => {
+    const isId = typeof value === "string" && value !== "";
+    const isLeftOut = need === "optional" && value === undefined;
+    if (isId || isLeftOut) return { value: value as Id };
+    return { issues: [{ message: `expected the id of a row of ${table}` }] };
+  };
   return { "~lattice": "ref", table, "~standard": { version: 1, vendor: "lattice", validate } };
 }
 
-function isOnly(options: unknown, name: string, values: readonly unknown[]): boolean {
+/** Whether `options` has no key other than `name`, and that one is missing, undefined or one of `values`. */
+function hasOnlyOption(options: unknown, name: string, values: readonly unknown[]): boolean {
   return (
     isPlainObject(options) &&
     Object.entries(options).every(([key, value]) => key === name && [...values, undefined].includes(value))

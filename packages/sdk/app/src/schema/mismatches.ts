@@ -1,58 +1,92 @@
-/** Tells a developer where the data and the schema disagree. Only development loads it. */
+/**
+ * Warns a developer on the console if a team's data has tables or fields that the app's schema lacks, or has in another kind.
+ *
+ * An app ignores such data, so a field that was renamed without `storedAs` would just look empty. An open team loads this
+ * file only if `NODE_ENV` is `development`.
+ */
 import { counted } from "@lattice/model";
 import { shownName, type rowsV1 } from "@lattice/rows/client";
 import type { TeamParts } from "../team-parts.ts";
 import type { TableSchema } from "./table-schema.ts";
 
-type Mismatch = readonly [subject: string, text: string];
+interface Mismatch {
+  /** The table or the field. Each subject gets only one warning. */
+  readonly subject: string;
+  /** The rest of the sentence. */
+  readonly text: string;
+}
 
-const KINDS: Readonly<Record<string, string>> = { set: "setOf()", file: "file()", text: "richText()" };
-const PLAIN = "a plain value";
-const RENAMED = "but is not in the schema. If you renamed it, use storedAs";
+/** How an app declares each special kind. The node and the schema use the same names for these, but not for plain values. */
+const DECLARATION_BY_KIND: Readonly<Record<string, string>> = {
+  set: "setOf()",
+  file: "file()",
+  text: "richText()",
+};
+const IS_UNKNOWN = "but is not in the schema. If you renamed it, use storedAs";
 
-/** Looks now, and whenever writes have arrived or a member has synced. Each mismatch is told once. */
+/** Compares now, and again whenever live queries get writes or another member confirms some. */
 export function warnOfMismatches(parts: TeamParts, schemas: readonly TableSchema[]): void {
-  const told = new Set<string>();
-  let last = Promise.resolve();
-  let isQueued = false;
-  const look = async (): Promise<void> => {
-    isQueued = false;
-    const { tables } = await parts.tablesStore.client.tables({});
-    for (const [subject, text] of tables.flatMap((table) => mismatchesIn(table, schemas)))
-      // oxlint-disable-next-line no-console
-      if (told.size < told.add(subject).size) console.warn(`Lattice: ${subject} ${text}.`);
-  };
-  const queue = (): void => {
+  const warnedSubjects = new Set<string>();
+  let lastCheck = Promise.resolve();
+  let isCheckQueued = false;
+
+  // Checks run one after another, and at most one waits.
+  const queueCheck = (): void => {
+    if (isCheckQueued) return;
+    isCheckQueued = true;
     // The app's own queries report a store that cannot be read.
-    if (!isQueued) last = last.then(look).catch(() => undefined);
-    isQueued = true;
+    lastCheck = lastCheck.then(check).catch(() => undefined);
   };
-  parts.steps.add(queue);
-  parts.holdings.watch(queue);
-  queue();
+
+  const check = async (): Promise<void> => {
+    isCheckQueued = false;
+    const { tables } = await parts.tablesStore.client.tables({});
+    for (const { subject, text } of tables.flatMap((table) => mismatchesOfTable(table, schemas))) {
+      if (warnedSubjects.has(subject)) continue;
+      warnedSubjects.add(subject);
+      // oxlint-disable-next-line no-console
+      console.warn(`Lattice: ${subject} ${text}.`);
+    }
+  };
+
+  parts.steps.add(queueCheck);
+  parts.holdings.watch(queueCheck);
+  queueCheck();
 }
 
-function mismatchesIn({ name, count, fields }: rowsV1.Table, schemas: readonly TableSchema[]): Mismatch[] {
+/** The node names a table together with its write rule, as in `posts@author`. */
+function mismatchesOfTable(table: rowsV1.Table, schemas: readonly TableSchema[]): Mismatch[] {
+  const { name, count, fields } = table;
   const schema = schemas.find(({ storedName }) => shownName(storedName) === name);
-  if (schema !== undefined) return fields.flatMap((field) => mismatchesOf(field, schema));
+  if (schema !== undefined) return fields.flatMap((field) => mismatchesOfField(field, schema));
   if (count === 0) return [];
-  const plain = withoutRule(name);
-  const text = schemas.some(({ storedName }) => withoutRule(shownName(storedName)) === plain)
+
+  const plainName = withoutRule(name);
+  const hasOtherRule = schemas.some(({ storedName }) => withoutRule(shownName(storedName)) === plainName);
+  const explanation = hasOtherRule
     ? "under another write rule, which the app does not show. Put the rule back, or copy the rows"
-    : `${RENAMED}("${plain}", table(…))`;
-  return [[`the table ${name}`, `has ${counted(count, "row")}, ${text}`]];
+    : `${IS_UNKNOWN}("${plainName}", table(…))`;
+  return [{ subject: `the table ${name}`, text: `has ${counted(count, "row")}, ${explanation}` }];
 }
 
-function mismatchesOf({ name, kind, count }: rowsV1.Field, schema: TableSchema): Mismatch[] {
-  const own = schema.fieldCalled(name);
+function mismatchesOfField({ name, kind, count }: rowsV1.Field, schema: TableSchema): Mismatch[] {
+  const nameInApp = schema.fieldCalled(name);
   const values = counted(count, "value");
-  if (own === undefined)
-    return name.startsWith("~")
-      ? []
-      : [[`${schema.name}.${name}`, `has ${values}, ${RENAMED}("${name}", …)`]];
-  const [stored, declared] = [kind, schema.field(own).kind].map((each) => KINDS[each] ?? PLAIN);
+  if (nameInApp === undefined) {
+    // Lattice's own fields, such as `~seen`, are in no schema.
+    if (name.startsWith("~")) return [];
+    return [{ subject: `${schema.name}.${name}`, text: `has ${values}, ${IS_UNKNOWN}("${name}", …)` }];
+  }
+
+  const stored = declarationOf(kind);
+  const declared = declarationOf(schema.field(nameInApp).kind);
+  if (stored === declared) return [];
   const text = `has ${values} stored as ${stored}, but the schema says ${declared}. Give the new kind a new name`;
-  return stored === declared ? [] : [[`${schema.name}.${own}`, text]];
+  return [{ subject: `${schema.name}.${nameInApp}`, text }];
+}
+
+function declarationOf(kind: string): string {
+  return DECLARATION_BY_KIND[kind] ?? "a plain value";
 }
 
 function withoutRule(name: string): string {

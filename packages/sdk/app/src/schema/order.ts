@@ -1,27 +1,38 @@
 /**
  * Orders rows by fractional indexing: a move writes only the moved row, with a rank between those of its new neighbours.
  *
- * A rank is a fraction in base 36, so it sorts as a text. That of a new row begins with the time. Each has a random end,
- * so two people who drop rows into the same gap leave room between them.
+ * A *rank* is the part of a fraction in base 36 after the point, so it sorts as a text. The rank of a new row begins with the
+ * time, so it goes last without a look at other rows. Each rank has a random end, so two people who drop rows into the same
+ * gap get different ranks, with room between them.
+ *
+ * The arithmetic takes nine characters at a time, and calls them one *digit*. A time in milliseconds fits into one digit.
  */
 import { LatticeError } from "@lattice/model";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 
+/** The result of {@link order}. In a row, the field is a text to sort by. A new row may leave it out. */
 export interface OrderField extends StandardSchemaV1<string | undefined, string> {
   readonly "~lattice": "order";
 }
 
-/** Without a final zero, there is room between any two. */
+/** A rank never ends in a zero. Otherwise "1" and "10" would be the same fraction, with no room between them. */
 const RANK = /^[\da-z]*[1-9a-z]$/;
+const RADIX = 36;
 const DIGIT_CHARS = 9;
-const BASE = 36 ** DIGIT_CHARS;
-/** That of the rows from before the table had the field. They come first. */
+/** The number of values of one digit. */
+const BASE = RADIX ** DIGIT_CHARS;
+const RANDOM_CHARS = 4;
+/** The fraction zero. It is not a valid rank, and sorts before all of them. */
+const START_OF_LIST = "";
+/** The rank that counts for the rows from before the table had the field. They come first. */
 export const MISSING_RANK = "001";
 
+/** The time in this program's last new rank. It always grows, so rows from the same millisecond keep their order. */
 let lastMs = 0;
 
 /**
- * A field to sort by, for drag and drop. A new row goes last, and `between` moves one. It never shows in `$conflicts`.
+ * Describes a field to sort by, for drag and drop. A new row goes last, and {@link between} moves a row. If two members move
+ * the same row at once, one move wins, and `$conflicts` does not list the other.
  *
  * @example
  * ```ts
@@ -34,34 +45,58 @@ let lastMs = 0;
  * ```
  */
 export function order(): OrderField {
+  // The default of the parameter is the default of the field.
   const validate = (value: unknown = nextRank()): StandardSchemaV1.Result<string> =>
     isRank(value) ? { value } : { issues: [{ message: "expected the result of between()" }] };
   return { "~lattice": "order", "~standard": { version: 1, vendor: "lattice", validate } };
 }
 
-/** Returns a rank between those of two rows. At an end of the list, pass undefined. If `below` is not greater, the result follows `above`. */
+/**
+ * Returns a value for an {@link order} field that sorts between those of two rows. `above` is that of the row that comes
+ * first, and `below` that of the next row. At an end of the list, pass undefined for the missing neighbour. If `below` is not
+ * greater than `above`, the result comes directly after `above`.
+ */
 export function between(above: string | undefined, below: string | undefined): string {
   if ([above, below].some((rank) => rank !== undefined && !isRank(rank)))
     throw new LatticeError(
       "invalid-argument",
       "between() takes two values of an order() field, such as above?.rank",
     );
-  const low = above ?? "";
-  if (below !== undefined) return (low < below ? inGap(low, below) : low) + randomEnd();
-  // A row from a clock that is ahead has a later rank than a new one.
-  const next = nextRank();
-  return next > low ? next : inGap(low, undefined) + randomEnd();
+
+  const low = above ?? START_OF_LIST;
+  if (below === undefined) return rankAtEnd(low);
+  const start = low < below ? prefixBetween(low, below) : low;
+  return start + randomEnd();
 }
 
-/** The result stays in the gap with any end. Small steps at the ends of the list keep ranks short. */
-function inGap(above: string, below: string | undefined): string {
-  for (let rank = "", bound = below; ;) {
-    const low = digitOf(above, rank.length);
-    const high = bound === undefined ? BASE : digitOf(bound, rank.length);
-    const digit = above === "" ? high - 1 : below === undefined ? low + 1 : Math.floor((low + high) / 2);
-    if (high - low > 1) return rank + textOf(digit);
-    rank += textOf(low);
-    if (high > low) bound = undefined;
+function rankAtEnd(last: string): string {
+  const next = nextRank();
+  if (next > last) return next;
+  // The last row is from a clock that is ahead of this one.
+  return prefixBetween(last, undefined) + randomEnd();
+}
+
+/**
+ * Returns a text that lies between two ranks, whatever is appended to it. It copies the digits of `above` up to the first
+ * position that has a free digit before `below`.
+ */
+function prefixBetween(above: string, below: string | undefined): string {
+  let prefix = "";
+  let upperBound = below;
+  for (;;) {
+    const low = digitAt(above, prefix.length);
+    const high = upperBound === undefined ? BASE : digitAt(upperBound, prefix.length);
+    const hasFreeDigit = high - low > 1;
+    if (hasFreeDigit) {
+      // At an end of the list, the smallest step leaves the most room for further moves there, which keeps ranks short.
+      if (above === START_OF_LIST) return prefix + textOf(high - 1);
+      if (below === undefined) return prefix + textOf(low + 1);
+      return prefix + textOf(Math.floor((low + high) / 2));
+    }
+
+    prefix += textOf(low);
+    // The prefix now sorts before `below`, so its further digits may be anything.
+    if (high > low) upperBound = undefined;
   }
 }
 
@@ -74,16 +109,17 @@ function isRank(value: unknown): value is string {
   return typeof value === "string" && RANK.test(value);
 }
 
-function digitOf(rank: string, at: number): number {
-  return parseInt(rank.slice(at, at + DIGIT_CHARS).padEnd(DIGIT_CHARS, "0"), 36);
+/** Returns the digit that starts at the character `at`. Like any fraction, a rank continues with zeros. */
+function digitAt(rank: string, at: number): number {
+  return parseInt(rank.slice(at, at + DIGIT_CHARS).padEnd(DIGIT_CHARS, "0"), RADIX);
 }
 
 function textOf(digit: number): string {
-  return digit.toString(36).padStart(DIGIT_CHARS, "0");
+  return digit.toString(RADIX).padStart(DIGIT_CHARS, "0");
 }
 
+/** Its characters are never zeros, so it is a valid end of a rank. */
 function randomEnd(): string {
-  return Array.from(crypto.getRandomValues(new Uint8Array(4)), (byte) => (1 + (byte % 35)).toString(36)).join(
-    "",
-  );
+  const bytes = crypto.getRandomValues(new Uint8Array(RANDOM_CHARS));
+  return Array.from(bytes, (byte) => (1 + (byte % (RADIX - 1))).toString(RADIX)).join("");
 }

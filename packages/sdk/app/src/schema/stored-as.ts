@@ -1,8 +1,13 @@
+/**
+ * Lets an app rename a field or a table without a migration. Members run different versions of an app at the same time, so
+ * the name in the data must never change. `storedAs` puts that name on the definition, under the key `~stored`, and
+ * `nameInData` reads it when the schema is checked.
+ */
 import { LatticeError } from "@lattice/model";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { Field, TableDefinition } from "./fields.ts";
 
-/** A schema loses its methods, because their results would lose the name. */
+/** The result of {@link storedAs}. A schema loses its methods, such as `optional()`, because their results would lose the name. */
 type Stored<Inner> = Inner extends StandardSchemaV1 ? Pick<Inner, "~standard"> : Inner;
 
 /**
@@ -23,10 +28,14 @@ export function storedAs<Inner extends Field | TableDefinition>(name: string, in
       "invalid-argument",
       'storedAs takes the old name and the field or table, as in storedAs("due", z.string())',
     );
-  const kept: object = "~lattice" in inner ? inner : { "~standard": inner["~standard"] };
+
+  const isFromLattice = "~lattice" in inner;
+  const kept: object = isFromLattice ? inner : { "~standard": inner["~standard"] };
+  // The `optional()` of a ref would return a field without the stored name.
   return { ...kept, optional: undefined, "~stored": name } as unknown as Stored<Inner>;
 }
 
+/** Returns the name that `storedAs` has given to a field or a table, and otherwise the app's own `name`. */
 export function nameInData(name: string, definition: unknown): string {
   return (definition as { "~stored"?: string } | undefined)?.["~stored"] ?? name;
 }

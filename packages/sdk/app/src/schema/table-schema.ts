@@ -1,4 +1,10 @@
-/** The fields of one table, checked and sorted by kind. Reads stored values with them. */
+/**
+ * One table of an app's schema, checked and prepared for use. `defineApp` makes one for each `table({ … })`, so a wrong schema
+ * throws there. Nodes know no schema: the app validates each row that it writes, and again each row that it reads.
+ *
+ * A table and its fields have two names each. The app uses those of its schema, and nodes the *stored* ones. They differ after
+ * `storedAs`, and the stored name of a table also includes its write rule.
+ */
 import { didYouMean, LatticeError } from "@lattice/model";
 import {
   checkFieldName,
@@ -9,105 +15,86 @@ import {
   type WriteRule,
 } from "@lattice/rows/client";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
-import type { RefField, SetField, TableDefinition } from "./fields.ts";
+import type { Field, RefField, SetField, TableDefinition } from "./fields.ts";
 import { MISSING_RANK } from "./order.ts";
 import { nameInData } from "./stored-as.ts";
 import { isPlainObject, isSchema, validate, validateToStore, type Verdict } from "./validate.ts";
 
 type Tables = Readonly<Record<string, TableDefinition>>;
 
+/** A field whose content a Standard Schema checks. */
 export interface Validated {
-  /** For a set, that of an element. */
+  /** For a set, this is the schema of one element. */
   readonly schema: StandardSchemaV1;
-  /** The stored name of the table, if the value is a reference. */
+  /** The stored name of the other table, if the field is a ref or a set of refs. */
   readonly refersTo: string | undefined;
 }
 
+/** A `value` is any JSON, including a `ref()` and an `order()`. A `text` is a rich text. */
 export type FieldSchema =
   | ({ readonly kind: "value"; readonly isOrder?: true } & Validated)
   | ({ readonly kind: "set" } & Validated)
   | { readonly kind: "text" }
   | { readonly kind: "file" };
 
+/** Checks all tables of an app, and throws `invalid-argument` for the first mistake. */
+export function tableSchemasOf(tables: Tables): TableSchema[] {
+  return Object.keys(tables).map((name) => new TableSchema(name, tables));
+}
+
 export class TableSchema {
   readonly name: string;
   readonly rule: WriteRule | undefined;
-  /** What nodes call it. */
   readonly storedName: string;
+  /** The fields, by their names in the app. */
   readonly fields = new Map<string, FieldSchema>();
-  /** What counts for a field that a row lacks, in rows and in queries alike. By its stored name. */
+  /** The value that counts if a row lacks a field, in rows and in queries alike. The keys are stored names. */
   readonly defaults = new Map<string, Json>();
-  /** Its refs that cascade. */
+  /** The refs of this table that cascade, in the form that requests to the node take. */
   readonly relations: rowsV1.Relation[] = [];
-  /** The defaults that no row has needed yet. */
-  readonly #unchecked = new Set<string>();
-  readonly #storedFields = new Map<string, string>();
-  readonly #fieldNames = new Map<string, string>();
+  /** The stored names of the fields whose default no row has needed yet. */
+  readonly #unusedDefaults = new Set<string>();
+  readonly #storedNameByName = new Map<string, string>();
+  readonly #nameByStoredName = new Map<string, string>();
 
+  /** It takes all tables of the app, because refs name other tables, and two tables must not share a stored name. */
   constructor(name: string, tables: Tables) {
     const definition = tables[name]!;
-    this.name = name;
     checkTableName(nameInData(name, definition));
     if (!isPlainObject((definition as Partial<TableDefinition> | undefined)?.fields))
       throw invalid(`${name} must be a table({ … })`);
+
+    this.name = name;
     this.rule = definition.write;
-    this.storedName = storedTable(name, tables);
-    const twin = Object.keys(tables).find(
-      (other) => other !== name && storedTable(other, tables) === this.storedName,
+    this.storedName = storedTableName(name, tables);
+    const duplicate = Object.keys(tables).find(
+      (other) => other !== name && storedTableName(other, tables) === this.storedName,
     );
-    if (twin !== undefined) throw twins(name, twin);
-    for (const [fieldName, each] of Object.entries(definition.fields)) {
-      checkFieldName(fieldName);
-      if (fieldName in Object.prototype)
-        throw invalid(`${name}.${fieldName}: every object has that name; use another`);
-      const field = fieldSchemaOf(`${name}.${fieldName}`, each, tables);
-      if (field.kind === "text" && this.rule !== undefined)
-        throw invalid(
-          `${name}.${fieldName}: a table with a write rule cannot have a rich text; use a plain text`,
-        );
-      const stored = nameInData(fieldName, each);
-      checkFieldName(stored);
-      if (this.#fieldNames.has(stored)) throw twins(`${name}.${fieldName}`, this.fieldCalled(stored)!);
-      this.fields.set(fieldName, field);
-      this.#storedFields.set(fieldName, stored);
-      this.#fieldNames.set(stored, fieldName);
-      if (field.kind !== "value") continue;
-      if ((each as RefField).onDelete)
-        this.relations.push({ table: this.storedName, field: stored, parent: field.refersTo! });
-      const verdict = validateToStore(field.schema, undefined);
-      if (verdict.problem !== undefined || verdict.value === undefined) continue;
-      this.defaults.set(stored, field.isOrder ? MISSING_RANK : (verdict.value as Json));
-      this.#unchecked.add(stored);
-    }
+    if (duplicate !== undefined) throw sameStoredName(name, duplicate);
+
+    for (const [fieldName, field] of Object.entries(definition.fields))
+      this.#addField(fieldName, field, tables);
   }
 
-  /** What nodes call a field. Other names, such as `id`, stay as they are. */
+  /** Returns the stored name of a field. Other names, such as `id`, stay as they are. */
   storedField(name: string): string {
-    return this.#storedFields.get(name) ?? name;
+    return this.#storedNameByName.get(name) ?? name;
   }
 
-  /** What the app calls a stored field; undefined if it has none. */
+  /** Returns the app's name for a stored field, or undefined if the schema lacks it. */
   fieldCalled(stored: string): string | undefined {
-    return this.#fieldNames.get(stored);
+    return this.#nameByStoredName.get(stored);
   }
 
-  /** Returns what counts for a field that a row lacks. Warns once if other devices would show something else. */
+  /** Returns the value that counts for a row that lacks a field. The first such row may cause a warning. */
   defaultOf(stored: string): Json | undefined {
     const value = this.defaults.get(stored);
-    if (!this.#unchecked.delete(stored)) return value;
-    const name = this.fieldCalled(stored)!;
-    const trouble =
-      value === MISSING_RANK
-        ? `so nothing fits between them: update each with { ${name}: undefined }`
-        : "and its default differs on each device: update those rows, or make the field optional";
-    const again = validateToStore((this.fields.get(name) as Validated).schema, undefined);
-    if (JSON.stringify(again) !== JSON.stringify({ value }))
-      // oxlint-disable-next-line no-console
-      console.warn(`Lattice: older rows lack ${this.name}.${name}, ${trouble}`);
+    const isFirstUse = this.#unusedDefaults.delete(stored);
+    if (isFirstUse) this.#warnIfDefaultVaries(stored, value);
     return value;
   }
 
-  /** Throws `invalid-argument` if there is none. */
+  /** Throws `invalid-argument` if the table has no such field. */
   field(name: string): FieldSchema {
     const field = this.fields.get(name);
     if (field !== undefined) return field;
@@ -115,28 +102,79 @@ export class TableSchema {
     throw invalid(`${this.name} has no field "${name}"${hint}`);
   }
 
-  /** Returns the values and sets that the app sees, or the problem of the first field that fails. */
-  read(stored: (name: string) => Json | undefined): Record<string, unknown> | string {
+  /**
+   * Validates a stored row, given a function that reads its fields by their stored names. Returns the values and sets that
+   * the app sees, or as a text the problem of the first field that fails. Files and rich texts are not included.
+   */
+  read(readStored: (name: string) => Json | undefined): Record<string, unknown> | string {
     const values: Record<string, unknown> = {};
     for (const [name, field] of this.fields) {
       if (field.kind !== "value" && field.kind !== "set") continue;
-      const value = stored(this.storedField(name));
-      const verdict = field.kind === "set" ? readSet(field.schema, value) : validate(field.schema, value);
+      const value = readStored(this.storedField(name));
+      const verdict = field.kind === "set" ? validateSet(field.schema, value) : validate(field.schema, value);
       if (verdict.problem !== undefined) return `${name}: ${verdict.problem}`;
-      if (verdict.value !== undefined) values[name] = frozen(verdict.value);
+      if (verdict.value !== undefined) values[name] = deepFreeze(verdict.value);
     }
     return values;
   }
+
+  #addField(name: string, definition: Field, tables: Tables): void {
+    const path = `${this.name}.${name}`;
+    checkFieldName(name);
+    if (name in Object.prototype) throw invalid(`${path}: every object has that name; use another`);
+    const field = fieldSchemaOf(path, definition, tables);
+    if (field.kind === "text" && this.rule !== undefined)
+      throw invalid(`${path}: a table with a write rule cannot have a rich text; use a plain text`);
+
+    const stored = nameInData(name, definition);
+    checkFieldName(stored);
+    const duplicate = this.fieldCalled(stored);
+    if (duplicate !== undefined) throw sameStoredName(path, duplicate);
+
+    this.fields.set(name, field);
+    this.#storedNameByName.set(name, stored);
+    this.#nameByStoredName.set(stored, name);
+    if (field.kind !== "value") return;
+
+    if (cascades(definition))
+      this.relations.push({ table: this.storedName, field: stored, parent: field.refersTo! });
+
+    // A Standard Schema shows its default only as its result for a missing value.
+    const verdict = validateToStore(field.schema, undefined);
+    if (verdict.problem !== undefined || verdict.value === undefined) return;
+    // The default of an order is a new rank each time, but all devices must sort the older rows alike.
+    this.defaults.set(stored, field.isOrder ? MISSING_RANK : (verdict.value as Json));
+    this.#unusedDefaults.add(stored);
+  }
+
+  /**
+   * An insert stores the defaults, so only rows from before the field was added lack it. If the schema now gives another
+   * default than `value`, as for a random id, each device shows something else in those rows. An order always differs here.
+   */
+  #warnIfDefaultVaries(stored: string, value: Json | undefined): void {
+    const name = this.fieldCalled(stored)!;
+    const verdictNow = validateToStore((this.fields.get(name) as Validated).schema, undefined);
+    if (JSON.stringify(verdictNow) === JSON.stringify({ value })) return;
+
+    const trouble =
+      value === MISSING_RANK
+        ? `so nothing fits between them: update each with { ${name}: undefined }`
+        : "and its default differs on each device: update those rows, or make the field optional";
+    // oxlint-disable-next-line no-console
+    console.warn(`Lattice: older rows lack ${this.name}.${name}, ${trouble}`);
+  }
 }
 
-/** A change in place would show in no query, and `$set` would take a changed set for the stored one. */
-function frozen(value: unknown): unknown {
-  if (Array.isArray(value) || isPlainObject(value))
-    for (const part of Object.values(Object.freeze(value))) frozen(part);
+/** The app must not change a value in place: no query would show that, and `$set` would take a changed set for the stored one. */
+function deepFreeze(value: unknown): unknown {
+  if (!Array.isArray(value) && !isPlainObject(value)) return value;
+  Object.freeze(value);
+  for (const part of Object.values(value)) deepFreeze(part);
   return value;
 }
 
-function readSet(element: StandardSchemaV1, stored: Json | undefined = []): Verdict {
+/** A row that lacks the set has an empty one. */
+function validateSet(element: StandardSchemaV1, stored: Json | undefined = []): Verdict {
   if (!Array.isArray(stored)) return { problem: "expected a set" };
   const value: unknown[] = [];
   for (const each of stored) {
@@ -147,39 +185,52 @@ function readSet(element: StandardSchemaV1, stored: Json | undefined = []): Verd
   return { value };
 }
 
-function fieldSchemaOf(path: string, field: unknown, tables: Tables): FieldSchema {
-  const tableNames = Object.keys(tables);
-  const kind = (field as { "~lattice"?: string } | undefined)?.["~lattice"];
+/** `path` names the field in errors, as in `tasks.title`. An app without types can pass anything as `definition`. */
+function fieldSchemaOf(path: string, definition: unknown, tables: Tables): FieldSchema {
+  const kind = latticeKindOf(definition);
   if (kind === "text" || kind === "file") return { kind };
-  const schema = kind === "set" ? (field as SetField).element : field;
+
+  const schema = kind === "set" ? (definition as SetField).element : definition;
   if (!isSchema(schema))
     throw invalid(
       `${path} must be a Standard Schema such as z.string(), or setOf(…), ref(…), richText() or file()`,
     );
-  const refersTo =
-    (schema as Partial<RefField>)["~lattice"] === "ref" ? (schema as RefField).table : undefined;
+
+  const tableNames = Object.keys(tables);
+  const refersTo = latticeKindOf(schema) === "ref" ? (schema as RefField).table : undefined;
   if (refersTo !== undefined && !tableNames.includes(refersTo))
     throw invalid(`${path} refers to "${refersTo}", which is not a table${didYouMean(refersTo, tableNames)}`);
-  if (kind === "set" && (schema as RefField).onDelete)
+  if (kind === "set" && cascades(schema))
     throw invalid(`${path}: a ref in a set cannot cascade; use a table with a row for each pair`);
+
   return {
     kind: kind === "set" ? "set" : "value",
     schema,
-    refersTo: refersTo && storedTable(refersTo, tables),
+    refersTo: refersTo && storedTableName(refersTo, tables),
     ...(kind === "order" && { isOrder: true }),
   };
 }
 
-function storedTable(name: string, tables: Tables): string {
+/** Returns the mark that `setOf`, `ref`, `order`, `richText` and `file` put on their results. A library's schema has none. */
+function latticeKindOf(definition: unknown): string | undefined {
+  return (definition as { "~lattice"?: string } | undefined)?.["~lattice"];
+}
+
+function cascades(definition: Field): boolean {
+  return Boolean((definition as RefField).onDelete);
+}
+
+function storedTableName(name: string, tables: Tables): string {
   return storedName(nameInData(name, tables[name]), tables[name]?.write);
 }
 
-function twins(one: string, other: string): LatticeError {
+function sameStoredName(one: string, other: string): LatticeError {
   return invalid(
     `${one} and ${other} are stored under the same name: give the newer one an unused name with storedAs`,
   );
 }
 
+/** Returns the error for a mistake in the app's own code. The whole package uses it. */
 export function invalid(message: string): LatticeError {
   return new LatticeError("invalid-argument", message);
 }
