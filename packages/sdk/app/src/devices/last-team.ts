@@ -1,7 +1,13 @@
+/**
+ * Lets a browser that is in several teams return to the one that it has used last.
+ *
+ * A device that is asked to open "the" team throws `ambiguous` if it has several, and a page that has just loaded cannot know
+ * which one to name. So this wrapper notes the id of each team that it creates or joins, and opens that one instead.
+ */
 import type { CreateOptions, Device, StoreHandle, TeamOptions } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
 
-/** Lets a browser that is in several teams open the one that it has created or joined last, because a page has no way to ask for one. */
+/** `key` names the entry that has the id. `storage` is a function, because even reading `localStorage` throws if it is blocked. */
 export function withLastTeam(
   device: Device,
   key: string,
@@ -11,26 +17,32 @@ export function withLastTeam(
     try {
       storage().setItem(key, store.id);
     } catch {
-      // It is blocked or full. That matters only with a second team, and `open` then says what to do.
+      // The storage is blocked or full. That matters only with a second team, and `open` then says what to do.
     }
     return store;
   };
+
   return {
     ...device,
+    // The two branches are the two overloads of `create`.
     create: async <Client>(first: string | TeamOptions<Client>, options?: CreateOptions<Client>) =>
       remember(await (typeof first === "object" ? device.create(first) : device.create(first, options!))),
+
     join: async (invite, options) => remember(await device.join(invite, options)),
+
     async open(store, options) {
       try {
         const opened = await device.open(store, options);
-        // With an account, users switch between teams.
+        // In an app with accounts, users switch between teams, so opening one counts too. Only the presence of the option
+        // matters: `team.copy` passes it as false in other apps, to have the copy remembered.
         return "isForAccount" in options ? remember(opened) : opened;
       } catch (error) {
-        const last =
-          store === undefined && LatticeError.from(error).code === "ambiguous" && storage().getItem(key);
-        if (!last) throw error;
-        // If the page has forgotten that team, the first error is the one to show.
-        return await device.open(last, options).catch(() => Promise.reject(error));
+        const isAmbiguous = store === undefined && LatticeError.from(error).code === "ambiguous";
+        if (!isAmbiguous) throw error;
+        const lastId = storage().getItem(key);
+        if (!lastId) throw error;
+        // If the device no longer has that team, the first error is the one to show.
+        return await device.open(lastId, options).catch(() => Promise.reject(error));
       }
     },
   };

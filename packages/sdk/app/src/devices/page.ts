@@ -1,4 +1,9 @@
-/** The device of an app in a page. Its member runs in a worker, which bundlers find by the `new URL` below. */
+/**
+ * What the import `#device` means in a browser. `node.ts` has the same exports for Node, and `package.json` chooses one.
+ *
+ * The device keeps its stores in IndexedDB, and runs its node in a worker. Two small things are in `localStorage`, which a page
+ * can read at once: the id of the last team, and the *preview*, a copy of the last rows to show until the node has started.
+ */
 import { pageDevice, previewKey } from "@lattice/browser/device";
 import type { Device } from "@lattice/handle";
 import type { StoreType } from "@lattice/store";
@@ -15,48 +20,64 @@ export {
   usingLink,
 } from "@lattice/browser/device";
 
+/** The same default as that of `pageDevice`. */
+const DEFAULT_DATABASE = "lattice";
+
+/** Returns the device of an app that passes none. `types` are the app's own store types. */
 export async function defaultDevice(
   { database }: PlaceOptions,
   types?: readonly StoreType[],
 ): Promise<Device> {
-  if (types) (await import("./assert-in-worker.ts")).assertInWorker(types);
+  if (types) {
+    const { assertInWorker } = await import("./assert-in-worker.ts");
+    assertInWorker(types);
+  }
+
   const device = pageDevice({
     database,
+    // Bundlers find a worker by exactly this form of expression. The name is that of the built file.
     worker: () => new Worker(new URL("./page-worker.js", import.meta.url), { type: "module" }),
+    // The page needs the code of the types only if the worker fails.
     types: async () => (await import("./page-types.ts")).types,
   });
   return withLastTeam(device, lastTeamKey(database), () => localStorage);
 }
 
-export function previewPlace({ database = "lattice" }: PlaceOptions): PreviewPlace | undefined {
+/** Returns the entry for the preview of a database, which has room for one team. Undefined in a worker, which has no `localStorage`. */
+export function previewPlace({ database = DEFAULT_DATABASE }: PlaceOptions): PreviewPlace | undefined {
   if (!("document" in globalThis)) return undefined;
   const key = previewKey(database);
+
   return {
     async read(store) {
       try {
         const saved = parsePreview(localStorage.getItem(key));
         const wanted = store ?? localStorage.getItem(lastTeamKey(database));
-        if (saved === undefined || (saved.store.id !== wanted && saved.store.name !== wanted))
-          return undefined;
-        // A browser can delete the database alone.
-        if ((await indexedDB.databases()).some(({ name }) => name === database)) return saved;
+        if (saved === undefined) return undefined;
+        const isWanted = saved.store.id === wanted || saved.store.name === wanted;
+        if (!isWanted) return undefined;
+
+        // A browser can delete the database and keep `localStorage`. The preview would then show a team that is gone.
+        const databases = await indexedDB.databases();
+        if (databases.some(({ name }) => name === database)) return saved;
         localStorage.removeItem(key);
       } catch {
-        // The storage is blocked.
+        // The storage is blocked, and the app starts without a preview.
       }
       return undefined;
     },
+
     write(text) {
       try {
         if (text === undefined) localStorage.removeItem(key);
         else localStorage.setItem(key, text);
       } catch {
-        // It is blocked or full.
+        // The storage is blocked or full, and the app works without a preview.
       }
     },
   };
 }
 
-function lastTeamKey(database = "lattice"): string {
+function lastTeamKey(database = DEFAULT_DATABASE): string {
   return `lattice:team:${database}`;
 }

@@ -1,4 +1,10 @@
-/** Stands in for the handle of a store that is still being opened. Its calls wait for that, in order. */
+/**
+ * Stands in for the handle of a store that is still being opened.
+ *
+ * After a reload, a page returns its team before the node has started, and shows the rows of a saved *preview*. The team
+ * needs handles at once, so it gets these. They answer from the preview what they can: the id, the name, the members, and
+ * the holdings, which say who has confirmed which writes. Every other call waits for the real handle, in order.
+ */
 import type { StoreHandle } from "@lattice/handle";
 import type { RowsClient } from "@lattice/rows/client";
 import { rowsService } from "../rows-service.ts";
@@ -7,6 +13,7 @@ import type { SavedPreview, SavedStore } from "./saved-preview.ts";
 type Handle = StoreHandle<RowsClient>;
 type Functions = Record<PropertyKey, (...args: unknown[]) => unknown>;
 
+/** The methods of a handle and of its client that return an `AsyncIterable`. A stand-in for any other returns a promise. */
 const STREAMS: ReadonlySet<PropertyKey> = new Set([
   "watchStatus",
   "watchMembers",
@@ -16,22 +23,33 @@ const STREAMS: ReadonlySet<PropertyKey> = new Set([
   ),
 ]);
 
+/** Promises, frameworks and printers look for such properties on any object. With a `then`, a stand-in would pass for a promise. */
+const PROBED_NAME = /^(then|toJSON)$|^[$_@]/;
+
+/** `store` is the part of `saved` that describes this store: the team's root, or its child with the tables. */
 export function openingHandle(opening: Promise<Handle>, store: SavedStore, saved: SavedPreview): Handle {
   let opened: Handle | undefined;
-  // Those who wait for the store get the error.
-  opening.then((handle) => (opened = handle)).catch(() => undefined);
-  const startingWith = <Value>(first: Value, name: "watchMembers" | "watchHoldings") =>
+  const noteOpened = (handle: Handle): void => {
+    opened = handle;
+  };
+  // Each call that waits for the store gets the error.
+  opening.then(noteOpened).catch(() => undefined);
+
+  /** Returns a watch that starts with a saved value, unless the store is open by then. */
+  const startingWith = <Value>(savedValue: Value, name: "watchMembers" | "watchHoldings") =>
     async function* (options: object) {
-      if (opened === undefined) yield first;
+      if (opened === undefined) yield savedValue;
       yield* (await opening)[name](options);
     };
-  // A store that has not opened needs no closing.
+
+  // A store that has failed to open needs no closing.
   const close = (): Promise<void> =>
     opening.then(
       (handle) => handle.close(),
       () => undefined,
     );
-  return waitingFor(() => opening, {
+
+  return standInFor(() => opening, {
     get id() {
       return (opened ?? store).id;
     },
@@ -39,11 +57,13 @@ export function openingHandle(opening: Promise<Handle>, store: SavedStore, saved
       return (opened ?? store).name;
     },
     isEncrypted: store.isEncrypted,
+    // Only the handle from a join has other values for these two.
     isInviteUnused: false,
     joinProblems: [],
-    client: waitingFor(async () => (await opening).client),
-    operations: waitingFor(async () => (await opening).operations),
-    at: (time: Date | number) => opened?.at(time) ?? waitingFor(async () => (await opening).at(time)),
+    client: standInFor(async () => (await opening).client),
+    operations: standInFor(async () => (await opening).operations),
+    // `at` returns a client for the past, and does so synchronously.
+    at: (time: Date | number) => opened?.at(time) ?? standInFor(async () => (await opening).at(time)),
     watchMembers: startingWith(saved.members, "watchMembers"),
     watchHoldings: startingWith(saved.holdings, "watchHoldings"),
     close,
@@ -51,12 +71,13 @@ export function openingHandle(opening: Promise<Handle>, store: SavedStore, saved
   });
 }
 
-function waitingFor<Target extends object>(target: () => Promise<Target>, known: object = {}): Target {
+/** Returns an object that has the properties of `known`. Any other name is a method that waits for the target, and calls it there. */
+function standInFor<Target extends object>(target: () => Promise<Target>, known: object = {}): Target {
   return new Proxy(known as Target, {
     get(_, name): unknown {
-      // Promises, frameworks and printers look for their own marks on any object.
-      if (name in known || typeof name === "symbol" || /^(then|toJSON)$|^[$_@]/.test(name))
+      if (name in known || typeof name === "symbol" || PROBED_NAME.test(name))
         return Reflect.get(known, name);
+
       const call = async (args: unknown[]): Promise<unknown> =>
         ((await target()) as Functions)[name]!(...args);
       if (!STREAMS.has(name)) return (...args: unknown[]) => call(args);

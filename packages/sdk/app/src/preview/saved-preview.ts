@@ -1,8 +1,9 @@
 /**
- * What a page keeps in `localStorage`, so that it can show its last rows before its node has started.
- * The node then reports only what has changed since their position.
+ * Saves and reads the *preview*: what a page keeps in `localStorage`, so that after a reload it can show its last rows before
+ * its node has started. It has the *slice* of each loaded query, which is its first rows, and their *position* in the log. The
+ * node then reports only what has changed since that position.
  *
- * It has only the queries that were last loaded, and goes with every change. So it never outlasts a deletion or an erasure.
+ * Each change removes the preview at once, and a new one is saved a moment later. So it never outlasts a deletion or an erasure.
  */
 import type { Holding, MemberInfo, StoreHandle } from "@lattice/handle";
 import { fromHex, toHex } from "@lattice/model";
@@ -14,42 +15,49 @@ import { StoredRow } from "../reading/stored-row.ts";
 
 export type SavedStore = Pick<StoreHandle<unknown>, "id" | "name" | "isEncrypted">;
 
+/** The stored JSON. Tabs of different releases read each other's previews. */
 export interface SavedPreview {
+  /** The team's root store. */
   readonly store: SavedStore;
+  /** The store with the tables, which is the root or a child. */
   readonly tablesStore: SavedStore;
   readonly members: MemberInfo[];
+  /** Which writes each member and keeper has confirmed. */
   readonly holdings: Holding[];
-  /** By query: its rows, encoded and in hex. */
+  /** The rows of each query, encoded and in hex. `keyOf` makes the keys. */
   readonly queries: Readonly<Record<string, readonly string[]>>;
-  /** In hex. Release 0.4 saves neither this nor `extents`. */
+  /** The position of the rows, in hex. Release 0.4 saves neither this nor `extents`. */
   readonly position?: string;
-  /** By query. A release whose queries select or sort differently must rename this field. */
+  /** The extent of each query that can continue from `position`. A release whose queries select or sort differently must rename this field. */
   readonly extents?: Readonly<Record<string, Extent>>;
 }
 
+/** What a slice needs, besides its rows, to continue without loading them again. */
 interface Extent {
+  /** Whether further rows match after the last saved one. */
   readonly hasMore: boolean;
-  /** The only part of a schema that decides which rows a slice has. */
+  /** The defaults of the fields that the query compares. They are the only part of a schema that decides which rows a slice has. */
   readonly defaults: string;
 }
 
-/** One entry of a storage. It never throws, because an app works without a preview. */
+/** The entry of a storage that has the preview. It never throws, because an app works without a preview. */
 export interface PreviewPlace {
-  /** Undefined unless there is a preview of the team that `store` means. */
+  /** Undefined unless there is a preview of the team with this name or id, or without one, of the last team. */
   read(store: string | undefined): Promise<SavedPreview | undefined>;
   /** Without a text, it removes the entry. */
   write(text?: string): void;
 }
 
-interface Previewed extends Omit<SavedPreview, "queries" | "extents"> {
-  /** Undefined if the team cannot be read now. */
+/** The state of an open team from which a preview is made. */
+interface TeamState extends Omit<SavedPreview, "queries" | "extents"> {
+  /** Undefined if the team cannot be read now. It then gets no preview. */
   readonly slices: readonly RowSlice[] | undefined;
 }
 
-/** Programs of two releases may share the entry. */
+/** A preview with another number is ignored. */
 const FORMAT = 1;
 
-/** A damaged one counts as none. */
+/** A missing or damaged preview gives undefined. */
 export function parsePreview(text: string | null | undefined): SavedPreview | undefined {
   try {
     const saved = JSON.parse(text ?? "") as SavedPreview & { format: unknown };
@@ -59,7 +67,7 @@ export function parsePreview(text: string | null | undefined): SavedPreview | un
   }
 }
 
-/** Damaged ones count as none. */
+/** Returns the saved rows for the query of a new slice. Missing or damaged rows give undefined. */
 export function savedSlice(
   { queries, position, extents }: SavedPreview,
   slice: RowSlice,
@@ -69,64 +77,91 @@ export function savedSlice(
     const rows = queries[key]?.map(
       (hex) => new StoredRow(slice.schema, rowsV1.Row.fromBinary(fromHex(hex)!)),
     );
+
+    // Without a position, the slice shows the saved rows, but loads all of them again.
     const { hasMore = false, defaults } = extents?.[key] ?? {};
-    const continues = defaults === slice.query.defaults && fromHex(position ?? "")?.length;
-    return rows && { rows, hasMore, position: continues ? position : undefined };
+    const canContinue = defaults === slice.query.defaults && isPosition(position);
+    return rows && { rows, hasMore, position: canContinue ? position : undefined };
   } catch {
     return undefined;
   }
 }
 
-/** Returns the function to call after each change. */
-export function keepPreview(place: PreviewPlace, current: () => Previewed, closed: AbortSignal): () => void {
-  let cancel: (() => void) | undefined;
-  const save = (): void => {
-    if (cancel === undefined) return;
-    cancel();
-    cancel = undefined;
-    place.write(textOf(current()));
+/** Keeps the preview of an open team up to date, until `closed` aborts. Returns the function to call after each change. */
+export function keepPreview(place: PreviewPlace, current: () => TeamState, closed: AbortSignal): () => void {
+  /** Set while a change waits to be saved. */
+  let cancelTimer: (() => void) | undefined;
+  const saveIfChanged = (): void => {
+    if (cancelTimer === undefined) return;
+    cancelTimer();
+    cancelTimer = undefined;
+    place.write(encodePreview(current()));
   };
-  addEventListener("pagehide", save, { signal: closed });
-  closed.addEventListener("abort", () => cancel?.());
+
+  addEventListener("pagehide", saveIfChanged, { signal: closed });
+  closed.addEventListener("abort", () => cancelTimer?.());
   return () => {
     if (closed.aborted) return;
+    // This removes the outdated preview.
     place.write();
-    cancel ??= later(PREVIEW_SAVE_MS, save);
+    cancelTimer ??= later(PREVIEW_SAVE_MS, saveIfChanged);
   };
 }
 
-function textOf({ store, tablesStore, members, holdings, position, slices }: Previewed): string | undefined {
+function encodePreview(team: TeamState): string | undefined {
+  const { store, tablesStore, members, holdings, position, slices } = team;
   if (slices === undefined) return undefined;
-  const named = ({ id, name, isEncrypted }: SavedStore): SavedStore => ({ id, name, isEncrypted });
-  const queries: Record<string, string[]> = {};
-  const extents: Record<string, Extent> = {};
-  let length = 0;
-  for (const slice of slices) {
-    const rows = slice.rows.slice(0, PREVIEW_ROW_COUNT_MAX + SPARE_ROW_COUNT);
-    const shownCount = Math.min(rows.length, slice.selection.limit ?? Infinity);
-    // A part of a list would pass for all of it.
-    if (slice.needsLoad || shownCount > PREVIEW_ROW_COUNT_MAX) continue;
-    if (rows.reduce((sum, { message }) => sum + 2 * message.fields.length, length) > PREVIEW_LENGTH_MAX)
-      continue;
-    const encoded = rows.map(({ message }) => toHex(rowsV1.Row.toBinary(message)));
-    const added = encoded.reduce((sum, hex) => sum + hex.length, keyOf(slice).length);
-    if (length + added > PREVIEW_LENGTH_MAX) continue;
-    length += added;
-    queries[keyOf(slice)] = encoded;
-    const hasMore = slice.hasMore || rows.length < slice.rows.length;
-    // The last row becomes the edge.
-    if (rows.length > 0 || !hasMore) extents[keyOf(slice)] = { hasMore, defaults: slice.query.defaults };
-  }
+
+  const { queries, extents } = encodeSlices(slices);
   return JSON.stringify({
     format: FORMAT,
-    store: named(store),
-    tablesStore: named(tablesStore),
+    store: savedStoreOf(store),
+    tablesStore: savedStoreOf(tablesStore),
     members,
     holdings,
     queries,
     position,
     extents,
   });
+}
+
+/** A query is saved with all rows that it shows, or not at all, because a part of a list would pass for all of it. */
+function encodeSlices(slices: readonly RowSlice[]): Required<Pick<SavedPreview, "queries" | "extents">> {
+  const queries: Record<string, string[]> = {};
+  const extents: Record<string, Extent> = {};
+  let freeLength = PREVIEW_LENGTH_MAX;
+
+  for (const slice of slices) {
+    const rows = slice.rows.slice(0, PREVIEW_ROW_COUNT_MAX + SPARE_ROW_COUNT);
+    const shownCount = Math.min(rows.length, slice.selection.limit ?? Infinity);
+    if (slice.needsLoad || shownCount > PREVIEW_ROW_COUNT_MAX) continue;
+
+    // Hex takes at least two letters for each letter of the fields, so rows that cannot fit need not be encoded.
+    const lengthMin = rows.reduce((sum, { message }) => sum + 2 * message.fields.length, 0);
+    if (lengthMin > freeLength) continue;
+
+    const key = keyOf(slice);
+    const encoded = rows.map(({ message }) => toHex(rowsV1.Row.toBinary(message)));
+    const length = encoded.reduce((sum, hex) => sum + hex.length, key.length);
+    if (length > freeLength) continue;
+    freeLength -= length;
+    queries[key] = encoded;
+
+    // A slice that lacks some matching rows covers the order up to its last row. Without any row, it cannot continue.
+    const hasMore = slice.hasMore || rows.length < slice.rows.length;
+    if (rows.length > 0 || !hasMore) extents[key] = { hasMore, defaults: slice.query.defaults };
+  }
+  return { queries, extents };
+}
+
+/** The argument is a whole handle, of which only these fields may be saved. */
+function savedStoreOf({ id, name, isEncrypted }: SavedStore): SavedStore {
+  return { id, name, isEncrypted };
+}
+
+/** A team that has loaded no rows has an empty position. */
+function isPosition(hex: string | undefined): boolean {
+  return Boolean(fromHex(hex ?? "")?.length);
 }
 
 function keyOf({ schema, selection }: RowSlice): string {
