@@ -1,3 +1,9 @@
+/**
+ * The public API of `@lattice/app`: typed tables that work offline and merge, with live queries, undo and members.
+ *
+ * An app describes its tables with `defineApp` and `table`. The resulting `App` creates, joins or opens a `Team`, which has
+ * the tables. The same code runs in a page and in Node: `package.json` resolves `#device` to the file for each platform.
+ */
 export { peekAccountLink, peekInvite, takeAccountLink, takeInvite } from "#device";
 export { problemOf } from "@lattice/handle";
 export type {
@@ -16,17 +22,10 @@ export { LatticeError, type Advice } from "@lattice/model";
 export type { Live, Snapshot } from "@lattice/store/live";
 export type { Account, PrivateTables, RecoverOptions } from "./account/account.ts";
 export type { Activity, ActivityEntry } from "./activity/load-activity.ts";
+export type { App, CreateOptions, JoinOptions, NewTeamOptions, OpenOptions, ResumeOptions } from "./app.ts";
 export type { OpenText, RichText } from "./content/rich-text.ts";
 export type { StoredFile } from "./content/stored-file.ts";
-export {
-  defineApp,
-  type App,
-  type CreateOptions,
-  type JoinOptions,
-  type NewTeamOptions,
-  type OpenOptions,
-  type ResumeOptions,
-} from "./define-app.ts";
+export { defineApp } from "./define-app.ts";
 export type { DeletedRow, Orphan } from "./deleting/deleted-types.ts";
 export type { Me, Member, MemberDevice, Person } from "./people/people.ts";
 export type { Present } from "./people/presence.ts";

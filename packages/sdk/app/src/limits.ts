@@ -1,35 +1,47 @@
-/** While somebody types into a field or a text, it is written this often. */
+/** The times and sizes that this package works with. Apps cannot change them, and the docs for apps quote several. */
+
+// Writing.
+
+/** While somebody types into a field or a rich text, their typing is written this often. */
 export const TYPING_MS = 800;
 /** Typing without a pause of this length is one step of undo. */
 export const UNDO_PAUSE_MS = 2_000;
+/** An open team keeps this many steps of undo, and forgets older ones. */
 export const UNDO_STEP_COUNT_MAX = 200;
+
+// Reading.
+
 /** A query stays loaded for this time after its last use, so that a component can come back to it. */
 export const LINGER_MS = 5_000;
-/** Rows that a query loads beyond its limit, so that the list stays full when some go. */
+/** A query loads this many rows beyond its limit, so that its list stays full when some rows go. */
 export const SPARE_ROW_COUNT = 10;
-/** The pause before a broken stream is started again. */
+/** The default number of entries in `team.activity`. */
+export const ACTIVITY_COUNT_DEFAULT = 50;
+/** The problem `invalid-rows` names at most this many of the rows that fail the schema. */
+export const INVALID_ID_COUNT_MAX = 200;
+
+// Waiting and retrying.
+
+/** The pause before a broken stream is started again, and the first pause between the attempts of a join. */
 export const RETRY_MS = 1_000;
 /** The pause between the attempts of a join doubles up to this. */
 export const JOIN_RETRY_MS_MAX = 15_000;
-
-/** A page saves its rows this long after a change. */
-export const PREVIEW_SAVE_MS = 1_000;
-/** A preview leaves out the queries with more rows, and those beyond this many letters. */
-export const PREVIEW_ROW_COUNT_MAX = 500;
-export const PREVIEW_LENGTH_MAX = 500_000;
-/** The node starts this long after a preview, so that the page can draw that first. */
-export const PREVIEW_HEAD_START_MS = 50;
-/** How often a join or a recovery reports its progress. */
+/** A join or a recovery reports its progress this often. */
 export const PROGRESS_MS = 250;
-/** A query that begins within this time after the first answer still continues from its saved rows. */
-export const LATE_PREVIEW_MS = 5_000;
-/** Between two attempts to watch the account of a node that is closed. */
+/** The pause between two attempts to watch the account of a node that is closed. */
 export const REOPEN_PAUSE_MS = 100;
-/** The entries of a list of activity. */
-export const ACTIVITY_COUNT_DEFAULT = 50;
-
-/** How long `emptyTrash` waits for receipts. Those of devices that are online lag by about a second. */
+/** `emptyTrash` waits this long for other devices to confirm the deletes. The receipts of those that are online lag by about a second. */
 export const RECEIPTS_WAIT_MS = 3000;
 
-/** The ids that the problem `invalid-rows` names. */
-export const INVALID_ID_COUNT_MAX = 200;
+// The preview: the rows that a page saves in `localStorage`, to show them after a reload while its node starts.
+
+/** A page saves its preview this long after a change. */
+export const PREVIEW_SAVE_MS = 1_000;
+/** A preview leaves out each query that shows more rows than this. */
+export const PREVIEW_ROW_COUNT_MAX = 500;
+/** The encoded queries of a preview have at most this many letters together. Those that do not fit are left out. */
+export const PREVIEW_LENGTH_MAX = 500_000;
+/** The node starts this long after a preview was read, so that the page can draw that first. */
+export const PREVIEW_HEAD_START_MS = 50;
+/** A query that begins within this time after the node's first answer still continues from its saved rows. */
+export const LATE_PREVIEW_MS = 5_000;

@@ -1,41 +1,48 @@
-/** Members of one team in memory, for tests: real nodes, but no disk, no socket and no port. */
+/**
+ * The entry `@lattice/app/memory`, for the tests of an app. It runs all members of one team in this process.
+ *
+ * They are real nodes, but have no disk, no socket and no port. A test can cut them off from each other, let them write, connect
+ * them again, and check what has merged.
+ */
 import type { Role } from "@lattice/handle";
 import { memoryDevices } from "@lattice/handle/memory";
 import { kvstore } from "@lattice/kvstore";
 import { rows } from "@lattice/rows";
-import type { App } from "./define-app.ts";
+import type { App } from "./app.ts";
 import { invalid } from "./schema/table-schema.ts";
 import { settleReads } from "./team-parts.ts";
 import type { AppSchema, Team } from "./team.ts";
 
-/** A name, or more about a member. */
+/** Describes a member for {@link inMemory}: by its name alone, or with more details. */
 export type MemberInMemory =
   | string
   | {
+      /** The name of the member's device. */
       readonly name: string;
-      /** Default: writer. The first member is the owner. */
+      /** The member's role. Default: writer. The first member is always the owner. */
       readonly role?: Exclude<Role, "owner">;
       /** The name of an earlier member. This one is then another device of that person, and has their role. */
       readonly deviceOf?: string;
-      /** Another version of the app. */
+      /** Another version of the app, which this member runs instead. */
       readonly app?: { readonly schema: AppSchema };
     };
 
-type Details = Exclude<MemberInMemory, string>;
+type MemberDetails = Exclude<MemberInMemory, string>;
 
+/** The schema of a member's own version of the app, if it has one. */
 type SchemaOf<Member, Default> = Member extends { readonly app: { readonly schema: infer Own } }
   ? Own
   : Default;
 
-/** A team of any app. */
+/** One of the `members`, whichever schema it has. */
 type AnyTeam = Pick<Team, "store">;
 
-/** The functions need no `this`. */
+/** The result of {@link inMemory}: the members, and the controls of their network. The functions need no `this`. */
 export interface TeamInMemory<
   Schema extends AppSchema,
   Members extends readonly unknown[],
 > extends AsyncDisposable {
-  /** In the order in which they were named. */
+  /** Each member's open {@link Team}, in the order in which the members were named. */
   readonly members: {
     readonly [At in keyof Members]: Team<Extract<SchemaOf<Members[At], Schema>, AppSchema>>;
   };
@@ -45,52 +52,67 @@ export interface TeamInMemory<
   readonly join: (member?: AnyTeam, other?: AnyTeam) => Promise<void>;
   /** Resolves when all members that can reach each other have the same writes, and their live queries show them. */
   readonly settled: () => Promise<void>;
+  /** Closes all members, and stops their nodes. `await using` does the same. */
   readonly close: () => Promise<void>;
 }
 
-/** For tests: makes a team with these members in this process, without a disk or a network. */
+/**
+ * For tests: makes a team with these members in this process, without a disk or a network. The first member creates the team,
+ * and the others join it. Resolves when all are connected and in sync.
+ */
 export async function inMemory<Schema extends AppSchema, const Members extends readonly MemberInMemory[]>(
   app: App<Schema>,
   ...members: Members
 ): Promise<TeamInMemory<Schema, Members>> {
-  if (members.length === 0)
-    throw invalid('inMemory needs the names of members, such as inMemory(app, "ann", "ben")');
-  const all = members.map((member): Details => (typeof member === "string" ? { name: member } : member));
-  for (const [at, { deviceOf: name }] of all.entries())
-    if (name !== undefined && !all.slice(0, at).some((earlier) => earlier.name === name))
-      throw invalid(`deviceOf must be the name of an earlier member, not "${name}"`);
+  const all = checkedMembers(members);
   const network = memoryDevices(
     all.map(({ name }) => name),
     { types: [rows, kvstore] },
   );
+  /** The members that have joined so far. Each has the same index in `all` and in `network.devices`. */
   const teams: Team[] = [];
+
+  const flushAll = (): Promise<unknown> => Promise.all(teams.map((team) => team.flush()));
+
+  const settled = async (): Promise<void> => {
+    // The first flush gives the nodes all writes, and the second makes live queries show what the nodes have exchanged.
+    await flushAll();
+    await network.settled();
+    await flushAll();
+    await Promise.all(teams.map(settleReads));
+  };
+
   const close = async (): Promise<void> => {
     await Promise.all(teams.map((team) => team.close()));
     await network.close();
   };
+
   const deviceOf = (team: AnyTeam | undefined) => {
     if (team !== undefined && !teams.includes(team as Team))
       throw invalid("pass one of the members that inMemory has returned");
     return team && network.devices[teams.indexOf(team as Team)];
   };
-  const settled = async (): Promise<void> => {
-    await Promise.all(teams.map((team) => team.flush()));
-    await network.settled();
-    await Promise.all(teams.map((team) => team.flush()));
-    await Promise.all(teams.map(settleReads));
+
+  // In a test with a simulated DOM, an invite would be a link to that page by default.
+  const inviteFor = ({ role, deviceOf: personName }: MemberDetails): Promise<string> => {
+    if (personName === undefined) return teams[0]!.invite({ role, page: undefined });
+    const firstDevice = teams[all.findIndex(({ name }) => name === personName)]!;
+    return firstDevice.addDevice({ page: undefined });
   };
-  const inviteFor = ({ role, deviceOf: name }: Details): Promise<string> => {
-    if (name === undefined) return teams[0]!.invite({ role, page: undefined });
-    return teams[all.findIndex((each) => each.name === name)]!.addDevice({ page: undefined });
-  };
+
   try {
     for (const [at, member] of all.entries()) {
       const device = network.devices[at]!;
-      const own = (member.app ?? app) as App;
-      if (at > 0) teams.push(await own.join(await inviteFor(member), { device, name: member.name }));
-      else {
-        teams.push(await own.create("team", { device }));
-        await teams[0]!.store.upgrade();
+      const ownApp = (member.app ?? app) as App;
+      const isOwner = at === 0;
+      if (isOwner) {
+        const team = await ownApp.create("team", { device });
+        teams.push(team);
+        // All members run this release, so the team can use its newest features at once.
+        await team.store.upgrade();
+      } else {
+        const invite = await inviteFor(member);
+        teams.push(await ownApp.join(invite, { device, name: member.name }));
       }
     }
     await settled();
@@ -98,11 +120,13 @@ export async function inMemory<Schema extends AppSchema, const Members extends r
     await close();
     throw error;
   }
+
   return {
     members: teams as unknown as TeamInMemory<Schema, Members>["members"],
     part: (member, other) => network.part(deviceOf(member)!, deviceOf(other)),
     async join(member, other) {
-      await Promise.all(teams.map((team) => team.flush()));
+      // Typing that is still held must be written while the members are apart, or it would not be concurrent.
+      await flushAll();
       network.join(deviceOf(member), deviceOf(other));
       await settled();
     },
@@ -110,4 +134,19 @@ export async function inMemory<Schema extends AppSchema, const Members extends r
     close,
     [Symbol.asyncDispose]: close,
   };
+}
+
+function checkedMembers(members: readonly MemberInMemory[]): MemberDetails[] {
+  if (members.length === 0)
+    throw invalid('inMemory needs the names of members, such as inMemory(app, "ann", "ben")');
+
+  const all = members.map((member): MemberDetails =>
+    typeof member === "string" ? { name: member } : member,
+  );
+  for (const [at, { deviceOf }] of all.entries()) {
+    const earlier = all.slice(0, at);
+    if (deviceOf !== undefined && !earlier.some(({ name }) => name === deviceOf))
+      throw invalid(`deviceOf must be the name of an earlier member, not "${deviceOf}"`);
+  }
+  return all;
 }

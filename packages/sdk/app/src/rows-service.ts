@@ -1,11 +1,17 @@
+/**
+ * Describes the store type of tables, `core:rows`, to a device. Each call that opens, creates or joins a team passes it as `type`.
+ *
+ * Every node of an app has the code of that type, so this has only what a caller needs, and keeps that code out of the page.
+ */
 import type { StoreService } from "@lattice/handle";
 import { ROWS_TYPE, RowsClient } from "@lattice/rows/client";
 import { serviceInfoOf } from "@lattice/store";
 
-/** Every node has the code of `core:rows`, so an app needs only its client. */
 export const rowsService: StoreService<RowsClient> = {
   type: ROWS_TYPE,
   service: serviceInfoOf(RowsClient),
+  // The methods that write. When another tab takes over the node, open calls are sent again, and these must not run twice.
+  // A test compares the list with the type.
   commands: [
     "insert",
     "update",

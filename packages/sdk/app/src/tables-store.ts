@@ -1,4 +1,9 @@
-/** Finds the store that has a team's tables. Only a child store can have a window, so that is the root or one child of it. */
+/**
+ * Finds the store that has a team's tables, when the team is opened or exported.
+ *
+ * A *window* is the time after which a snapshot replaces old writes, and only a child store can have one. So the tables are
+ * in the team's root store, or in its child `app-tables` if the team has a window.
+ */
 import type { StoreHandle } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
@@ -8,8 +13,8 @@ import type { AppSchema } from "./team.ts";
 export const TABLES_CHILD = "app-tables";
 
 /**
- * The team decides, not the version of the app: tables stay where they are, or a change of `window` would hide all rows. The
- * child's id is derived, so admins who create it while apart get one store.
+ * Returns `root` itself, or a new handle of the child. The app's `window` counts only for a team without tables. Tables that
+ * exist stay where they are, or a version of the app with another `window` would hide all rows.
  */
 export async function tablesStoreOf(
   root: StoreHandle<RowsClient>,
@@ -17,10 +22,14 @@ export async function tablesStoreOf(
 ): Promise<StoreHandle<RowsClient>> {
   const options = { type: rowsService, signal };
   const children = await root.children({ signal });
-  if (children.some(({ name, type }) => name === TABLES_CHILD && type === rowsService.type))
-    return await root.child(TABLES_CHILD, options);
+  const hasChild = children.some(({ name, type }) => name === TABLES_CHILD && type === rowsService.type);
+  if (hasChild) return await root.child(TABLES_CHILD, options);
   if (window === undefined) return root;
-  if ((await root.client.tables({}, signal && { signal })).tables.length > 0) return root;
+
+  const { tables: tablesInRoot } = await root.client.tables({}, signal && { signal });
+  if (tablesInRoot.length > 0) return root;
+
+  // Only admins can create the child. Its id is derived from its name, so admins who do that while apart get one store.
   return await root.child(TABLES_CHILD, { ...options, create: true, window }).catch((cause: unknown) => {
     if (LatticeError.from(cause).code !== "permission-denied") throw cause;
     throw new LatticeError(

@@ -1,19 +1,23 @@
-/** Connects the parts of a team to each other and to its store. */
-import {
-  problemIn,
-  type Holding,
-  type MemberInfo,
-  type StoreHandle,
-  type StoreStatus,
-} from "@lattice/handle";
-import { coded, counted, fromHex, LatticeError, type PubKey, type Reason } from "@lattice/model";
+/**
+ * The state behind one open team. It creates the team's parts, connects them to each other and to the node, and closes them.
+ * The `Team` that an app gets only calls them.
+ *
+ *   reading   node ──▶ follower ──▶ queries, one for each table ──▶ the app's live queries
+ *   writing   the app ──▶ writer, texts, ownStores ──▶ node; the queries show the writer's changes at once
+ *   people    node ──▶ members, holdings ──▶ people, holders ──▶ the names and confirmations that rows show
+ *
+ * A *slice* is the first rows of one query. The follower keeps all slices current through one stream, and applies each *step*
+ * of that stream to all of them at once. A write is *unsaved* until it is on this device's disk.
+ */
+import type { Holding, MemberInfo, StoreHandle, StoreStatus } from "@lattice/handle";
+import { fromHex, LatticeError, type PubKey } from "@lattice/model";
 import { forbiddenText, mayWriteRow, rowsV1, type RowsClient } from "@lattice/rows/client";
 import { Listeners } from "@lattice/store/live";
 import type { Download } from "./content/stored-file.ts";
 import { Texts } from "./content/texts.ts";
 import { withFileNames } from "./content/with-file-names.ts";
 import { DeletedRows } from "./deleting/deleted-rows.ts";
-import { INVALID_ID_COUNT_MAX, LATE_PREVIEW_MS } from "./limits.ts";
+import { LATE_PREVIEW_MS } from "./limits.ts";
 import { Holders } from "./people/holders.ts";
 import { People } from "./people/people.ts";
 import { savedSlice, type SavedPreview } from "./preview/saved-preview.ts";
@@ -23,100 +27,103 @@ import type { RowSlice, SavedSlice } from "./reading/row-slice.ts";
 import { Watched } from "./reading/watched.ts";
 import type { TableSchema } from "./schema/table-schema.ts";
 import { LiveQueries } from "./tables/live-queries.ts";
+import { teamStatusOf, UNKNOWN_STATUS } from "./team-status.ts";
 import type { TeamStatus } from "./team.ts";
 import type { OwnStore } from "./types/own-store.ts";
 import { afterWrites } from "./writing/after-writes.ts";
 import { heldEdits } from "./writing/held-edits.ts";
 import { Writer } from "./writing/writer.ts";
 
-const UNKNOWN_STATUS: StoreStatus = {
-  isOnline: false,
-  isInSync: false,
-  unconfirmedCount: 0,
-  unconfirmedFileCount: 0,
-  membership: "member",
-  isPersistent: false,
-  warnings: [],
-};
+export interface TeamStores {
+  /** The root store, which has the members. */
+  readonly store: StoreHandle<RowsClient>;
+  /** The store with the tables: the root, or a child of it. */
+  readonly tablesStore: StoreHandle<RowsClient>;
+}
 
-/** Those that are open in this program. They may hold edits that their node does not have yet. */
-const openParts = new Set<TeamParts>();
+/** The teams that are open in this program. They may hold edits that their node does not have yet. */
+const openTeams = new Set<TeamParts>();
 
-/** Gives their nodes the edits of all open teams. Unless it is forced, throws if a text cannot be saved. */
+/** Writes the edits of all open teams, before a call that concerns the whole device. Without `force`, throws if a rich text cannot be saved. */
 export async function saveEdits({ force }: { readonly force?: boolean | undefined } = {}): Promise<void> {
-  for (const { texts, writer, inOwnStores } of openParts)
+  for (const { texts, writer, inOwnStores } of openTeams)
     await Promise.all([writer.flush(), inOwnStores("save"), force === true ? texts.flush() : texts.save()]);
 }
 
-/** For tests, because it is too slow for each `flush`. */
+/** Waits until a team's totals and other live reads are current. Only tests do that, because it is too slow for each `flush`. */
 export async function settleReads(team: Pick<TeamParts, "store">): Promise<void> {
-  for (const { store, reads } of openParts) if (store === team.store) await reads.settled();
+  for (const { store, reads } of openTeams) if (store === team.store) await reads.settled();
 }
 
-export class TeamParts {
+export class TeamParts implements TeamStores {
   readonly store: StoreHandle<RowsClient>;
   readonly tablesStore: StoreHandle<RowsClient>;
   readonly #closing = new AbortController();
+  /** Aborts when the team closes, after its last edits are written. */
   readonly closed = this.#closing.signal;
-  /** Of everything that rows show. */
+
+  /** Are notified when anything that rows show may have changed: their fields, own writes, names or confirmations. */
   readonly listeners = new Listeners();
+  /** Are notified only after each step of the follower. */
+  readonly steps = new Listeners();
+  /** The listeners of `team.onError`. */
   readonly errorListeners = new Set<(error: LatticeError) => void>();
+
   readonly people = new People();
-  readonly queries = new Map<string, LiveQueries>();
-  /** By the names of their types. */
-  readonly ownStores = new Map<string, OwnStore>();
-  readonly inOwnStores = (step: "save" | "flush" | "close"): Promise<unknown> =>
-    Promise.all(Array.from(this.ownStores.values(), (each) => each[step]()));
+  /** The node's list of all devices, including former ones. `people` groups them. */
   readonly members: Watched<MemberInfo[]>;
+  /** Which writes each other member and keeper has confirmed. */
   readonly holdings: Watched<Holding[]>;
+  /** The node's status. Apps get `teamStatus`. */
   readonly status: Watched<StoreStatus>;
+
   readonly follower: Follower;
+  /** The live queries of each table, by its stored name. */
+  readonly queries = new Map<string, LiveQueries>();
+  /** The live values that the node computes, such as totals, the trash and activity. */
   readonly reads: LiveReads;
-  /** All refs that cascade. */
+  /** The refs of all tables that cascade. */
   readonly relations: rowsV1.Relation[];
   readonly deleted: DeletedRows;
+  readonly download: Download;
+
   readonly writer: Writer;
   readonly texts: Texts;
-  readonly download: Download;
-  /** Hear of each step of the follower. */
-  readonly steps = new Listeners();
-  readonly #schemas: readonly TableSchema[];
-  #otherUnsavedCount = 0;
-  #ended: Promise<void> | undefined;
+  /** The stores of the app's own JSON types, by the name of the type. */
+  readonly ownStores = new Map<string, OwnStore>();
 
-  constructor(
-    { store, tablesStore }: Pick<TeamParts, "store" | "tablesStore">,
-    schemas: readonly TableSchema[],
-    preview?: SavedPreview,
-  ) {
-    openParts.add(this);
-    this.#schemas = schemas;
+  readonly #schemas: readonly TableSchema[];
+  /** The rows that a page has saved before its reload, if the team was opened with them. */
+  readonly #preview: SavedPreview | undefined;
+  /** When the follower made its first step, by `performance.now()`. */
+  #firstStepMs: number | undefined;
+  /** The unsaved writes that `writer` does not count: those of rich texts and of `ownStores`. */
+  #otherUnsavedCount = 0;
+  /** Set from the first call of `close`. */
+  #whenClosed: Promise<void> | undefined;
+
+  constructor({ store, tablesStore }: TeamStores, schemas: readonly TableSchema[], preview?: SavedPreview) {
+    openTeams.add(this);
     this.store = store;
     this.tablesStore = tablesStore;
+    this.#schemas = schemas;
+    this.#preview = preview;
     const { client } = tablesStore;
     const { closed, people, listeners } = this;
-    const onChange = (): void => listeners.notify();
-    const onError = (error: LatticeError): boolean => this.#report(error);
-    const holders = new Holders({ fileHolders: (files) => tablesStore.fileHolders(files), onChange });
-    const feed = <Value>(
-      stream: (signal: AbortSignal) => AsyncIterable<Value[]>,
-      take: (value: Value[]) => void,
-    ) => {
-      const watched = new Watched<Value[]>({ empty: [], stream, closed });
-      watched.watch(() => {
-        take(watched.read().value);
-        onChange();
-      });
-      return watched;
-    };
+
+    const holders = new Holders({
+      fileHolders: (files) => tablesStore.fileHolders(files),
+      onChange: () => listeners.notify(),
+    });
     this.reads = new LiveReads(client, closed);
-    const relations = (this.relations = schemas.flatMap((schema) => schema.relations));
+    this.relations = schemas.flatMap((schema) => schema.relations);
     this.deleted = new DeletedRows(client, this);
-    this.members = feed(
+
+    this.members = this.#watchList(
       (signal) => store.watchMembers({ signal }),
       (infos) => this.#noteMembers(infos),
     );
-    this.holdings = feed(
+    this.holdings = this.#watchList(
       (signal) => tablesStore.watchHoldings({ signal }),
       (holdings) => {
         for (const { member, isKeeper } of holdings) if (isKeeper) people.addKeeper(member);
@@ -128,144 +135,179 @@ export class TeamParts {
       stream: (signal) => withFileNames(store.watchStatus({ signal }), client, schemas),
       closed,
     });
+
     this.download = (file, options) => tablesStore.downloadFile(file, options);
-    let answeredMs: number | undefined;
-    // The position moves only with the tables that are watched, so the others may have lost a row since.
-    const previewOf = (slice: RowSlice): SavedSlice | undefined =>
-      preview &&
-      (answeredMs === undefined ||
-        (preview.position === follower.position && performance.now() - answeredMs < LATE_PREVIEW_MS))
-        ? savedSlice(preview, slice)
-        : undefined;
-    const follower = (this.follower = new Follower({
-      client,
-      relations,
-      position: preview?.position,
-      onRow: (table, id, row) => this.queries.get(table)!.noteRow(id, row),
-      onStep: () => {
-        answeredMs ??= performance.now();
-        for (const { invalid } of this.queries.values()) invalid.noteStep(this.follower);
-        onChange();
-        this.steps.notify();
-      },
-    }));
-    const writer = (this.writer = new Writer({
-      client,
-      relations,
-      assertWritable: (change) => this.#assertWritable(change),
-      show: (change) => this.#show(change),
-      whenCurrent: (callback) => this.#afterWrite(callback),
-      onChange,
-      onError,
-    }));
-    const texts = (this.texts = new Texts({
-      client,
-      me: () => people.me(),
-      whenWritten: () => writer.flush(),
-      onUnsaved: ({ table, id }) => {
-        // An empty change, so that the row does not pass for saved.
-        return this.noteUnsaved(this.#show(rowsV1.Change.create({ table, id })));
-      },
-      onError: (error) => void (onError(error) || Promise.reject(error)),
-    }));
-    listeners.add(() => this.#noteHeld());
-    const services = {
-      people,
-      holders,
-      writer,
-      texts,
-      download: this.download,
-      follower,
-      listeners,
-      previewOf,
-    };
+    this.follower = this.#newFollower();
+    this.writer = this.#newWriter();
+    this.texts = this.#newTexts();
+    listeners.add(() => this.#reportHeldEdits());
+
+    const { writer, texts, download, follower } = this;
+    const previewOf = (slice: RowSlice): SavedSlice | undefined => this.#previewOf(slice);
+    const services = { people, holders, writer, texts, download, follower, listeners, previewOf };
     for (const schema of schemas) this.queries.set(schema.storedName, new LiveQueries(schema, services));
   }
 
-  /** The node's status, with what the node does not have yet. */
+  /** The node's status, together with what only the app knows. */
   get teamStatus(): TeamStatus {
-    const { value: status, isReady } = this.status.read();
-    const unsavedCount = this.writer.unsavedCount + this.#otherUnsavedCount;
-    // An outdated status may lack the write that has just reached the disk.
-    const countMin = isReady && !this.status.isCurrent ? 1 : 0;
-    const unconfirmedCount = Math.max(status.unconfirmedCount, countMin) + unsavedCount;
-    const invalid = this.#schemas
-      .map(({ name, storedName }) => ({ name, problems: this.queries.get(storedName)!.invalid.problems }))
-      .filter(({ problems }) => problems.size > 0);
-    const all = [
-      ...status.warnings.map(
-        (text) => status.problems?.find((each) => each.text === text) ?? problemIn(text),
-      ),
-      ...this.deleted.problems.map((each) => problemIn(each)),
-      ...invalid.map(({ name, problems }) => problemIn(invalidReason(name, problems))),
-    ];
-    return {
-      ...status,
-      problems: all,
-      invalidRowCount: invalid.reduce((sum, { problems }) => sum + problems.size, 0),
-      warnings: all.map(({ text }) => text),
-      unconfirmedCount,
-      isInSync: status.isInSync && unsavedCount === 0,
-      isSaved: this.status.isCurrent && unconfirmedCount + status.unconfirmedFileCount === 0,
-    };
+    return teamStatusOf(this.status, {
+      unsavedCount: this.#unsavedCount,
+      tables: this.#schemas.map(({ name, storedName }) => ({
+        name,
+        problemById: this.queries.get(storedName)!.invalid.problems,
+      })),
+      orphanProblems: this.deleted.problems,
+    });
   }
 
-  /** Counts a write that does not go through the writer, until the returned function is called. */
-  noteUnsaved(whenShown: () => void = () => undefined): () => void {
+  /** Calls one method of all `ownStores`, and waits for them. */
+  readonly inOwnStores = (method: "save" | "flush" | "close"): Promise<unknown> =>
+    Promise.all(Array.from(this.ownStores.values(), (each) => each[method]()));
+
+  /**
+   * Counts a write that does not go through `writer` as unsaved, until the returned function is called. `whenCurrent` runs after
+   * that, once the slices have the write.
+   */
+  noteUnsaved(whenCurrent: () => void = () => undefined): () => void {
     this.#otherUnsavedCount += 1;
     this.listeners.notify();
     return () => {
       this.#otherUnsavedCount -= 1;
-      this.#afterWrite(whenShown);
+      this.#afterWrite(whenCurrent);
     };
   }
 
+  /** Resolves when all edits so far are on disk or have failed, and live queries show the result. */
   async flush(): Promise<void> {
     await Promise.all([this.writer.flush(), this.texts.flush(), this.inOwnStores("flush")]);
     await new Promise<void>((resolve) => this.follower.whenCurrent(resolve));
   }
 
   close(): Promise<void> {
-    return (this.#ended ??= this.#close());
+    this.#whenClosed ??= this.#close();
+    return this.#whenClosed;
   }
 
   async #close(): Promise<void> {
-    openParts.delete(this);
+    openTeams.delete(this);
     await Promise.all([this.writer.flush(), this.texts.close(), this.inOwnStores("save")]);
+
     this.#closing.abort(closedError());
-    this.#noteHeld();
+    this.#reportHeldEdits();
     this.follower.close(closedError());
     await Promise.all([this.inOwnStores("close"), this.tablesStore.close(), this.store.close()]);
   }
 
+  /** Follows a list of the node until the team closes. `take` gets each new value before the listeners hear of it. */
+  #watchList<Item>(
+    stream: (signal: AbortSignal) => AsyncIterable<Item[]>,
+    take: (items: Item[]) => void,
+  ): Watched<Item[]> {
+    const watched = new Watched<Item[]>({ empty: [], stream, closed: this.closed });
+    watched.watch(() => {
+      take(watched.read().value);
+      this.listeners.notify();
+    });
+    return watched;
+  }
+
+  #newFollower(): Follower {
+    return new Follower({
+      client: this.tablesStore.client,
+      relations: this.relations,
+      position: this.#preview?.position,
+      onRow: (table, id, row) => this.queries.get(table)!.noteRow(id, row),
+      onStep: () => {
+        this.#firstStepMs ??= performance.now();
+        for (const { invalid } of this.queries.values()) invalid.noteStep(this.follower);
+        this.listeners.notify();
+        this.steps.notify();
+      },
+    });
+  }
+
+  #newWriter(): Writer {
+    return new Writer({
+      client: this.tablesStore.client,
+      relations: this.relations,
+      assertWritable: (change) => this.#assertWritable(change),
+      show: (change) => this.#show(change),
+      whenCurrent: (callback) => this.#afterWrite(callback),
+      onChange: () => this.listeners.notify(),
+      onError: (error) => this.#reportError(error),
+    });
+  }
+
+  #newTexts(): Texts {
+    return new Texts({
+      client: this.tablesStore.client,
+      me: () => this.people.me(),
+      whenWritten: () => this.writer.flush(),
+      onUnsaved: ({ table, id }) => {
+        // An empty change makes the row of the text count as changed, so that it does not pass for confirmed by others.
+        const hide = this.#show(rowsV1.Change.create({ table, id }));
+        return this.noteUnsaved(hide);
+      },
+      onError: (error) => {
+        const isReported = this.#reportError(error);
+        // An edit of a text has no promise that could reject. Like a failed write of rows, it becomes an unhandled rejection.
+        if (!isReported) void Promise.reject(error);
+      },
+    });
+  }
+
+  /** Returns the saved rows with which a new query starts, unless they may be too old. */
+  #previewOf(slice: RowSlice): SavedSlice | undefined {
+    const preview = this.#preview;
+    if (preview === undefined) return undefined;
+    if (this.#firstStepMs === undefined) return savedSlice(preview, slice);
+
+    // The position moves only with the tables that are watched, so another table may have lost a row although it is the
+    // same. So the saved rows count only for a short time after the node's first answer.
+    const isUsable =
+      preview.position === this.follower.position && performance.now() - this.#firstStepMs < LATE_PREVIEW_MS;
+    return isUsable ? savedSlice(preview, slice) : undefined;
+  }
+
+  /** A condition on `$author` names a person, but the node knows devices. So a new device can change what a query selects. */
   #noteMembers(infos: readonly MemberInfo[]): void {
-    if (!this.people.update(infos)) return;
+    const haveDevicesChanged = this.people.update(infos);
+    if (!haveDevicesChanged) return;
     this.reads.restart();
-    if (this.follower.slices.filter((slice) => slice.resolve(this.people)).length > 0) this.follower.reload();
+
+    let hasSelectionChanged = false;
+    for (const slice of this.follower.slices) if (slice.resolve(this.people)) hasSelectionChanged = true;
+    if (hasSelectionChanged) this.follower.reload();
   }
 
-  #afterWrite(whenShown: () => void): void {
+  /** Runs when the node has a new write of this team. It calls `whenCurrent` once the slices have that write too. */
+  #afterWrite(whenCurrent: () => void): void {
     this.status.refresh();
+    // The loop runs over a copy, because a listener may change the set.
     for (const listener of Array.from(afterWrites)) listener(this.store.id);
-    this.#noteHeld();
-    this.follower.whenCurrent(whenShown);
+    this.#reportHeldEdits();
+    this.follower.whenCurrent(whenCurrent);
   }
 
-  #noteHeld(): void {
-    heldEdits.note(
-      this.store,
-      !this.closed.aborted && this.writer.unsavedCount + this.#otherUnsavedCount > 0,
-    );
+  get #unsavedCount(): number {
+    return this.writer.unsavedCount + this.#otherUnsavedCount;
   }
 
+  /** Tells the status of the account whether this team has edits that the node cannot know of. */
+  #reportHeldEdits(): void {
+    heldEdits.note(this.store, !this.closed.aborted && this.#unsavedCount > 0);
+  }
+
+  /** Makes the live queries show a change before the node has it. Returns a function that hides it again. */
   #show(change: rowsV1.Change): () => void {
     const own = { change, author: fromHex(this.people.me().key)!, timeMs: Date.now() };
     return this.queries.get(change.table)!.show(own);
   }
 
-  /** A node would refuse the write too, but only after the app has shown it. */
+  /** The node would refuse the write too, but only after the app has shown it. A device without a role gets the node's error. */
   #assertWritable(change: rowsV1.Change): void {
-    if (this.#ended !== undefined) throw closedError();
+    if (this.#whenClosed !== undefined) throw closedError();
+
     const { role, id } = this.people.me();
     if (role === "reader")
       throw new LatticeError(
@@ -276,17 +318,11 @@ export class TeamParts {
       throw new LatticeError("permission-denied", forbiddenText(change));
   }
 
-  #report(error: LatticeError): boolean {
+  /** Returns whether the app listens. Its listeners run later, so that one that throws or writes cannot disturb the rollback. */
+  #reportError(error: LatticeError): boolean {
     for (const listener of this.errorListeners) queueMicrotask(() => listener(error));
     return this.errorListeners.size > 0;
   }
-}
-
-function invalidReason(table: string, problems: ReadonlyMap<string, string>): Reason {
-  const [first] = problems.values();
-  const ids = [...problems.keys()].slice(0, INVALID_ID_COUNT_MAX).join("\n");
-  const text = `${counted(problems.size, `row of "${table}" is`, `rows of "${table}" are`)} left out (for example, ${first}). A newer version of this app may have written that: reload or update it. If that does not help, as after an erasure, set the fields or delete each row by its id`;
-  return coded("invalid-rows", { count: problems.size, table, ids }, text);
 }
 
 function closedError(): LatticeError {

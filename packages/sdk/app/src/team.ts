@@ -1,4 +1,10 @@
-/** What an app has after it has joined: the tables of one store, and the people who share them. */
+/**
+ * The public types `AppSchema`, which an app passes to `defineApp`, and `Team`, which it gets when it has created, joined or
+ * opened a team: the tables, and the people who share them. `team-calls.ts` implements `Team`.
+ *
+ * A *person* is one user with all their devices. A *keeper* is a server that stores and syncs an encrypted team, and cannot
+ * read it. A recovery *phrase* is twelve words with which a person returns after the loss of all devices.
+ */
 import type {
   DryRun,
   InviteInfo,
@@ -28,9 +34,11 @@ import type { Table } from "./tables/table.ts";
 import type { JsonStore } from "./types/json-store.ts";
 import type { UndoState } from "./writing/undo-history.ts";
 
-/** A call that takes something away, with its dry run. */
+/** A call that takes a right away. Writes can be lost with it, so it has a dry run. */
 interface Cutting<Subject extends unknown[], Options> {
+  /** With `dryRun: true`, the call changes nothing, and resolves with what would be lost. */
   (...given: [...Subject, options: Options & DryRun]): Promise<Problem[]>;
+  /** Makes the change. */
   (...given: [...Subject, options?: Options]): Promise<void>;
 }
 
@@ -38,30 +46,35 @@ interface Cutting<Subject extends unknown[], Options> {
 export interface AppSchema {
   /** The tables of each team, by name. See {@link table}. */
   readonly tables: Readonly<Record<string, TableDefinition>>;
-  /** Store types of the app's own. A page also needs them in its worker: see the option `types` of `@lattice/vite`. */
+  /** The app's own store types, for data that tables cannot merge. A page also needs them in its worker: see the option `types` of `@lattice/vite`. */
   readonly types?: readonly StoreType[] | undefined;
-  /** The state that members show each other while they are online. Default: any JSON. */
+  /** The schema of the state that members show each other while they are online, such as a cursor. Default: any JSON. */
   readonly presence?: StandardSchemaV1 | undefined;
   /**
    * How long a new team keeps its writes before a snapshot replaces them: milliseconds, or a text such as `30d`. A team that has
    * tables keeps its choice. Default: 30 days for a team that is created on a keeper, and otherwise the whole history stays.
    */
   readonly window?: string | number | undefined;
-  /** Gets a new token when the keeper has lost a team, as after a restore. Only the devices of admins call it, once for each team. */
+  /**
+   * Returns a new token for the app's keeper. It is called when the keeper has lost a team, as after a restore from a backup.
+   * Only the devices of admins call it, once for each team.
+   */
   readonly keeperToken?: (() => Promise<string>) | undefined;
-  /** Gives each person an account: one phrase, one link and one removal for all their teams. */
+  /** Gives each person an account. One recovery phrase then covers all their teams, and a device is added or removed in all at once. */
   readonly account?: AccountSchema | undefined;
 }
 
+/** The option `account` of {@link defineApp}. */
 export interface AccountSchema {
-  /** Where `recover` looks: the `wss://` address of the app's keeper, or a token of it. A function is called each time. */
+  /** The keeper that `recover` and passkeys ask for an account: its `wss://` address, or a token of it. A function is called for each use. */
   readonly keeper?: string | (() => Promise<string>) | undefined;
   /** The domain that passkeys belong to: the page's, which is the default, or one above it. All sites below it can use them. */
   readonly passkeyDomain?: string | undefined;
-  /** Tables that only the person's own devices have. */
+  /** The tables that only a person's own devices have, by name. `app.account.open()` returns them. */
   readonly tables?: AppSchema["tables"] | undefined;
 }
 
+/** The type of the app's `presence`: its input for `setPresence`, or its output for the states of others. */
 type PresenceOf<Schema, Side extends "input" | "output"> = Schema extends {
   readonly presence: StandardSchemaV1;
 }
@@ -69,19 +82,20 @@ type PresenceOf<Schema, Side extends "input" | "output"> = Schema extends {
   : unknown;
 
 interface SignalOptions {
+  /** Cancels the call. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Covers child stores too. `unconfirmedCount` includes what is still being typed. */
+/** The value of {@link Team.status}. It covers all stores of the team, and `unconfirmedCount` includes typing that is not written yet. */
 export interface TeamStatus extends StoreStatus {
   /** Whether another member or a keeper has confirmed all writes and files of this device. */
   readonly isSaved: boolean;
   /**
-   * The rows that this page or program has met and leaves out, because they fail its schema. Usually a newer version of the app
-   * has written them. Lists and sums are then incomplete, and `warnings` says so.
+   * The number of rows that this page or program has met and leaves out, because they fail its schema. Usually a newer version
+   * of the app has written them. Lists and sums are then incomplete, and `warnings` says so.
    */
   readonly invalidRowCount: number;
-  /** One for each of the `warnings`, with a code, data and advice. */
+  /** The same as `warnings`, each with a code, data and advice, so that an app can choose its own words. */
   readonly problems: readonly Problem[];
 }
 
@@ -97,30 +111,42 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly tables: { readonly [Name in keyof Schema["tables"]]: Table<Schema["tables"][Name]["fields"]> };
   /** Returns the team's store for one of the app's `types` from `defineJsonStore`. It is the same object each time. */
   readonly storeOf: <Op, Value>(type: JsonStoreType<Op, Value>) => JsonStore<Op, Value>;
-  /** Makes one write of all that `write` does with rows. Everybody sees all of it or nothing. If it throws, nothing is written. */
+  /**
+   * Makes one write of all that the function `write` does with rows, so every member sees all of it or nothing. The function
+   * must be synchronous. If it throws, nothing is written.
+   */
   readonly transaction: (write: () => unknown) => Promise<void>;
-  /** Takes back the last own write of rows, except for fields that were changed since. Resolves to whether there was one. */
+  /**
+   * Takes back the last step that was made through this object: a write of rows, a transaction, or typing without a pause. It
+   * spares the fields that were changed since. Resolves to whether there was a step.
+   */
   readonly undo: () => Promise<boolean>;
-  /** Repeats the write that `undo` has last taken back. Resolves to whether there was one. */
+  /** Repeats the step that `undo` has last taken back. Resolves to whether there was one. */
   readonly redo: () => Promise<boolean>;
   /** Whether there is something to undo or redo. */
   readonly history: Live<UndoState>;
-  /** The latest writes to all tables, to one, or to one row. Equal queries give the same object while it is in use. */
+  /** Returns the latest writes to all tables, to one table, or to one row. Equal queries give the same object while it is in use. */
   readonly activity: <Name extends keyof Schema["tables"] & string>(
     query?: ActivityQuery<Name>,
   ) => Live<Activity<Pick<Schema["tables"], Name>>>;
-  /** The first 200 rows that have lost a parent without being hidden, such as a card that was moved into a deleted column. */
+  /** The first 200 rows whose parent is deleted but does not hide them, such as a card that somebody has moved into a deleted column. */
   readonly orphans: Live<readonly Orphan<Schema["tables"]>[]>;
-  /** For admins of a team with a window: erases all deleted rows, those that they hide, and the history. Without `force`, every device that may write must have confirmed the deletes. See `erase` of `StoreHandle`. */
+  /**
+   * For admins of a team with a window: erases all deleted rows, the rows that those hide, and the history. Without `force`, every
+   * device that may write must have confirmed the deletes. See `erase` of `StoreHandle`.
+   */
   readonly emptyTrash: StoreHandle<RowsClient>["erase"];
-  /** Stores content for a field of the kind `file()`. Content that no row gets is freed later. */
+  /**
+   * Stores content on this device, and returns the value for a field of the kind `file()`. The name defaults to that of a `File`.
+   * Content that no row gets is freed later.
+   */
   readonly upload: (
     content: Blob,
     options?: TransferOptions & { readonly name?: string },
   ) => Promise<StoredFile>;
   /**
-   * Hears of each write that has failed and was rolled back, until the returned function is called. Without a listener, such a
-   * write is an unhandled rejection, unless its promise is awaited.
+   * Calls `listener` for each write that has failed and was rolled back, until the returned function is called. Without a
+   * listener, such a write is an unhandled rejection, unless its promise is awaited.
    */
   readonly onError: (listener: (error: LatticeError) => void) => () => void;
 
@@ -130,9 +156,9 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly members: Live<readonly Member[]>;
   /** The people who have left or were removed. */
   readonly formerMembers: Live<readonly Person[]>;
-  /** The other tabs and programs that have set a state. */
+  /** The other tabs and programs that are online and have called `setPresence`, each with its state. */
   readonly presence: Live<readonly Present<PresenceOf<Schema, "output">>[]>;
-  /** Shows a state to those who are online, until it is set to undefined or the team is closed. */
+  /** Shows a state to the members who are online, until it is set to undefined or the team is closed. */
   readonly setPresence: (state: PresenceOf<Schema, "input"> | undefined) => void;
   /**
    * For admins: makes an invite for {@link App.join}. By default, it admits one writer within seven days. In a page, the
@@ -147,9 +173,9 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly invite: (options?: InviteOptions & SignalOptions) => Promise<string>;
   /** Lists the invites, each with its state. */
   readonly invites: () => Promise<InviteInfo[]>;
-  /** Withdraws an invite. Those who have joined stay. */
+  /** Withdraws an invite, given as one of `invites()` or by its id. The people who have already joined with it stay. */
   readonly uninvite: Cutting<[invite: InviteInfo | string], SignalOptions>;
-  /** Adds a recovery phrase, or replaces the present one. See `StoreHandle`. */
+  /** Gives this person a recovery phrase, or replaces the present one. See `setPhrase` of `StoreHandle`. */
   readonly setPhrase: StoreHandle<RowsClient>["setPhrase"];
   /** Changes the role of a person, on all their devices. */
   readonly setRole: Cutting<[member: Person | string, role: Role], PhraseOptions>;
@@ -172,21 +198,27 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   ) => Promise<Problem[]>;
   /** Makes a person the only owner, and all other owners admins. A first owner who has a phrase must pass it. */
   readonly handOver: (member: Person | string, options?: PhraseOptions) => Promise<void>;
-  /** Changes the own name. `store.rename` changes that of this device. */
+  /** Changes the name of this device's person. `store.rename` changes the name of the device. */
   readonly rename: (name: string) => Promise<void>;
-  /** Like `invite`, for another device of the same person. Every member may do that. It is valid for ten minutes. */
+  /** Makes an invite for another device of this person. Every member may do that. The invite is valid for ten minutes. */
   readonly addDevice: (options?: Pick<InviteOptions, "page"> & SignalOptions) => Promise<string>;
-  /** Removes one device, and those that it has added. An own device that is older than this one needs the phrase. */
+  /** Removes one device, and the devices that it has added. Removing an own device that is older than this one needs the phrase. */
   readonly removeDevice: Cutting<
     [device: MemberDevice | string],
     Omit<RemoveDeviceOptions, "keep"> & { readonly keep?: readonly (MemberDevice | string)[] }
   >;
-  /** For admins: keeps the writes of a removed or lowered person or device that were cut because they had not arrived. `status` warns of them. */
+  /**
+   * For admins: makes the late writes of a person or device count again. A removal or a lower role cuts off the writes that had
+   * not arrived by then, and `status` warns of them. Resolves with their number.
+   */
   readonly keepWrites: (member: Person | MemberDevice | string) => Promise<number>;
-  /** Returns a text that leads to the team, for a `join` with a phrase. It grants nothing. */
+  /** Returns a text that leads to the team, with which a member can `join` by their phrase. Without a phrase, it grants nothing. */
   readonly link: () => Promise<string>;
 
-  /** Takes all devices of the person out of the team, and closes it. It needs the phrase, or `withoutPhrase` if that is lost. Resolves with warnings. */
+  /**
+   * Takes all devices of this person out of the team, and closes it. It needs the `phrase`, or `withoutPhrase` if that is lost.
+   * Resolves with warnings.
+   */
   readonly leave: (
     options?: PhraseOptions & { readonly force?: boolean; readonly withoutPhrase?: boolean | undefined },
   ) => Promise<Problem[]>;
@@ -202,25 +234,29 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly status: Live<TeamStatus>;
   /** Resolves when all writes and typing so far are on this device's disk or have failed, and live queries show the result. */
   readonly flush: () => Promise<void>;
-  /** Resolves when another member or a keeper has all of that on its disk. Waits while this device is offline. */
+  /** Resolves when another member or a keeper has all writes and typing so far on its disk. Waits while this device is offline. */
   readonly confirmed: (options?: SignalOptions) => Promise<void>;
   /** Resolves when the tables show all that the connected members and the keepers have now. Waits while this device is offline. */
   readonly synced: (options?: SyncedOptions) => Promise<void>;
-  /** The root store, for everything else, such as child stores, keepers and leaving. */
+  /** The handle of the root store, for all that a team has no call for, such as child stores and keepers. */
   readonly store: StoreHandle<RowsClient>;
-  /** The store with the tables, for `prune` and `erase`. It is `store`, unless the team has a window. */
+  /** The handle of the store with the tables, for `prune` and `erase`. That is the root store, unless the team has a window. */
   readonly tablesStore: StoreHandle<RowsClient>;
-  /** Closes the team, and deletes all copies and the identity of this device. Without `force`, a member must confirm that it has everything, and the person must keep a key to each other team. */
+  /**
+   * Closes the team, and deletes the identity of this device and its copies of all teams. Without `force`, it throws unless
+   * members or keepers confirm that they have everything, and this person keeps a way into each other team.
+   */
   readonly signOut: (options?: { readonly force?: boolean }) => Promise<void>;
-  /** Flushes first. Can be called twice. */
+  /** Writes the last edits, and closes the team. The device stays a member, and keeps its copy. It can be called twice. */
   readonly close: () => Promise<void>;
 }
 
+/** The argument of {@link Team.copy}. With a `token`, the copy is on that keeper. */
 export interface CopyOptions extends KeeperOptions, SignalOptions {
   /** The name of the new team. */
   readonly name: string;
-  /** In an app with accounts, that of a person who has a phrase, but no account yet. */
+  /** The person's recovery phrase. An app with accounts needs it if the person has a phrase, but no account yet. */
   readonly phrase?: string | undefined;
-  /** Copies what this device has, despite `copy-incomplete`. `store.joinProblems` of the copy names what it lacks. */
+  /** Copies what this device has, even if that is not everything, instead of throwing `copy-incomplete`. `store.joinProblems` of the copy names what it lacks. */
   readonly acceptIncomplete?: boolean | undefined;
 }

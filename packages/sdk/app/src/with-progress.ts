@@ -1,48 +1,75 @@
-/** Reports how far a join or a recovery has come. It asks the node, because the tables arrive after the node's own join. */
+/**
+ * Reports how far a join or a recovery has come, for the option `onProgress` of an app.
+ *
+ * The node's own join ends when it has the root store, but the longest part is the tables, which arrive after that. So this
+ * also polls the node for the number of writes so far, and merges both sources into one series of reports.
+ */
 import type { Device, JoinProgress } from "@lattice/handle";
 import { withCalls } from "./account/device-calls.ts";
 import { PROGRESS_MS } from "./limits.ts";
 
 type Report = (progress: JoinProgress) => void;
 
-/** `work` may report stages too. "done" comes once, when it has succeeded. The node should still run then. */
+interface ProgressOptions {
+  readonly device: Device;
+  /** The invite of a join. A recovery has none, and its progress covers all stores of the device. */
+  readonly invite?: string;
+  readonly onProgress: Report | undefined;
+}
+
+/**
+ * Runs `work`, which may report its stages too. The stage `done` comes once, when `work` has succeeded. The node should still
+ * run then, because it is asked for the final count.
+ */
 export async function withProgress<T>(
-  { device, invite, onProgress }: { device: Device; invite?: string; onProgress: Report | undefined },
+  { device, invite, onProgress }: ProgressOptions,
   work: (report?: Report) => Promise<T>,
 ): Promise<T> {
   if (onProgress === undefined) return await work();
   let last: JoinProgress = { stage: "connecting", writeCount: 0 };
-  let isAsking = false;
-  let isOver = false;
-  // A store is not counted while it switches to a snapshot.
+  let isPolling = false;
+  let hasWorkEnded = false;
+
   const report: Report = (next) => {
     try {
-      onProgress((last = { ...next, writeCount: Math.max(last.writeCount, next.writeCount) }));
+      // The node does not count a store while it switches to a snapshot, but the app's count must never fall.
+      last = { ...next, writeCount: Math.max(last.writeCount, next.writeCount) };
+      onProgress(last);
     } catch (error) {
       // A fault of the app's display must not lose a team that has been joined.
       // oxlint-disable-next-line no-console
       console.error(error);
     }
   };
-  // An older tab lacks the call, and `work` meets all other errors itself.
-  const ask = () =>
-    withCalls(device, (calls) => calls.request("progress", invite)).catch(() => ({ writeCount: 0 }));
-  const look = async (): Promise<void> => {
-    if (isAsking) return;
-    isAsking = true;
-    const found = await ask();
-    isAsking = false;
-    if (!isOver)
-      report({
-        ...found,
-        stage: "step" in found || (!invite && found.writeCount > 0) ? "syncing" : last.stage,
-      });
+
+  // The `done` of the node's join comes before the tables.
+  const reportOfWork: Report = (next) => {
+    if (next.stage !== "done") report({ ...last, ...next });
   };
-  const timer = setInterval(() => void look(), PROGRESS_MS);
-  const result = await work((next) => next.stage !== "done" && report({ ...last, ...next })).finally(() => {
-    isOver = true;
+
+  // A node in a tab of an older release lacks the call, and `work` meets all other errors itself.
+  const askNode = () =>
+    withCalls(device, (calls) => calls.request("progress", invite)).catch(() => ({ writeCount: 0 }));
+
+  const poll = async (): Promise<void> => {
+    if (isPolling) return;
+    isPolling = true;
+    const found = await askNode();
+    isPolling = false;
+    if (hasWorkEnded) return;
+
+    // A `step` is a download of known size. A recovery reports no stages, so its first writes show that it is syncing.
+    const isSyncing = "step" in found || (!invite && found.writeCount > 0);
+    report({ ...found, stage: isSyncing ? "syncing" : last.stage });
+  };
+
+  const timer = setInterval(() => void poll(), PROGRESS_MS);
+  const result = await work(reportOfWork).finally(() => {
+    hasWorkEnded = true;
     clearInterval(timer);
   });
-  report({ stage: "done", writeCount: (await ask()).writeCount });
+
+  const { writeCount } = await askNode();
+  report({ stage: "done", writeCount });
   return result;
 }

@@ -1,15 +1,21 @@
-/** Repeats a join for as long as it lacks only a connection. */
+/**
+ * Repeats a join of a team or an account for as long as it lacks only a connection, if the app passes `onRetry`.
+ * So a user who opens an invite while offline, or while no member is online, gets in without a reload.
+ */
 import { problemOf, type Problem } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
 import { JOIN_RETRY_MS_MAX, RETRY_MS } from "./limits.ts";
 
+/** The options of a call that can wait for a connection. */
 export interface RetryOptions {
   /** With this, a call that lacks a connection does not throw. It reports each failure here and tries again, until `signal` aborts. */
   readonly onRetry?: ((error: LatticeError) => void) | undefined;
+  /** Cancels the call, including its retries. */
   readonly signal?: AbortSignal | undefined;
 }
 
-const PASSING: readonly Problem["code"][] = [
+/** The problems that can pass without any action of the user. */
+const TEMPORARY_PROBLEMS: readonly Problem["code"][] = [
   "nobody-reachable",
   "keeper-unreachable",
   "join-unfinished",
@@ -21,15 +27,16 @@ export async function withRetries<T>({ onRetry, signal }: RetryOptions, work: ()
     try {
       return await work();
     } catch (error) {
-      if (onRetry === undefined || signal?.aborted || !PASSING.includes(problemOf(error).code)) throw error;
+      if (onRetry === undefined || signal?.aborted) throw error;
+      if (!TEMPORARY_PROBLEMS.includes(problemOf(error).code)) throw error;
       onRetry(LatticeError.from(error));
     }
-    // After an abort, `work` throws the usual error.
+    // After an abort, `work` runs once more, and throws the same error as any call that is cancelled.
     if (!signal?.aborted) await pause(pauseMs, signal);
   }
 }
 
-/** Ends early when the browser is online again. */
+/** Ends early if the signal aborts, or if the browser is online again. Node has no such event on its global object. */
 function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
   const page = globalThis as Partial<EventTarget>;
   return new Promise((resolve) => {

@@ -1,242 +1,204 @@
-/** Implements the calls of `WithAccount`, over the device of an app. */
+/**
+ * Implements the calls of `app.account`, and `app.joinAccount` and `app.recover`. `account.ts` documents each. An account ties
+ * a person's devices and teams to one recovery phrase.
+ *
+ * The node does the work. A call here checks its options, because an app without types can pass anything, and sends a request.
+ * Open teams may hold typing that the node lacks, so a call that exports, moves or deletes their data first runs `saveEdits`.
+ *
+ * A device *moves* if it enters an account although it has another one, and takes its teams along. `bringTeams` asks for that.
+ */
 import { usingLink } from "#device";
-import {
-  checkText,
-  Handle,
-  linkStart,
-  supplyTokens,
-  lossesIn,
-  type AccountStatus,
-  type Argument,
-  type CallName,
-  type Device,
-  type Operations,
-  type Reply,
-} from "@lattice/handle";
-import { checkOptions, LatticeError } from "@lattice/model";
+import { checkText, linkStart, lossesIn, type AccountDevice, type Problem } from "@lattice/handle";
+import { checkOptions } from "@lattice/model";
 import { pageAddress } from "../devices/page-address.ts";
-import { REOPEN_PAUSE_MS } from "../limits.ts";
-import { teamOver, type TeamOptions } from "../open-team.ts";
 import { passkeyCalls } from "../passkeys/passkey-calls.ts";
-import { rowsService } from "../rows-service.ts";
-import { invalid, TableSchema } from "../schema/table-schema.ts";
+import { invalid } from "../schema/table-schema.ts";
 import { saveEdits } from "../team-parts.ts";
-import type { AppSchema, Team } from "../team.ts";
 import { withProgress } from "../with-progress.ts";
 import { withRetries } from "../with-retries.ts";
-import type { Account, WithAccount } from "./account.ts";
-import { shareOf, withCalls } from "./device-calls.ts";
+import { accountAccess, NO_STORE, type AccountAccess, type AccountHost } from "./account-access.ts";
+import type { Account, RecoverOptions, RemoveFromAccountOptions, WithAccount } from "./account.ts";
+import { withCalls } from "./device-calls.ts";
+import { openPrivateTables } from "./open-private-tables.ts";
 
-export interface AccountPlace {
-  readonly schema: AppSchema;
-  readonly teamOptions: () => Promise<TeamOptions>;
-}
+/** The calls without the live values, which `app-account.ts` adds. */
+type AccountCalls = Omit<Account, "status" | "isSaved"> & Pick<WithAccount, "joinAccount" | "recover">;
 
-type AccountCalls = Omit<Account, "status" | "isSaved"> &
-  Pick<WithAccount, "joinAccount" | "recover"> & {
-    readonly watch: (signal: AbortSignal, device?: Device) => AsyncIterable<AccountStatus>;
-    /** The id of the first team that is on a device. */
-    readonly firstTeam: (device: Device) => Promise<string | undefined>;
-  };
+/** The kinds of the options that several calls share, for `checkOptions`. */
+const FORCE_OPTIONS = { phrase: "string?", force: "boolean?" } as const;
+const LEAVE_OPTIONS = { ...FORCE_OPTIONS, withoutPhrase: "boolean?" } as const;
+const MOVE_OPTIONS = {
+  ...FORCE_OPTIONS,
+  name: "string?",
+  bringTeams: "boolean?",
+  oldPhrase: "string?",
+} as const;
 
-const FORCED = { phrase: "string?", force: "boolean?" } as const;
+/** As the time of a device's loss, this asks the node for its default, which is now. */
+const SINCE_NOW = 0;
 
-const PARTING = { ...FORCED, withoutPhrase: "boolean?" } as const;
-const MOVING = { ...FORCED, name: "string?", bringTeams: "boolean?", oldPhrase: "string?" } as const;
+export function accountCalls(host: AccountHost): AccountCalls {
+  const access = accountAccess(host);
+  const { accountSchema, teamOptions, device, request, operate } = access;
 
-export function accountCalls(place: AccountPlace): AccountCalls {
-  const account = (): NonNullable<AppSchema["account"]> => {
-    if (place.schema.account !== undefined) return place.schema.account;
-    throw invalid("the app has no accounts: give defineApp the option account");
-  };
-  const teamOptions = (): Promise<TeamOptions> => {
-    account();
-    return place.teamOptions();
-  };
-  const { keeperToken } = place.schema;
-  const device = async () => (await teamOptions()).device;
-  const request = async <Name extends CallName>(
-    name: Name,
-    argument: Argument<Name>,
-    signal?: AbortSignal,
-  ): Promise<Reply<Name>> =>
-    await withCalls(await device(), (calls) =>
-      calls.request(name, argument, { signal, isWrite: name !== "awaitLink" }),
-    );
-  const operate = async <Name extends keyof Operations>(
-    name: Name,
-    given: Parameters<Operations[Name]>[0],
-    signal?: AbortSignal,
-  ) =>
-    (await request("operate", { name, store: "", request: given! }, signal)) as Awaited<
-      ReturnType<Operations[Name]>
-    >;
-  const signOut: Account["signOut"] = async (options) => {
-    const { device: own, previews } = await teamOptions();
-    await saveEdits(options);
-    await own.signOut({ ...options, store: "" });
-    previews?.write();
-  };
-  const self: AccountCalls = {
-    ...passkeyCalls(account, request),
-    async *watch(signal, given) {
-      // A sign-out ends the node, and the next one has no account.
-      for (let idleCount = 0; !signal.aborted; idleCount++) {
-        // A node that stays closed answers at once, and this loop would leave no turn to anything else.
-        if (idleCount > 1) await new Promise((resolve) => setTimeout(resolve, REOPEN_PAUSE_MS));
-        const share = shareOf(given ?? (await device()));
-        try {
-          if (keeperToken && !given) void supplyTokens(share.calls, keeperToken, share.until(signal));
-          for await (const status of share.calls.stream("watchAccount", undefined, { signal })) {
-            idleCount = 0;
-            yield status;
-          }
-        } catch (error) {
-          if (LatticeError.from(error).code !== "closed") throw error;
-        } finally {
-          await share.close();
-        }
-      }
-    },
-    async firstTeam(given) {
-      for await (const { teams } of self.watch(new AbortController().signal, given))
-        return teams.find(({ state }) => state === "member")?.id;
-      return undefined;
-    },
-    open: async () => await openPrivate(account().tables ?? {}, await teamOptions()),
-    rename: async (name) => await request("renameAccount", text("the name", name)),
+  return {
+    ...passkeyCalls(access),
+    open: async () => await openPrivateTables(accountSchema().tables ?? {}, await teamOptions()),
+    rename: async (name) => await request("renameAccount", checkedText("the name", name)),
     showPhrase: () => request("showPhrase", undefined),
-    confirmPhrase: async (words) => await request("confirmPhrase", text("the phrase", words)),
+    confirmPhrase: async (words) => await request("confirmPhrase", checkedText("the phrase", words)),
+
     async link(options = {}) {
       checkOptions("link", options, { page: "string?" });
+      // An app that passes `page: undefined` gets a plain text, also in a page.
       const { page, signal } = { page: pageAddress(), ...options };
       const start = page === undefined ? "" : linkStart(page);
       return start + (await request("linkDevice", { isForPage: page !== undefined }, signal));
     },
-    linked: async (link, { signal } = {}) => await request("awaitLink", text("the link", link), signal),
-    async joinAccount(link, options = {}) {
-      checkOptions("joinAccount", options, { ...MOVING, onRetry: "function?" });
-      const { signal, onRetry, ...choices } = options;
-      const join = async (): ReturnType<WithAccount["joinAccount"]> => {
-        if (!choices.bringTeams) return await request("joinAccount", { link, name: choices.name }, signal);
-        await saveEdits(options);
-        const moved = await operate("joinAccount", { ...choices, link }, signal);
-        return { isDone: moved.done, problems: moved.account!.warnings };
-      };
-      return await usingLink(text("the link", link), () => withRetries({ signal, onRetry }, join));
-    },
-    async recover(options) {
-      checkOptions("recover", options, {
-        ...MOVING,
-        phrase: "string",
-        keeper: "string?",
-        onProgress: "function?",
-      });
-      const { phrase, name, bringTeams, oldPhrase, force = false, signal } = options;
-      const given = options.keeper ?? account().keeper;
-      const keeper = typeof given === "function" ? await given() : given;
-      const wanted = { phrase, keeper, name, force };
-      const recover = async () => {
-        if (!bringTeams) return await request("recoverAccount", wanted, signal);
-        await saveEdits(options);
-        const moved = await operate("recoverAccount", { ...wanted, bringTeams, oldPhrase }, signal);
-        return moved.account!.warnings;
-      };
-      const watched = { device: await device(), onProgress: options.onProgress };
-      return await withCalls(watched.device, () => withProgress(watched, recover));
-    },
+
+    linked: async (link, { signal } = {}) =>
+      await request("awaitLink", checkedText("the link", link), signal),
+    joinAccount: (link, options) => joinAccount(access, link, options),
+    recover: (options) => recover(access, options),
+
     async newPhrase(options = {}) {
       checkOptions("newPhrase", options, { force: "boolean?" });
       await saveEdits(options);
-      return (await operate("renewAccount", { force: options.force }, options.signal)).warnings;
+      const { warnings } = await operate("renewAccount", { force: options.force }, options.signal);
+      return warnings;
     },
-    async removeDevice(removed, options = {}) {
-      checkOptions("removeDevice", options, {
-        ...FORCED,
-        keep: "array?",
-        keepAdmitted: "boolean?",
-        dryRun: "boolean?",
-      });
-      const { since = 0, keep = [], keepAdmitted, dryRun, phrase, force = false, signal } = options;
-      const sinceMs = Math.floor(Number(since));
-      if (!(sinceMs >= 0)) throw invalid("since must be a Date, or milliseconds since 1970");
-      const removal = { device: keyOf(removed), keep: keep.map(keyOf), keepAdmitted, sinceMs, phrase, force };
-      // An older tab would ignore `keepAdmitted` in the named call, but it refuses this one.
-      if (dryRun || keepAdmitted) {
-        const { warnings, teams, failures } = await operate(
-          "removeFromAccount",
-          { ...removal, dryRun: true },
-          signal,
-        );
-        if (dryRun)
-          return [...warnings, ...teams.flatMap((team) => lossesIn(team.removal!, force)), ...failures];
-      }
-      return await request("removeFromAccount", removal, signal);
-    },
+
+    removeDevice: (removed, options) => removeDevice(access, removed, options),
+
     async leave(team, options = {}) {
-      checkOptions("leave", options, PARTING);
+      checkOptions("leave", options, LEAVE_OPTIONS);
       const { phrase, withoutPhrase, force = false, signal } = options;
-      return await request(
-        "leaveTeam",
-        { store: typeof team === "string" ? team : team.id, phrase, withoutPhrase, force },
-        signal,
-      );
+      const store = typeof team === "string" ? team : team.id;
+      return await request("leaveTeam", { store, phrase, withoutPhrase, force }, signal);
     },
+
     async save(options = {}) {
-      checkOptions("save", options, { ...FORCED, token: "string?" });
+      checkOptions("save", options, { ...FORCE_OPTIONS, token: "string?" });
       const { phrase, token, force = false, signal } = options;
       return await request("saveAccount", { phrase, token, force }, signal);
     },
+
     async export(options = {}) {
       checkOptions("export", options, { force: "boolean?" });
       await saveEdits(options);
-      return await (
-        await import("./export-account.ts")
-      ).exportAccount(await device(), { ...options, types: place.schema.types });
+      // Few visits need the code for ZIP files, so it loads only now.
+      const { exportAccount } = await import("./export-account.ts");
+      return await exportAccount(await device(), { ...options, types: host.schema.types });
     },
-    signOut,
-    async delete(options = {}) {
-      checkOptions("delete", options, PARTING);
-      const { phrase, withoutPhrase, force = false, signal } = options;
-      await saveEdits({ force: true });
-      return await withCalls(await device(), async (calls) => {
-        const problems = await calls.request(
-          "deleteAccount",
-          { phrase, withoutPhrase, force },
-          { signal, isWrite: true },
-        );
-        // A team that was never in the account stays on the device.
-        if ((await calls.request("list", undefined)).length === 0) await signOut();
-        return problems;
-      });
-    },
+
+    signOut: (options) => signOut(access, options),
+    delete: (options) => deleteAccount(access, options),
   };
-  return self;
 }
 
-async function openPrivate(tables: AppSchema["tables"], options: TeamOptions): Promise<Team | undefined> {
-  const schemas = Object.keys(tables).map((name) => new TableSchema(name, tables));
-  return await withCalls(options.device, async (calls, share) => {
-    const [store, tablesStore] = ((await calls.request("openAccount", rowsService.type)) ?? []).map(
-      (info) => new Handle(share.another(rowsService), info, rowsService),
-    );
-    if (options.keeperToken !== undefined) store?.renewKeepersWith(options.keeperToken);
-    return (
-      store &&
-      tablesStore &&
-      (await teamOver(
-        { store, tablesStore },
-        { ...options, schemas, presence: undefined, addStores: undefined, previews: undefined },
-      ))
-    );
+async function joinAccount(
+  { request, operate }: AccountAccess,
+  link: string,
+  options: Parameters<WithAccount["joinAccount"]>[1] = {},
+): ReturnType<WithAccount["joinAccount"]> {
+  checkOptions("joinAccount", options, { ...MOVE_OPTIONS, onRetry: "function?" });
+  const { signal, onRetry, ...choices } = options;
+
+  const joinOnce = async (): ReturnType<WithAccount["joinAccount"]> => {
+    if (!choices.bringTeams) return await request("joinAccount", { link, name: choices.name }, signal);
+    await saveEdits(options);
+    const moved = await operate("joinAccount", { ...choices, link }, signal);
+    return { isDone: moved.done, problems: moved.account!.warnings };
+  };
+  // `usingLink` removes the link from the address of the page, once it has worked or can never work.
+  return await usingLink(checkedText("the link", link), () => withRetries({ signal, onRetry }, joinOnce));
+}
+
+async function recover(access: AccountAccess, options: RecoverOptions): Promise<Problem[]> {
+  checkOptions("recover", options, {
+    ...MOVE_OPTIONS,
+    phrase: "string",
+    keeper: "string?",
+    onProgress: "function?",
+  });
+  const { phrase, name, bringTeams, oldPhrase, force = false, signal } = options;
+  const keeperOption = options.keeper ?? access.accountSchema().keeper;
+  const keeper = typeof keeperOption === "function" ? await keeperOption() : keeperOption;
+  const recovery = { phrase, keeper, name, force };
+
+  const askNode = async (): Promise<Problem[]> => {
+    if (!bringTeams) return await access.request("recoverAccount", recovery, signal);
+    await saveEdits(options);
+    const moved = await access.operate("recoverAccount", { ...recovery, bringTeams, oldPhrase }, signal);
+    return moved.account!.warnings;
+  };
+  const device = await access.device();
+  const { onProgress } = options;
+  // `withCalls` keeps the node running until the last report of the progress, which asks it too.
+  return await withCalls(device, () => withProgress({ device, onProgress }, askNode));
+}
+
+async function removeDevice(
+  { request, operate }: AccountAccess,
+  removed: AccountDevice | string,
+  options: RemoveFromAccountOptions = {},
+): Promise<Problem[]> {
+  checkOptions("removeDevice", options, {
+    ...FORCE_OPTIONS,
+    keep: "array?",
+    keepAdmitted: "boolean?",
+    dryRun: "boolean?",
+  });
+  const { since = SINCE_NOW, keep = [], keepAdmitted, dryRun, phrase, force = false, signal } = options;
+  const sinceMs = Math.floor(Number(since));
+  if (Number.isNaN(sinceMs) || sinceMs < 0) throw invalid("since must be a Date, or milliseconds since 1970");
+
+  const removal = { device: keyOf(removed), keep: keep.map(keyOf), keepAdmitted, sinceMs, phrase, force };
+  const runDry = () => operate("removeFromAccount", { ...removal, dryRun: true }, signal);
+  if (dryRun) {
+    const { warnings, teams, failures } = await runDry();
+    return [...warnings, ...teams.flatMap((team) => lossesIn(team.removal!, force)), ...failures];
+  }
+
+  // A node in a tab of an older release would ignore `keepAdmitted` in the request below. It refuses a dry run, so that stops it.
+  if (keepAdmitted) await runDry();
+  return await request("removeFromAccount", removal, signal);
+}
+
+async function signOut(access: AccountAccess, options?: Parameters<Account["signOut"]>[0]): Promise<void> {
+  const { device, previews } = await access.teamOptions();
+  await saveEdits(options);
+  // `store` names the team that the user means to give up. Here they mean to keep a way into all.
+  await device.signOut({ ...options, store: NO_STORE });
+  // This removes the rows that the page has saved for a reload.
+  previews?.write();
+}
+
+async function deleteAccount(
+  access: AccountAccess,
+  options: Parameters<Account["delete"]>[0] = {},
+): Promise<Problem[]> {
+  checkOptions("delete", options, LEAVE_OPTIONS);
+  const { phrase, withoutPhrase, force = false, signal } = options;
+  // A rich text that cannot be saved does not stop the deletion.
+  await saveEdits({ force: true });
+
+  return await withCalls(await access.device(), async (calls) => {
+    const deletion = { phrase, withoutPhrase, force };
+    const problems = await calls.request("deleteAccount", deletion, { signal, isWrite: true });
+    // A team that was never in the account stays on the device, which then must keep its identity.
+    const remainingStores = await calls.request("list", undefined);
+    if (remainingStores.length === 0) await signOut(access);
+    return problems;
   });
 }
 
 function keyOf(device: { readonly key: string } | string): string {
-  return text("the device", typeof device === "string" ? device : device.key);
+  return checkedText("the device", typeof device === "string" ? device : device.key);
 }
 
-function text(what: string, given: string): string {
+/** `what` names the argument in the error. */
+function checkedText(what: string, given: string): string {
   checkText(what, given);
   return given;
 }

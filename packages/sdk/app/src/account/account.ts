@@ -1,4 +1,10 @@
-/** What an app with the option `account` offers for a person. The code behind it loads on first use. */
+/**
+ * The public types of what an app with the option `account` offers. `account-calls.ts` and `app-account.ts` implement them.
+ *
+ * An *account* is a private store that lists one person's devices and teams. So one recovery *phrase* of twelve words brings
+ * all teams back, and a device is added or removed in all of them at once. A *keeper* is a server that holds encrypted copies,
+ * from which a person recovers after the loss of all devices.
+ */
 import type {
   AccountDevice,
   AccountStatus,
@@ -12,13 +18,14 @@ import type { Live } from "@lattice/store/live";
 import type { AppSchema, Team } from "../team.ts";
 import type { RetryOptions } from "../with-retries.ts";
 
+/** The schema of an app's private tables, in the form that a {@link Team} takes. */
 type PrivateSchema<Schema extends AppSchema> = Schema extends {
   readonly account: { readonly tables: infer Tables extends AppSchema["tables"] };
 }
   ? { readonly tables: Tables }
   : AppSchema;
 
-/** The tables that only a person's own devices have. They work like those of a team. */
+/** The tables that only a person's own devices have, from {@link Account.open}. They work like those of a team. */
 export type PrivateTables<Schema extends AppSchema = AppSchema> = Pick<
   Team<PrivateSchema<Schema>>,
   | "tables"
@@ -36,114 +43,137 @@ export type PrivateTables<Schema extends AppSchema = AppSchema> = Pick<
   | "close"
 >;
 
+/** The options of a call that refuses by default if data could be lost. */
 interface Forced extends PhraseOptions {
   /** Goes ahead even if data may be lost. */
   readonly force?: boolean | undefined;
 }
 
+/** The options of a call that leaves teams. Leaving a team completely needs the `phrase`. */
 interface LeaveChoices extends Forced {
-  /** The phrase is lost: the device does what it may, and `keys-remain` names the rest. */
+  /** Set this if the phrase is lost. The device then removes the keys that it may remove, and the problem `keys-remain` names the rest. */
   readonly withoutPhrase?: boolean | undefined;
 }
 
+/** The options for entering an account on a device that already has another one. */
 interface Moving {
-  /** Moves a device that has another account, with its teams and private tables. Open those tables again afterwards. Ask the user first. */
+  /**
+   * Moves this device out of its present account, and brings its teams and private tables along. Ask the user first, and open
+   * the private tables again afterwards.
+   */
   readonly bringTeams?: boolean | undefined;
-  /** That of the account which the device leaves, unless it is still on the device. If it is lost, pass `force`. */
+  /** The phrase of the account that the device leaves. It is not needed while it is still on the device. If it is lost, pass `force`. */
   readonly oldPhrase?: string | undefined;
 }
 
+/** The options of {@link Account.removeDevice}. */
 export interface RemoveFromAccountOptions extends Forced {
-  /** Also cuts the device's writes from this time on. */
+  /** When the device was lost: a date, or milliseconds since 1970. Its later writes stop counting. Default: now. */
   readonly since?: Date | number | undefined;
   /** Keeps the people whom the device has admitted since then. If there are any, the call needs this or `force`. */
   readonly keepAdmitted?: boolean | undefined;
   /** Changes nothing, and resolves with what would be lost. */
   readonly dryRun?: boolean | undefined;
-  /** Devices that stay, although the removed one has added them. */
+  /** The devices that stay, although the removed one has added them. */
   readonly keep?: readonly (AccountDevice | string)[] | undefined;
 }
 
 /**
- * A person's devices, phrase and private tables, from `app.account`. The functions need no `this`. Those that resolve
- * with problems have done their work, and these are warnings.
+ * A person's devices, phrase and private tables, from `app.account`. The functions need no `this`. A call that resolves
+ * with problems has done its work, and those problems are warnings.
  */
 export interface Account<Schema extends AppSchema = AppSchema> {
   /** The state of the account on this device. */
   readonly status: Live<AccountStatus>;
   /** Whether the phrase and a keeper would bring back all teams and the private tables as they are now. */
   readonly isSaved: Live<boolean>;
-  /** Opens the private tables. Undefined until the device has an account. */
+  /** Opens the private tables. Resolves to undefined if the device has no account yet. */
   readonly open: () => Promise<PrivateTables<Schema> | undefined>;
   /** Sets the person's name in all teams. */
   readonly rename: (name: string) => Promise<void>;
-  /** Undefined once the phrase is confirmed. */
+  /** Returns the recovery phrase, for the user to write down. Resolves to undefined once the phrase is confirmed, and so has left this device. */
   readonly showPhrase: () => Promise<string | undefined>;
-  /** Checks what the user has typed back, and deletes the phrase from this device. */
+  /** Checks the words that the user has typed back, and then deletes the phrase from this device. */
   readonly confirmPhrase: (words: string) => Promise<void>;
-  /** False if this browser surely cannot. Only an attempt shows whether the user's password manager can, so always offer the words too. */
+  /**
+   * Resolves to false if this browser surely cannot use passkeys. Only an attempt shows whether the user's password manager can,
+   * so always offer the phrase too.
+   */
   readonly canUsePasskeys: () => Promise<boolean>;
   /**
-   * Creates a passkey that holds a copy of the phrase, and deletes the phrase from this device. If it has left already, pass `phrase`.
-   * `name` is what the password manager shows. With the problem `passkey-not-synced`, the phrase stays here. Call it from a click.
+   * Creates a passkey that holds a copy of the phrase, and deletes the phrase from this device. Call it from a click.
+   *
+   * Pass `phrase` if the device no longer has it. `name` is what the password manager shows. If the result has the problem
+   * `passkey-not-synced`, the passkey may not work on other devices, and the phrase stays on this one.
    */
   readonly addPasskey: (
     options?: PhraseOptions & { readonly name?: string | undefined },
   ) => Promise<Problem[]>;
-  /** Asks for a passkey, and resolves with its phrase, for `app.recover` or any other call. The device needs no account. Call it from a click. */
+  /** Asks the user for a passkey, and resolves with its phrase, for `app.recover` or any other call. The device needs no account. Call it from a click. */
   readonly phraseFromPasskey: (options?: Pick<RecoverOptions, "keeper" | "signal">) => Promise<string>;
-  /** For a lost phrase: moves to a fresh account, like `bringTeams`. `showPhrase` then has the new words. */
+  /** Replaces a lost phrase. The device moves to a new account with its teams and private tables, and `showPhrase` then has the new words. */
   readonly newPhrase: (options?: Omit<Forced, "phrase">) => Promise<Problem[]>;
-  /** Makes a link for `app.joinAccount` on another device. In a page, it leads to that page. It needs a confirmed phrase. */
+  /** Makes a link for `app.joinAccount` on another device. In a page, the link leads to that page. The phrase must be confirmed first. */
   readonly link: (options?: SignalOptions & { readonly page?: string | undefined }) => Promise<string>;
-  /** Waits for a device to use the link. `isDone` says whether all teams and their keepers know it. */
+  /** Waits until a device has used a link from `link`, and resolves with its name. `isDone` says whether all teams and their keepers know that device. */
   readonly linked: (
     link: string,
     options?: SignalOptions,
   ) => Promise<{ readonly name: string; readonly isDone: boolean }>;
-  /** Removes a device, and those that it has added, from the account and all teams. If it throws, repeating it finishes. */
+  /** Removes a device, and the devices that it has added, from the account and all teams. If the call throws halfway, repeat it to finish. */
   readonly removeDevice: (
     device: AccountDevice | string,
     options?: RemoveFromAccountOptions,
   ) => Promise<Problem[]>;
-  /** Like `team.leave`, also for a team that is missing or has ended. */
+  /** Leaves one of `app.teams`, like `team.leave`. It also works for a team that is missing on this device, or has ended. */
   readonly leave: (team: TeamInfo | string, options?: LeaveChoices) => Promise<Problem[]>;
-  /** Adds the teams from before the app had accounts. With a `token`, the account stays on that keeper without any team. */
+  /** Adds the teams from before the app had accounts to the account. With a keeper's `token`, the account stays on that keeper even without any team. */
   readonly save: (options?: Forced & { readonly token?: string | undefined }) => Promise<Problem[]>;
-  /** A ZIP file with all rows and files of all teams and of the private tables. Throws if some cannot be fetched, unless `force` is set. */
+  /** Returns a ZIP file with all rows and files of all teams and of the private tables. Throws if some cannot be fetched, unless `force` is set. */
   readonly export: (options?: Omit<Forced, "phrase">) => Promise<Blob>;
-  /** Deletes all copies from this device. Without `force`, it throws unless the phrase and a keeper bring everything back. */
+  /** Deletes all copies from this device. Without `force`, it throws unless the phrase and a keeper would bring everything back. */
   readonly signOut: (options?: Omit<Forced, "phrase">) => Promise<void>;
-  /** Leaves all teams, destroys those without other people and the account, and signs out. */
+  /** Deletes the account. It leaves all teams, destroys those that have no other people, and signs out. */
   readonly delete: (options?: LeaveChoices) => Promise<Problem[]>;
 }
 
+/** The options of a call that makes this device one of an account. */
 export interface DeviceName extends SignalOptions {
   /** The name of this device in the lists of members. */
   readonly name?: string | undefined;
 }
 
+/** The argument of `app.recover`. */
 export interface RecoverOptions extends DeviceName, Moving {
+  /** The twelve words of the account, from the user or from `phraseFromPasskey`. */
   readonly phrase: string;
-  /** Default: `account.keeper` of the app. */
+  /** The keeper that has the account: its `wss://` address, or a token of it. Default: `account.keeper` of the app. */
   readonly keeper?: string | undefined;
-  /** Accepts a keeper that lacks changes which the account knows. */
+  /** Accepts a keeper that lacks changes of members which the account knows of. That could hide a removal. */
   readonly force?: boolean | undefined;
-  /** As in `join`, for all teams together. */
+  /** Is called a few times a second with the progress of all teams together. */
   readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
 }
 
-/** The members of an app that concern the account. Without the option `account`, their calls throw. */
+/** The part of an {@link App} that concerns the account. Its calls throw unless `defineApp` has got the option `account`. */
 export interface WithAccount<Schema extends AppSchema = AppSchema> {
   /** The person's devices, phrase and private tables. */
   readonly account: Account<Schema>;
-  /** By name. `resume({ store: id })` opens one. */
+  /** The person's teams, sorted by name. `app.resume({ store: id })` opens one. */
   readonly teams: Live<readonly TeamInfo[]>;
-  /** Makes this a device of the account that has made the link. `isDone` says whether it has all teams. Ask the user first. `bringTeams` needs the `phrase` of that account, and adds `problems`. */
+  /**
+   * Adds this device to the account that has made a link with `account.link()`. Ask the user first, because that account gets all
+   * teams that this device creates or joins. `isDone` says whether the device has all teams of the account.
+   *
+   * With `bringTeams`, the call needs the `phrase` of that account, and its result also has `problems`.
+   */
   readonly joinAccount: (
     link: string,
     options?: DeviceName & Moving & Forced & RetryOptions,
   ) => Promise<{ readonly isDone: boolean; readonly problems?: readonly Problem[] }>;
-  /** Returns to the account and all its teams. Resolves with a problem for each team that is not back (repeating it finishes), and with `device-retired`. */
+  /**
+   * Returns to an account and all its teams with the recovery phrase. Resolves with a problem for each team that is not back
+   * yet: repeat the call to finish those. The problem `device-retired` says that a long unused device was removed to make room.
+   */
   readonly recover: (options: RecoverOptions) => Promise<Problem[]>;
 }

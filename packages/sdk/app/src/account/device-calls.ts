@@ -1,7 +1,14 @@
+/**
+ * Reaches the node of a device without an open store, for calls about the account or the device as a whole.
+ *
+ * A device runs its node only while somebody holds a *share* of it. Each handle of a store has one. These functions take a
+ * share of their own, whose `calls` send requests to the node.
+ */
 import { keeping, type Calls, type Device, type Share } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
 import { rowsService } from "../rows-service.ts";
 
+/** The caller must close the share. Throws if the app has passed a device from a release without shares. */
 export function shareOf(device: Device): Share {
   if (device.share !== undefined) return device.share(rowsService);
   throw new LatticeError(
@@ -10,12 +17,13 @@ export function shareOf(device: Device): Share {
   );
 }
 
-/** The node of the device runs for as long as `use` does. */
+/** Keeps the node of the device running for as long as `use` does. */
 export async function withCalls<T>(
   device: Device,
   use: (calls: Calls, share: Share) => Promise<T>,
 ): Promise<T> {
   const share = shareOf(device);
+  // `keeping` closes the share if `use` fails.
   const result = await keeping(share, () => use(share.calls, share));
   await share.close();
   return result;

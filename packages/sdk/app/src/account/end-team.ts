@@ -1,43 +1,47 @@
-/** Leaves or destroys an open team. */
+/**
+ * Implements `team.leave` and `team.destroy`, which both end a team on this device.
+ *
+ * They are calls of the device and not of the store's handle, because they also concern the person's account, which lists
+ * their teams. Both first write the team's last edits. If the node refuses, the team stays open.
+ */
 import type { Calls, Device, Problem } from "@lattice/handle";
 import { checkOptions } from "@lattice/model";
 import type { PreviewPlace } from "../preview/saved-preview.ts";
 import type { TeamParts } from "../team-parts.ts";
+import type { Team } from "../team.ts";
 import { withCalls } from "./device-calls.ts";
 
 interface OpenTeam {
   readonly device: Device;
   readonly parts: TeamParts;
+  /** Where a page saves the team's last rows, to show them after a reload. */
   readonly previews: PreviewPlace | undefined;
 }
 
-export function leave(
-  team: OpenTeam,
-  options: {
-    phrase?: string | undefined;
-    withoutPhrase?: boolean | undefined;
-    force?: boolean;
-    signal?: AbortSignal | undefined;
-  } = {},
-): Promise<Problem[]> {
+/** Takes all devices of this person out of the team. Resolves with warnings. */
+export function leave(team: OpenTeam, options: Parameters<Team["leave"]>[0] = {}): Promise<Problem[]> {
   checkOptions("leave", options, { phrase: "string?", withoutPhrase: "boolean?", force: "boolean?" });
   const { phrase, withoutPhrase, force = false, signal } = options;
-  return end(team, (calls, store) =>
+  return endTeam(team, (calls, store) =>
     calls.request("leaveTeam", { store, phrase, withoutPhrase, force }, { signal, isWrite: true }),
   );
 }
 
+/** Ends the team for all its members. Resolves with warnings. */
 export function destroy(team: OpenTeam): Promise<Problem[]> {
-  return end(team, (calls, store) => calls.request("destroyTeam", store, { isWrite: true }));
+  return endTeam(team, (calls, store) => calls.request("destroyTeam", store, { isWrite: true }));
 }
 
-async function end(
+async function endTeam(
   { device, parts, previews }: OpenTeam,
-  call: (calls: Calls, store: string) => Promise<Problem[]>,
+  askNode: (calls: Calls, storeId: string) => Promise<Problem[]>,
 ): Promise<Problem[]> {
+  // Unlike `flush`, `save` throws if the edits of a rich text are refused.
   await Promise.all([parts.flush(), parts.texts.save()]);
-  const problems = await withCalls(device, (calls) => call(calls, parts.store.id));
+  const problems = await withCalls(device, (calls) => askNode(calls, parts.store.id));
+
   await parts.close();
+  // This removes the saved rows, so that a reload does not show the team again.
   previews?.write();
   return problems;
 }

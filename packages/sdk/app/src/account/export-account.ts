@@ -1,10 +1,13 @@
 /**
- * Writes all that an account has into a ZIP file. It asks the stores what they hold, so it does not depend on the app's schema.
+ * Implements `app.account.export()`, which writes all that a person has into a ZIP file. It asks the stores what they hold, so
+ * it does not depend on the app's schema. Each team gets a FOLDER, and the account's private tables get the folder `private`.
  *
  *   account.json                      the person, the devices, and each team with its folder and its members
  *   FOLDER/TABLE.jsonl                one row a line; rich texts are plain text, a file is its path, and `$conflicts` has the other values
  *   FOLDER/files/HASH/NAME
  *   FOLDER/STORE.json                 the value of a store with one of the app's JSON types; `leftOut` in account.json names all others
+ *
+ * An export that would lack something that this device could still fetch throws. With `force`, it lists that in `leftOut` instead.
  */
 import {
   Handle,
@@ -25,21 +28,42 @@ import { withCalls } from "./device-calls.ts";
 import { ZipFile } from "./zip-file.ts";
 
 interface ExportOptions {
+  /** The app's own store types. */
   readonly types?: readonly StoreType[] | undefined;
   readonly force?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
+/** A file that a row refers to. Its content is added after the rows, because a ZIP file is written one entry at a time. */
+interface PendingFile {
+  readonly path: string;
+  readonly file: rowsV1.FileField;
+}
+
+/** Where the child stores of one root go. */
+interface ChildPlace {
+  readonly folder: string;
+  /** The id of the store with the tables, which is exported apart from the other children. */
+  readonly tablesId: string;
+}
+
+/** The folder of a file's content is named after this many letters of its hash. */
+const HASH_LETTERS = 16;
+
 export function exportAccount(device: Device, options: ExportOptions): Promise<Blob> {
   return withCalls(device, (calls, share) => new Export(share, options).run(calls));
 }
 
+/** One run of an export. */
 class Export {
+  /** Keeps the node running, and gives a share for each handle that the export opens. */
   readonly #share: Share;
   readonly #options: ExportOptions;
   readonly #zip = new ZipFile();
-  readonly #filePaths = new Map<string, string>();
+  /** Maps the path that a file would have to the safe one that it got. So a file that several rows share is written once. */
+  readonly #pathByWantedPath = new Map<string, string>();
   readonly #leftOut: string[] = [];
+  /** All stores of the device, except destroyed ones. */
   #stores: readonly StoreInfo[] = [];
 
   constructor(share: Share, options: ExportOptions) {
@@ -49,86 +73,86 @@ class Export {
 
   async run(calls: Calls): Promise<Blob> {
     const { signal } = this.#options;
-    // No team may take these names.
+    // These names are reserved first, so that no team takes them.
     const summaryPath = this.#zip.reserve("account.json");
     const privateFolder = this.#zip.reserve("private");
-    let status: AccountStatus | undefined;
-    for await (status of calls.stream("watchAccount", undefined, { signal })) break;
-    signal?.throwIfAborted();
-    this.#stores = (await calls.request("list", undefined, { signal })).filter(
-      ({ isDestroyed }) => !isDestroyed,
-    );
-    const roots = this.#stores.filter(({ parent }) => parent === undefined);
-    const teams = [];
-    for (const team of status!.teams.filter(({ state }) => state === "missing"))
-      this.#leaveOut(
-        `the team "${team.name}"`,
-        new LatticeError(
-          "unavailable",
-          coded("team-missing", { team: team.name }, `the team "${team.name}" is not on this device`),
-        ),
-      );
-    for (const info of roots.filter(({ type }) => type === rowsService.type)) {
-      await using root = new Handle(this.#share.another(rowsService), info, rowsService);
-      teams.push(
-        await this.#addTeam(
-          root,
-          status!.teams.find(({ id }) => id === info.id),
-        ),
-      );
-    }
-    const own =
-      status!.state === "active"
-        ? await calls.request("openAccount", rowsService.type, { signal })
-        : undefined;
-    if (status!.state === "ended")
+
+    const status = await currentStatus(calls, signal);
+    const stores = await calls.request("list", undefined, { signal });
+    this.#stores = stores.filter(({ isDestroyed }) => !isDestroyed);
+
+    const teams = await this.#addTeams(status.teams);
+    if (status.state === "active") await this.#addPrivateTables(calls, privateFolder);
+    if (status.state === "ended") {
+      const cause = coded("account-ended", {}, "the account has ended on this device: recover it first");
       this.#leaveOut(
         "the private tables and the destroyed teams",
-        new LatticeError(
-          "failed-precondition",
-          coded("account-ended", {}, "the account has ended on this device: recover it first"),
-        ),
+        new LatticeError("failed-precondition", cause),
       );
-    if (own !== undefined) {
-      await using store = new Handle(this.#share.another(rowsService), own[1], rowsService);
-      await this.#addTables(store, privateFolder);
-      await this.#addChildren(own[0].id, { folder: privateFolder, tablesId: store.id });
-      for (const { id, name, type } of roots)
-        if (type !== rowsService.type && id !== own[0].id)
-          this.#leftOut.push(`the store "${name}" of type ${type}`);
     }
-    const summary = {
-      name: status!.name,
-      devices: status!.devices.map(({ name }) => name),
-      teams,
-      leftOut: this.#leftOut,
-    };
-    this.#zip.add(summaryPath).push(utf8(`${JSON.stringify(summary, null, 2)}\n`), true);
+
+    const devices = status.devices.map(({ name }) => name);
+    const summary = { name: status.name, devices, teams, leftOut: this.#leftOut };
+    this.#addText(summaryPath, JSON.stringify(summary, null, 2));
     return this.#zip.end();
   }
 
-  async #addTeam(root: StoreHandle<RowsClient>, listed: TeamInfo | undefined): Promise<object> {
+  get #roots(): StoreInfo[] {
+    return this.#stores.filter(({ parent }) => parent === undefined);
+  }
+
+  /** Adds every team on this device, also one that the account does not list. Returns their entries for `account.json`. */
+  async #addTeams(listed: readonly TeamInfo[]): Promise<object[]> {
+    for (const { name } of listed.filter(({ state }) => state === "missing")) {
+      const cause = coded("team-missing", { team: name }, `the team "${name}" is not on this device`);
+      this.#leaveOut(`the team "${name}"`, new LatticeError("unavailable", cause));
+    }
+
+    const entries: object[] = [];
+    for (const info of this.#roots.filter(({ type }) => type === rowsService.type)) {
+      await using root = new Handle(this.#share.another(rowsService), info, rowsService);
+      const role = listed.find(({ id }) => id === info.id)?.role;
+      entries.push(await this.#addTeam(root, role));
+    }
+    return entries;
+  }
+
+  async #addTeam(root: StoreHandle<RowsClient>, ownRole: TeamInfo["role"]): Promise<object> {
     const { signal } = this.#options;
     const folder = this.#zip.reserve(root.name);
     const members = (await root.members({ signal })).map(({ key, name, role }) => ({ key, name, role }));
-    const tables = await tablesStoreOf(root, { signal });
+
+    const tablesStore = await tablesStoreOf(root, { signal });
     try {
-      await this.#addTables(tables, folder);
-      await this.#addChildren(root.id, { folder, tablesId: tables.id });
+      await this.#addTables(tablesStore, folder);
+      await this.#addChildren(root.id, { folder, tablesId: tablesStore.id });
     } finally {
-      if (tables !== root) await tables.close();
+      if (tablesStore !== root) await tablesStore.close();
     }
-    return { id: root.id, name: root.name, role: listed?.role, folder, members };
+    return { id: root.id, name: root.name, role: ownRole, folder, members };
   }
 
-  /** A store of another type does not stop the export, because trying again would not help. */
-  async #addChildren(
-    id: string,
-    place: { readonly folder: string; readonly tablesId: string },
-  ): Promise<void> {
+  async #addPrivateTables(calls: Calls, folder: string): Promise<void> {
+    const opened = await calls.request("openAccount", rowsService.type, { signal: this.#options.signal });
+    if (opened === undefined) return;
+    const [accountRoot, tablesInfo] = opened;
+
+    await using tablesStore = new Handle(this.#share.another(rowsService), tablesInfo, rowsService);
+    await this.#addTables(tablesStore, folder);
+    await this.#addChildren(accountRoot.id, { folder, tablesId: tablesStore.id });
+
+    // Only now is it known which root is the account. Any further one that has no tables is not exported.
+    for (const { id, name, type } of this.#roots)
+      if (type !== rowsService.type && id !== accountRoot.id)
+        this.#leftOut.push(`the store "${name}" of type ${type}`);
+  }
+
+  /** Adds all stores below one that have a JSON type of the app. Another type does not stop the export, because trying again would not help. */
+  async #addChildren(parentId: string, place: ChildPlace): Promise<void> {
     const { types = [], signal } = this.#options;
-    const { folder } = place;
-    for (const info of this.#stores.filter(({ parent }) => parent === id)) {
+    const { folder, tablesId } = place;
+
+    for (const info of this.#stores.filter(({ parent }) => parent === parentId)) {
       const what = `the store "${info.name}" of type ${info.type} in ${folder}`;
       const type = types.filter(isJsonStoreType).find((each) => each.type === info.type);
       if (type !== undefined) {
@@ -136,88 +160,104 @@ class Export {
         const reply = await this.#sync(store, `some writes of ${what}`)
           .then(() => store.client.read({}, signal && { signal }))
           .catch((error: unknown) => this.#leaveOut(what, error));
-        if (reply)
-          this.#zip
-            .add(this.#zip.reserve(`${info.name}.json`, { folder }))
-            .push(utf8(`${reply.value}\n`), true);
-      } else if (info.id !== place.tablesId) this.#leftOut.push(what);
+        if (reply) this.#addText(this.#zip.reserve(`${info.name}.json`, { folder }), reply.value);
+      } else if (info.id !== tablesId) {
+        this.#leftOut.push(what);
+      }
       await this.#addChildren(info.id, place);
     }
   }
 
-  async #sync(store: Pick<StoreHandle<unknown>, "synced" | "status">, missing: string): Promise<void> {
+  /** Fetches the latest writes of a store. Offline, the copy is good enough, unless its first sync has never finished. */
+  async #sync(store: Pick<StoreHandle<unknown>, "synced" | "status">, whatMayLack: string): Promise<void> {
     const { signal } = this.#options;
-    // Offline, the copy is all that there is.
     await store.synced({ wait: false, signal }).catch(async (error: unknown) => {
-      if ((await store.status({ signal })).isFetching) this.#leaveOut(missing, error);
+      const { isFetching } = await store.status({ signal });
+      if (isFetching) this.#leaveOut(whatMayLack, error);
     });
   }
 
   async #addTables(store: StoreHandle<RowsClient>, folder: string): Promise<void> {
     const { signal } = this.#options;
     await this.#sync(store, `some rows in ${folder}`);
-    const how = signal && { signal };
-    const files: [string, rowsV1.FileField][] = [];
-    for (const { name: table } of (await store.client.tables({}, how)).tables) {
+
+    const callOptions = signal && { signal };
+    const pendingFiles: PendingFile[] = [];
+    const { tables } = await store.client.tables({}, callOptions);
+    for (const { name: table } of tables) {
       const entry = this.#zip.add(this.#zip.reserve(`${table}.jsonl`, { folder }));
-      for (
-        let cursor: Uint8Array = new Uint8Array(0), isDone = false;
-        !isDone;
-        isDone = cursor.length === 0
-      ) {
-        const { rows, next } = await store.client.list({ table, cursor }, how);
-        entry.push(utf8(rows.map((row) => this.#lineOf(row, folder, files)).join("")));
+      // An empty cursor asks for the first page, and in a reply it marks the last one.
+      let cursor: Uint8Array = new Uint8Array(0);
+      do {
+        const { rows, next } = await store.client.list({ table, cursor }, callOptions);
+        entry.push(utf8(rows.map((row) => this.#lineOf(row, folder, pendingFiles)).join("")));
         cursor = next;
-      }
-      entry.push(new Uint8Array(0), true);
+      } while (cursor.length > 0);
+      endEntry(entry);
     }
-    for (const [path, file] of files) await this.#addFile(store, path, file);
+
+    for (const pending of pendingFiles) await this.#addFile(store, pending);
   }
 
-  /** Adds the row's new files to `files`. */
-  #lineOf(row: rowsV1.Row, folder: string, files: [string, rowsV1.FileField][]): string {
-    const fileOf = (file: rowsV1.FileField): object => {
-      const own = `${folder}/files/${toHex(file.hash).slice(0, 16)}`;
-      const wanted = `${own}/${file.name}`;
-      if (!this.#filePaths.has(wanted)) {
-        this.#filePaths.set(wanted, this.#zip.reserve(file.name, { folder: own }));
-        files.push([this.#filePaths.get(wanted)!, file]);
-      }
-      return { name: file.name, type: file.type, path: this.#filePaths.get(wanted) };
+  /** Returns the line of a row, and adds the files that no earlier row had to `pendingFiles`. */
+  #lineOf(row: rowsV1.Row, folder: string, pendingFiles: PendingFile[]): string {
+    const jsonOfFile = (file: rowsV1.FileField): object => {
+      const path = this.#pathOf(file, folder, pendingFiles);
+      return { name: file.name, type: file.type, path };
     };
-    const valueOf = ({ file, value }: rowsV1.Version): unknown =>
-      file ? fileOf(file) : JSON.parse(value || "null");
-    const rivals = row.conflicts.map(
-      ({ field, versions }) => [field, versions.slice(1).map(valueOf)] as const,
+    // A version that has removed the field has an empty value.
+    const jsonOfVersion = ({ file, value }: rowsV1.Version): unknown =>
+      file ? jsonOfFile(file) : JSON.parse(value || "null");
+    // The first version of a conflict is the one that the row shows.
+    const otherValues = row.conflicts.map(
+      ({ field, versions }) => [field, versions.slice(1).map(jsonOfVersion)] as const,
     );
+
     return `${JSON.stringify({
       id: row.id,
       $author: toHex(row.author),
       $created: row.createdMs,
       $updated: row.updatedMs,
       ...(JSON.parse(row.fields || "{}") as object),
-      ...Object.fromEntries(row.files.map((file) => [file.field, fileOf(file)])),
-      ...(rivals.length > 0 && { $conflicts: Object.fromEntries(rivals) }),
+      ...Object.fromEntries(row.files.map((file) => [file.field, jsonOfFile(file)])),
+      ...(otherValues.length > 0 && { $conflicts: Object.fromEntries(otherValues) }),
     })}\n`;
   }
 
-  async #addFile(
-    store: StoreHandle<RowsClient>,
-    path: string,
-    { size, hash }: rowsV1.FileField,
-  ): Promise<void> {
+  #pathOf(file: rowsV1.FileField, folder: string, pendingFiles: PendingFile[]): string {
+    const contentFolder = `${folder}/files/${toHex(file.hash).slice(0, HASH_LETTERS)}`;
+    const wantedPath = `${contentFolder}/${file.name}`;
+    const known = this.#pathByWantedPath.get(wantedPath);
+    if (known !== undefined) return known;
+
+    const path = this.#zip.reserve(file.name, { folder: contentFolder });
+    this.#pathByWantedPath.set(wantedPath, path);
+    pendingFiles.push({ path, file });
+    return path;
+  }
+
+  async #addFile(store: StoreHandle<RowsClient>, { path, file }: PendingFile): Promise<void> {
     const { signal } = this.#options;
     const content = await store
-      .downloadFile({ size, hash }, { signal })
+      .downloadFile({ size: file.size, hash: file.hash }, { signal })
       .catch((error: unknown) => this.#leaveOut(path, error));
     if (content === undefined) return;
+
     const entry = this.#zip.add(path, { compress: false });
     const reader = content.stream().getReader();
     for (let part = await reader.read(); !part.done; part = await reader.read()) entry.push(part.value);
-    entry.push(new Uint8Array(0), true);
+    endEntry(entry);
   }
 
+  /** Adds a whole entry, and ends its last line. */
+  #addText(path: string, text: string): void {
+    const isLast = true;
+    this.#zip.add(path).push(utf8(`${text}\n`), isLast);
+  }
+
+  /** Throws, unless the export is forced. It then notes in `account.json` that `what` is missing. */
   #leaveOut(what: string, cause: unknown): undefined {
+    // Even a forced export must end when it is cancelled.
     this.#options.signal?.throwIfAborted();
     const { code } = LatticeError.from(cause);
     if (this.#options.force !== true)
@@ -228,4 +268,17 @@ class Export {
       );
     this.#leftOut.push(what);
   }
+}
+
+/** The node only offers a watch, so this takes its first value. The stream ends without one if the signal aborts. */
+async function currentStatus(calls: Calls, signal: AbortSignal | undefined): Promise<AccountStatus> {
+  let status: AccountStatus | undefined;
+  for await (status of calls.stream("watchAccount", undefined, { signal })) break;
+  signal?.throwIfAborted();
+  return status!;
+}
+
+function endEntry(entry: ReturnType<ZipFile["add"]>): void {
+  const isLast = true;
+  entry.push(new Uint8Array(0), isLast);
 }

@@ -1,8 +1,10 @@
 /**
- * Gets a secret from a passkey, with the `prf` extension of Web Authentication Level 3.
+ * Gets a secret from a passkey, with the `prf` extension of Web Authentication Level 3. The extension computes the same secret
+ * from a fixed input each time. The node uses it to encrypt and decrypt a copy of the account's recovery phrase.
  *
- * No server checks a signature, so the challenge means nothing. The user handle is the account's genesis hash and random bytes,
- * because a new passkey replaces one with the same handle.
+ * No server checks a signature, so the challenge means nothing. The passkey's *user handle* starts with the hash of the
+ * account's first write, its genesis, so that a new device learns which account to ask for. Random bytes follow, because a new
+ * passkey replaces one with the same handle.
  */
 import {
   advice,
@@ -16,34 +18,40 @@ import {
 } from "@lattice/model";
 
 export interface Passkey {
+  /** Names the account. */
   readonly genesisHash: Uint8Array;
   readonly secret: Uint8Array;
+  /** Whether the person's other devices can be expected to get the same secret. Otherwise the phrase must be kept too. */
   readonly isSynced: boolean;
 }
 
-/** Names a passkey, and has no secret. */
+/** All that is needed to ask for one passkey again. It has no secret. */
 export interface PasskeyName {
   readonly genesisHash: Uint8Array;
   readonly descriptor: PublicKeyCredentialDescriptor;
 }
 
+/** The options of the dialog that the browser shows. */
 interface Prompt {
-  /** Default: the page's. */
+  /** The domain that the passkey belongs to. Default: that of the page. */
   readonly domain: string | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
 const RANDOM_BYTES = 16;
 const SECRET_BYTES = 32;
-/** In the authenticator data. */
+/** The position of the byte with the flags in the authenticator data, and two of its bits. */
 const FLAGS_AT = 32;
 const USER_VERIFIED = 1 << 2;
 const BACKED_UP = 1 << 4;
-/** EdDSA, ES256 and RS256. */
+/** The COSE numbers of EdDSA, ES256 and RS256. A passkey must have a key pair, although nothing here uses it. */
 const ALGORITHMS = [-8, -7, -257];
+/** Another input would give another secret, so this one must never change. */
 const extensions = { prf: { eval: { first: new Uint8Array(utf8("lattice/passkey/1")) } } };
+/** For privacy, browsers do not say whether the user has cancelled or has no passkey. These errors mean either. */
+const NO_PASSKEY_ERRORS = ["NotAllowedError", "AbortError", "OperationError"];
 
-/** Reads the new passkey back, because only that shows what a sign-in will get. */
+/** Creates a passkey that the password manager lists as `name`. It reads it back, because only that shows what a sign-in will get. */
 export async function createPasskey(
   genesisHash: Uint8Array,
   name: string,
@@ -52,9 +60,10 @@ export async function createPasskey(
   const { domain = location.hostname, signal } = prompt;
   const publicKey: PublicKeyCredentialCreationOptions = {
     rp: { id: domain, name: domain },
-    user: { id: new Uint8Array(concatBytes(genesisHash, random())), name, displayName: name },
-    challenge: random(),
+    user: { id: new Uint8Array(concatBytes(genesisHash, randomBytes())), name, displayName: name },
+    challenge: randomBytes(),
     pubKeyCredParams: ALGORITHMS.map((alg) => ({ type: "public-key", alg })),
+    // A new device knows no id to ask for, so the passkey must be discoverable. Older browsers read only the second option.
     authenticatorSelection: {
       residentKey: "required",
       requireResidentKey: true,
@@ -62,34 +71,34 @@ export async function createPasskey(
     },
     extensions,
   };
-  const made = await ask(navigator.credentials.create({ publicKey, ...(signal && { signal }) }), prompt);
+  const answer = navigator.credentials.create({ publicKey, ...(signal && { signal }) });
+  const created = await credentialFrom(answer, prompt);
+
   try {
-    if (made.getClientExtensionResults().prf?.enabled === false) throw unsupported();
-    const transports = (
-      made.response as AuthenticatorAttestationResponse
-    ).getTransports?.() as AuthenticatorTransport[];
-    const read = await readPasskey(
-      { genesisHash, descriptor: { type: "public-key", id: made.rawId, transports } },
-      prompt,
-    );
-    if (!equalBytes(read.secret, secretOf(made) ?? read.secret)) throw unsupported();
-    return read;
+    if (created.getClientExtensionResults().prf?.enabled === false) throw unsupported();
+    const passkey = await readPasskey({ genesisHash, descriptor: descriptorOf(created) }, prompt);
+    // Only some authenticators give the secret at the creation. One whose secret varies is useless.
+    const secretAtCreation = secretOf(created);
+    if (secretAtCreation && !equalBytes(passkey.secret, secretAtCreation)) throw unsupported();
+    return passkey;
   } catch (error) {
-    // It opens nothing, so its manager should stop offering it. Not every browser can tell it that.
-    void PublicKeyCredential.signalUnknownCredential?.({ rpId: domain, credentialId: made.id }).catch(
+    // The new passkey opens nothing, so the password manager should stop offering it. Not every browser can tell it that.
+    void PublicKeyCredential.signalUnknownCredential?.({ rpId: domain, credentialId: created.id }).catch(
       () => undefined,
     );
     throw error;
   }
 }
 
+/** Asks the user for one known passkey. */
 export async function readPasskey(name: PasskeyName, prompt: Prompt): Promise<Passkey & PasskeyName> {
   return { ...(await getAssertion([name.descriptor], prompt)), ...name };
 }
 
-/** The user chooses among their passkeys for this domain. */
+/** Lets the user choose among their passkeys for this domain. */
 export async function choosePasskey(prompt: Prompt): Promise<Passkey> {
   const passkey = await getAssertion([], prompt);
+  // Other apps of the domain make user handles of their own form.
   if (passkey.genesisHash.length === HASH_BYTES) return passkey;
   const text = reason`this passkey belongs to another app: choose another one, or ${advice("give-phrase", "give the phrase")}`;
   throw new LatticeError("not-found", coded("passkey-unknown", {}, text));
@@ -101,6 +110,7 @@ export function unsupported(cause?: unknown): LatticeError {
   return new LatticeError("failed-precondition", coded("passkey-unsupported", {}, text), { cause });
 }
 
+/** Asks for one of `allowCredentials`, or for any passkey of the domain if that list is empty. */
 async function getAssertion(
   allowCredentials: PublicKeyCredentialDescriptor[],
   prompt: Prompt,
@@ -108,23 +118,29 @@ async function getAssertion(
   const { domain: rpId = location.hostname, signal } = prompt;
   const publicKey = {
     rpId,
-    challenge: random(),
+    challenge: randomBytes(),
     allowCredentials,
     userVerification: "required",
     extensions,
   } as const;
-  const found = await ask(navigator.credentials.get({ publicKey, ...(signal && { signal }) }), prompt);
-  const { authenticatorData, userHandle } = found.response as AuthenticatorAssertionResponse;
+  const answer = navigator.credentials.get({ publicKey, ...(signal && { signal }) });
+  const credential = await credentialFrom(answer, prompt);
+
+  const { authenticatorData, userHandle } = credential.response as AuthenticatorAssertionResponse;
   const flags = new Uint8Array(authenticatorData)[FLAGS_AT] ?? 0;
-  const secret = secretOf(found);
-  if (secret?.length !== SECRET_BYTES || (flags & USER_VERIFIED) === 0) throw unsupported();
+  const isUserVerified = (flags & USER_VERIFIED) !== 0;
+  const isBackedUp = (flags & BACKED_UP) !== 0;
+  const secret = secretOf(credential);
+  if (secret?.length !== SECRET_BYTES || !isUserVerified) throw unsupported();
+
   const genesisHash = new Uint8Array(userHandle ?? []).slice(0, -RANDOM_BYTES);
   // Before iOS 18.4, a phone that has scanned a QR code computes another secret than it does for its own browser.
-  const isLocal = found.authenticatorAttachment !== "cross-platform";
-  return { genesisHash, secret, isSynced: isLocal && (flags & BACKED_UP) !== 0 };
+  const isOnThisDevice = credential.authenticatorAttachment !== "cross-platform";
+  return { genesisHash, secret, isSynced: isOnThisDevice && isBackedUp };
 }
 
-async function ask(
+/** Waits for the browser's dialog, and turns its errors into those of Lattice. */
+async function credentialFrom(
   answer: Promise<Credential | null>,
   { domain, signal }: Prompt,
 ): Promise<PublicKeyCredential> {
@@ -136,21 +152,29 @@ async function ask(
         `passkeyDomain must be ${location.hostname} or a domain above it`,
         { cause },
       );
-    // For privacy, browsers do not say whether the user has cancelled or has no passkey.
-    if (["NotAllowedError", "AbortError", "OperationError"].includes(cause.name)) return null;
+    if (NO_PASSKEY_ERRORS.includes(cause.name)) return null;
     throw unsupported(cause);
   });
   if (credential !== null) return credential as PublicKeyCredential;
+
   const text = reason`no passkey was used: ${advice("retry", "try again")}, or use the recovery phrase`;
   throw new LatticeError("permission-denied", coded("passkey-cancelled", {}, text));
 }
 
+/** The transports tell the browser where to look for the passkey. Older browsers do not report them. */
+function descriptorOf(created: PublicKeyCredential): PublicKeyCredentialDescriptor {
+  const response = created.response as AuthenticatorAttestationResponse;
+  const transports = response.getTransports?.() as AuthenticatorTransport[];
+  return { type: "public-key", id: created.rawId, transports };
+}
+
+/** The output of the extension may be a buffer, or a view of a part of one. */
 function secretOf(credential: PublicKeyCredential): Uint8Array | undefined {
   const output = credential.getClientExtensionResults().prf?.results?.first;
   if (!ArrayBuffer.isView(output)) return output && new Uint8Array(output);
   return new Uint8Array(output.buffer, output.byteOffset, output.byteLength).slice();
 }
 
-function random(): Uint8Array<ArrayBuffer> {
+function randomBytes(): Uint8Array<ArrayBuffer> {
   return crypto.getRandomValues(new Uint8Array(RANDOM_BYTES));
 }

@@ -1,16 +1,15 @@
-/** Implements the calls of an account that use a passkey. The page talks to the authenticator, and the node does the rest. */
-import type { Argument, CallName, Problem, Reply } from "@lattice/handle";
+/**
+ * Implements the calls of `app.account` that use a passkey. A passkey stands in for the recovery phrase: it gives a secret, and
+ * that secret decrypts a copy of the phrase, which the account stores and the app's keeper hands out.
+ *
+ * Only the page can talk to the authenticator, so it gets the secret here. The node does the rest.
+ */
+import type { Problem } from "@lattice/handle";
 import { checkOptions, equalBytes } from "@lattice/model";
+import type { AccountAccess } from "../account/account-access.ts";
 import type { Account } from "../account/account.ts";
 import { invalid } from "../schema/table-schema.ts";
-import type { AccountSchema } from "../team.ts";
 import type { PasskeyName } from "./authenticator.ts";
-
-type Request = <Name extends CallName>(
-  name: Name,
-  argument: Argument<Name>,
-  signal?: AbortSignal,
-) => Promise<Reply<Name>>;
 
 const NOT_SYNCED: Problem = {
   code: "passkey-not-synced",
@@ -19,47 +18,54 @@ const NOT_SYNCED: Problem = {
   advice: [{ kind: "confirm-phrase", text: "keep the phrase too" }],
 };
 
-export function passkeyCalls(
-  account: () => AccountSchema,
-  request: Request,
-): Pick<Account, "canUsePasskeys" | "addPasskey" | "phraseFromPasskey"> {
-  /** One that the keeper has not confirmed. The next attempt goes on with it, so that the user does not collect passkeys. */
+/** `accountSchema` returns the option `account` of the app, and `request` sends a call to the device's node. */
+export function passkeyCalls({
+  accountSchema,
+  request,
+}: AccountAccess): Pick<Account, "canUsePasskeys" | "addPasskey" | "phraseFromPasskey"> {
+  /** A passkey that was created, but that the keeper has not confirmed. The next attempt reuses it, so that the user does not collect passkeys. */
   let unconfirmed: PasskeyName | undefined;
+
   async function findKeeper(): Promise<string> {
-    const { keeper } = account();
+    const { keeper } = accountSchema();
     if (keeper === undefined)
       throw invalid("passkeys need a keeper: give defineApp the option account.keeper");
     return typeof keeper === "function" ? await keeper() : keeper;
   }
+
   return {
     canUsePasskeys,
+
     async addPasskey(options = {}) {
       checkOptions("addPasskey", options, { phrase: "string?", name: "string?" });
       const { phrase, name, signal } = options;
+      // All that can fail without the user comes before the dialog.
       const [{ createPasskey, readPasskey }, { genesisHash, personName }, keeper] = await Promise.all([
         loadAuthenticator(),
         request("preparePasskey", phrase, signal),
         findKeeper(),
       ]);
-      // After a new phrase, the date tells two passkeys of a person apart.
-      const label =
-        name ||
-        `${personName || "Account"} (${new Date().toLocaleString([], { dateStyle: "medium", timeStyle: "short" })})`;
+
+      const label = name || defaultLabel(personName);
+      const prompt = { domain: accountSchema().passkeyDomain, signal };
       const earlier = unconfirmed;
-      const prompt = { domain: account().passkeyDomain, signal };
-      // The user may have deleted that one, so it gets one chance.
+      // The user may have deleted the earlier passkey, so it gets only one chance.
       unconfirmed = undefined;
-      const { descriptor, ...passkey } = await (earlier && equalBytes(earlier.genesisHash, genesisHash)
-        ? readPasskey(earlier, prompt)
-        : createPasskey(genesisHash, label, prompt));
+      const canReuse = earlier !== undefined && equalBytes(earlier.genesisHash, genesisHash);
+      const { descriptor, ...passkey } = canReuse
+        ? await readPasskey(earlier, prompt)
+        : await createPasskey(genesisHash, label, prompt);
+
       unconfirmed = { genesisHash, descriptor };
       await request("addPasskey", { ...passkey, phrase, keeper }, signal);
       unconfirmed = undefined;
       return passkey.isSynced ? [] : [NOT_SYNCED];
     },
+
     async phraseFromPasskey({ keeper, signal } = {}) {
       const { choosePasskey } = await loadAuthenticator();
-      const passkey = await choosePasskey({ domain: account().passkeyDomain, signal });
+      const passkey = await choosePasskey({ domain: accountSchema().passkeyDomain, signal });
+      // A device that has the account also has the encrypted phrase, and needs no keeper.
       return (
         (await request("openPasskeyHere", passkey, signal)) ??
         (await request("openPasskeyAtKeeper", { ...passkey, keeper: keeper ?? (await findKeeper()) }, signal))
@@ -68,6 +74,13 @@ export function passkeyCalls(
   };
 }
 
+/** Returns the name that the password manager shows. After a new phrase, the date tells two passkeys of a person apart. */
+function defaultLabel(personName: string): string {
+  const now = new Date().toLocaleString([], { dateStyle: "medium", timeStyle: "short" });
+  return `${personName || "Account"} (${now})`;
+}
+
+/** Most visits use no passkey, so that code loads on demand. Throws if this page cannot use passkeys at all. */
 async function loadAuthenticator() {
   const { createPasskey, readPasskey, choosePasskey, unsupported } = await import("./authenticator.ts");
   if (!hasWebAuthn()) throw unsupported();
@@ -76,12 +89,15 @@ async function loadAuthenticator() {
 
 async function canUsePasskeys(): Promise<boolean> {
   if (!hasWebAuthn()) return false;
-  // A browser that does not answer may still have it.
+  // A browser that does not report its capabilities may still have the extension `prf`, which computes the secret.
   const capabilities = await PublicKeyCredential.getClientCapabilities?.().catch(() => undefined);
   return capabilities?.["extension:prf"] !== false;
 }
 
-/** A passkey belongs to a domain, so a page at an IP address has none. */
+/** Matches the host name of a page at an IPv6 address, which is in brackets, or at an IPv4 address. */
+const IP_ADDRESS = /^\[|^[\d.]+$/;
+
+/** A passkey belongs to a domain, so a page at an IP address cannot have one. */
 function hasWebAuthn(): boolean {
-  return "PublicKeyCredential" in globalThis && !/^\[|^[\d.]+$/.test(location.hostname);
+  return "PublicKeyCredential" in globalThis && !IP_ADDRESS.test(location.hostname);
 }

@@ -1,4 +1,9 @@
-/** Only an app with store types of its own loads this file. */
+/**
+ * Prepares an app for the store types in its option `types`. Only such an app loads this file.
+ *
+ * The node must know all of those types. For each type from `defineJsonStore`, every team also gets one child store, which the
+ * app reaches with `team.storeOf`. The app itself creates the stores of other types.
+ */
 import { windowMsOf, type Device } from "@lattice/handle";
 import { isJsonStoreType, type StoreType } from "@lattice/store";
 import type { TeamParts } from "../team-parts.ts";
@@ -6,14 +11,17 @@ import { OwnStore } from "./own-store.ts";
 import { withTypes } from "./with-types.ts";
 
 export interface AppTypes {
+  /** The app's device, wrapped so that its node knows the types. */
   readonly device: Device;
-  /** Adds the stores to a team at once, and resolves when an admin has created them. */
+  /** Adds the JSON stores to a team at once. On an admin's device, it resolves when they are created or have failed. */
   readonly addStores: (parts: TeamParts) => Promise<void>;
 }
 
 export function appTypes(device: Device, types: readonly StoreType[]): AppTypes {
   const jsonTypes = types.filter(isJsonStoreType);
+  // Parsing a window throws if it is invalid. That must happen here, because `createStores` ignores errors.
   for (const { json } of jsonTypes) if (json.window !== undefined) windowMsOf(json.window);
+
   return {
     device: withTypes(device, types),
     addStores(parts) {
@@ -23,10 +31,10 @@ export function appTypes(device: Device, types: readonly StoreType[]): AppTypes 
   };
 }
 
-/** Writers cannot create a store, so this does not wait for an admin to use it. */
+/** Only admins can create a store. Their devices do so at once, so that writers need not wait until an admin uses it. */
 async function createStores({ people, ownStores }: TeamParts): Promise<void> {
   const { role } = people.me();
-  // The tables work without them, and each use of a store tries again and reports the error.
-  if (role === "admin" || role === "owner")
-    await Promise.allSettled(Array.from(ownStores.values(), (each) => each.open()));
+  if (role !== "admin" && role !== "owner") return;
+  // The tables work without these stores, and each use of a store tries again and reports the error.
+  await Promise.allSettled(Array.from(ownStores.values(), (each) => each.open()));
 }

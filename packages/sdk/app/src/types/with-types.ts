@@ -1,25 +1,34 @@
+/**
+ * Wraps a device so that its node knows the app's own store types. A store of an unknown type would stay closed.
+ *
+ * A device runs its node only while somebody holds a *share* of it, and the node learns a type from each share that is taken
+ * for that type. It may have stopped and forgotten them since the last call, so each call registers the types again.
+ */
 import type { Device, Share } from "@lattice/handle";
 import type { StoreType } from "@lattice/store";
 import { shareOf, withCalls } from "../account/device-calls.ts";
 
-/** Gives the node the types before each call, because it may have stopped since the last one. Their stores would stay closed otherwise. */
 export function withTypes(device: Device, types: readonly StoreType[]): Device {
-  const teach = (share: Share): Share => {
+  /** Taking a share registers its type, so it can be closed at once. `share` keeps the node running. */
+  const registerTypes = (share: Share): Share => {
     for (const type of types) void share.another(type).close();
     return share;
   };
-  const taught = <Name extends "open" | "join" | "create" | "signOut">(name: Name) =>
-    ((...given: unknown[]) =>
+
+  const afterRegistering = <Name extends "open" | "join" | "create" | "signOut">(method: Name) =>
+    ((...args: unknown[]) =>
       withCalls(device, (_calls, share) => {
-        teach(share);
-        return Reflect.apply(device[name], device, given) as Promise<unknown>;
+        registerTypes(share);
+        return Reflect.apply(device[method], device, args) as Promise<unknown>;
       })) as Device[Name];
+
   return {
-    open: taught("open"),
-    join: taught("join"),
-    create: taught("create"),
-    signOut: taught("signOut"),
+    open: afterRegistering("open"),
+    join: afterRegistering("join"),
+    create: afterRegistering("create"),
+    signOut: afterRegistering("signOut"),
+    // This call uses no store.
     newPhrase: (options) => device.newPhrase(options),
-    share: () => teach(shareOf(device)),
+    share: () => registerTypes(shareOf(device)),
   };
 }

@@ -4,9 +4,10 @@ import { z } from "zod";
 import { until } from "../../../../../test/harness/until.ts";
 import { defineApp, LatticeError, ref, setOf, storedAs, table, type Team } from "../../src/index.ts";
 import { inMemory } from "../../src/memory.ts";
-import { teamOver, type TeamOptions } from "../../src/open-team.ts";
+import { teamOver } from "../../src/open-team.ts";
 import { parsePreview, type SavedPreview } from "../../src/preview/saved-preview.ts";
 import { TableSchema } from "../../src/schema/table-schema.ts";
+import type { TeamOptions } from "../../src/team-options.ts";
 import { titles, valueWhen, watched } from "../tracker.ts";
 
 const cascade = { onDelete: "cascade" } as const;

@@ -1,0 +1,50 @@
+/**
+ * Follows the status of a device's account, for `app.account.status` and `app.teams`.
+ *
+ * Those live values belong to the app, and so outlast any one run of the node. A sign-out stops the node, and they must then
+ * show that there is no account. So the watch starts the next node when its stream ends.
+ */
+import { supplyTokens, type AccountStatus, type Device } from "@lattice/handle";
+import { LatticeError } from "@lattice/model";
+import { REOPEN_PAUSE_MS } from "../limits.ts";
+import type { AppSchema } from "../team.ts";
+import { shareOf } from "./device-calls.ts";
+
+interface WatchOptions {
+  /** The device, or a function that finds it for each run of the node. */
+  readonly device: Device | (() => Promise<Device>);
+  /** With this, the watch also gets a new token for each team that its keeper has lost, although no team is open. */
+  readonly keeperToken?: AppSchema["keeperToken"];
+  readonly signal: AbortSignal;
+}
+
+/** Yields the status now and after each change, until the signal aborts. The node runs for that long. */
+export async function* watchAccount(options: WatchOptions): AsyncIterable<AccountStatus> {
+  const { device, keeperToken, signal } = options;
+  for (let attemptsSinceStatus = 0; !signal.aborted; attemptsSinceStatus++) {
+    // A node that stays closed answers at once. Without a pause, this loop would block the event loop.
+    if (attemptsSinceStatus > 1) await new Promise((resolve) => setTimeout(resolve, REOPEN_PAUSE_MS));
+
+    const share = shareOf(typeof device === "function" ? await device() : device);
+    try {
+      if (keeperToken) void supplyTokens(share.calls, keeperToken, share.until(signal));
+      for await (const status of share.calls.stream("watchAccount", undefined, { signal })) {
+        attemptsSinceStatus = 0;
+        yield status;
+      }
+    } catch (error) {
+      if (LatticeError.from(error).code !== "closed") throw error;
+    } finally {
+      await share.close();
+    }
+  }
+}
+
+/** Returns the id of the account's first team that is on the device. */
+export async function firstTeam(device: Device): Promise<string | undefined> {
+  const { signal: neverAborted } = new AbortController();
+  // Returning after the first status ends the watch.
+  for await (const { teams } of watchAccount({ device, signal: neverAborted }))
+    return teams.find(({ state }) => state === "member")?.id;
+  return undefined;
+}

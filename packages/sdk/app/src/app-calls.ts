@@ -1,0 +1,149 @@
+/**
+ * Implements the calls of an app that lead to a team: `start`, `resume`, `join` and `create`. Each gets the team's root store
+ * from the device, and `openTeam` makes a `Team` of it.
+ *
+ * In a page, an invite arrives as a link, and so is in the page's address. `usingLink` removes it from there when a call has
+ * used it, or when it can never work. Until then, a reload tries it again.
+ */
+import { peekInvite, takeInvite, usingLink } from "#device";
+import type { JoinProgress } from "@lattice/handle";
+import { checkOptions, LatticeError } from "@lattice/model";
+import { withCalls } from "./account/device-calls.ts";
+import { firstTeam } from "./account/watch-account.ts";
+import type { CreateOptions, JoinOptions, NewTeamOptions, OpenOptions, ResumeOptions } from "./app.ts";
+import { openTeam, previewTeam } from "./open-team.ts";
+import { rowsService } from "./rows-service.ts";
+import { TABLES_CHILD } from "./tables-store.ts";
+import type { TeamOptions } from "./team-options.ts";
+import type { AppSchema, Team } from "./team.ts";
+import { withProgress } from "./with-progress.ts";
+import { withRetries } from "./with-retries.ts";
+
+/** What the calls need from `defineApp`. */
+export interface AppContext {
+  /** Checks the options of a call, and returns its device together with the app's schema. */
+  readonly teamOptions: (options: OpenOptions) => Promise<TeamOptions>;
+  /** In an app with accounts, the option for each call of the device. Other apps must leave it out, not pass false. */
+  readonly forAccount: { readonly isForAccount: boolean } | undefined;
+  readonly window: AppSchema["window"];
+}
+
+export async function start(
+  app: AppContext,
+  options: JoinOptions & ResumeOptions = {},
+): Promise<Team | undefined> {
+  const invite = peekInvite();
+  if (invite === undefined) return await resume(app, options);
+
+  return await join(app, invite, options).catch(async (error: unknown) => {
+    // An app that retries has chosen to wait for this invite.
+    if (!options?.onRetry) await dropInviteIfInTeam(app, options);
+    throw error;
+  });
+}
+
+/** While a failing invite is in the address, each reload would throw, and so hide the team that this device already has. */
+async function dropInviteIfInTeam(app: AppContext, options: ResumeOptions): Promise<void> {
+  // The error of the join is the one to show.
+  const team = await resume(app, options).catch(() => undefined);
+  if (team === undefined) return;
+  takeInvite();
+  await team.close();
+}
+
+export async function resume(
+  app: AppContext,
+  choices: ResumeOptions & { readonly invite?: string | undefined },
+): Promise<Team | undefined> {
+  checkOptions("an app", choices, { invite: "string?" });
+  const { invite, ...options } = choices;
+  if (invite !== undefined) return await usingLink(invite, () => resumeInvited(app, invite, options));
+
+  // A page that has saved its last rows shows those, and does not wait for its node.
+  const teamOptions = await app.teamOptions(options);
+  const preview = await teamOptions.previews?.read(options.store);
+  options.signal?.throwIfAborted();
+  if (preview !== undefined) return await previewTeam(preview, teamOptions);
+
+  try {
+    const opening = await app.teamOptions(options);
+    const { store: wanted, signal } = options;
+    const store = await opening.device.open(wanted, { type: rowsService, signal, ...app.forAccount });
+    return await openTeam(store, opening);
+  } catch (error) {
+    const { code } = LatticeError.from(error);
+    if (code === "not-found") return undefined;
+
+    // An account brings all its teams to a device, so the app may have no team to name yet. It then gets the first.
+    const mayChoose = app.forAccount && code === "ambiguous" && !options.store;
+    const store = mayChoose ? await firstTeam(teamOptions.device) : undefined;
+    if (!store) throw error;
+    return await resume(app, { ...options, store });
+  }
+}
+
+/** Opens the team of an invite if this device is a member of it. It does not use up the invite. */
+async function resumeInvited(
+  app: AppContext,
+  invite: string,
+  options: OpenOptions,
+): Promise<Team | undefined> {
+  const { device } = await app.teamOptions(options);
+  // The team opens inside `withCalls`, so that the node does not stop in between.
+  return await withCalls(device, async (calls) => {
+    const store = await calls
+      .request("findInvited", invite, { signal: options.signal })
+      .catch((error: unknown) => {
+        // The node may run in a tab of an older release, which lacks this call. A join then opens the team.
+        if (LatticeError.from(error).code !== "unimplemented") throw error;
+      });
+    return store ? await resume(app, { ...options, store }) : undefined;
+  });
+}
+
+export async function join(app: AppContext, invite: string, options: JoinOptions): Promise<Team> {
+  checkOptions("join", options, { onProgress: "function?", onRetry: "function?" });
+  return await usingLink(invite, () => withRetries(options, () => joinOnce(app, invite, options)));
+}
+
+async function joinOnce(app: AppContext, invite: string, options: JoinOptions): Promise<Team> {
+  const { name, phrase, signal } = options;
+  const teamOptions = await app.teamOptions(options);
+  const { device } = teamOptions;
+
+  return await withProgress({ device, invite, onProgress: options.onProgress }, async (report) => {
+    // A device that is a member already only opens its copy, and never reaches the stage `syncing`.
+    let isNewMember = false;
+    const onProgress = (progress: JoinProgress): void => {
+      if (progress.stage === "syncing") isNewMember = true;
+      report?.(progress);
+    };
+    const joining = { type: rowsService, name, phrase, onProgress, signal, ...app.forAccount };
+    const store = await device.join(invite, joining);
+    return await openTeam(store, { ...teamOptions, join: { isNewMember } });
+  });
+}
+
+/** Implements both overloads: `create({ name, token })` for a team on a keeper, and `create(name, options)` for one without. */
+export async function create(
+  app: AppContext,
+  first: string | NewTeamOptions,
+  second: CreateOptions,
+): Promise<Team> {
+  const options = typeof first === "object" ? first : { ...second, name: first };
+  checkOptions("create", options, { name: "string" });
+  const { name, token, keeper, phrase, signal }: NewTeamOptions = options;
+  // A name with a token means a keeper too, or a caller without types would get a team that is not encrypted.
+  const hasKeeper = typeof first === "object" || "token" in second || "keeper" in second;
+
+  const { forAccount, window } = app;
+  const teamOptions = await app.teamOptions(options);
+  const { device } = teamOptions;
+  const root = { type: rowsService, phrase, signal, ...forAccount };
+  // The window belongs to the child store with the tables. A team on a keeper or in an account gets that child together with
+  // its root. For any other, `openTeam` creates it.
+  const store = hasKeeper
+    ? await device.create({ ...root, name, token, keeper, child: TABLES_CHILD, window })
+    : await device.create(name, { ...root, ...(forAccount && { window }) });
+  return await openTeam(store, teamOptions);
+}

@@ -1,0 +1,192 @@
+/**
+ * Builds the `Team` object that an app gets, once the team is open. `team.ts` documents each of its members.
+ *
+ * The state is in `TeamParts`, and most calls about members go straight to the handle of the root store. So this file only
+ * adapts: it accepts a person or a device where the handle takes a key, and makes live values of the parts' state. Apps
+ * destructure a team and pass its functions around, so none of them uses `this`.
+ */
+import type { StoreHandle } from "@lattice/handle";
+import { didYouMean, type LatticeError } from "@lattice/model";
+import type { RowsClient } from "@lattice/rows/client";
+import { liveOf } from "@lattice/store/live";
+import { copyTeam } from "./account/copy-team.ts";
+import { destroy, leave } from "./account/end-team.ts";
+import { liveActivity } from "./activity/live-activity.ts";
+import { storedFileOf } from "./content/stored-file.ts";
+import { pageAddress } from "./devices/page-address.ts";
+import type { Person } from "./people/people.ts";
+import { Presence } from "./people/presence.ts";
+import { derived } from "./reading/derived.ts";
+import { invalid, type TableSchema } from "./schema/table-schema.ts";
+import { tableOf, type Table } from "./tables/table.ts";
+import type { TeamOptions } from "./team-options.ts";
+import { saveEdits, type TeamParts } from "./team-parts.ts";
+import type { Team } from "./team.ts";
+
+/** `openTeam` opens the result of `team.copy`. It is a parameter, because its own file imports this one. */
+export function teamOf(
+  parts: TeamParts,
+  teamOptions: TeamOptions,
+  openTeam: (store: StoreHandle<RowsClient>, options: TeamOptions) => Promise<Team>,
+): Team {
+  const { device, schemas, previews } = teamOptions;
+  const { store, tablesStore, people, members, status, writer, deleted, reads, closed } = parts;
+  const { client } = tablesStore;
+  const presence = new Presence({ client, schema: teamOptions.presence, people, names: members, closed });
+  const localChanges = { watch: (onChange: () => void) => parts.listeners.add(onChange) };
+
+  return Object.freeze<Team>({
+    id: store.id,
+    name: store.name,
+    isEncrypted: store.isEncrypted,
+
+    // Data.
+    tables: tablesByName(tablesOf(parts, schemas)),
+    storeOf(type) {
+      const ownStore = parts.ownStores.get(type.type);
+      if (ownStore) return ownStore.api as never;
+      throw invalid(`the app has no JSON store type ${type.type}: pass it in the option types of defineApp`);
+    },
+    transaction: (write) => writer.transaction(write),
+    undo: () => writer.move("undo"),
+    redo: () => writer.move("redo"),
+    history: live([members, localChanges], () => writer.history.state),
+    activity: ((query) => liveActivity({ client, people, schemas, reads }, query)) as Team["activity"],
+    orphans: deleted.orphans,
+    async emptyTrash(options) {
+      const { emptyTrash } = await import("./deleting/empty-trash.ts");
+      return await emptyTrash(parts, options);
+    },
+    async upload(content, { name = fileNameOf(content), ...options } = {}) {
+      const uploaded = await tablesStore.uploadFile(content, options);
+      return storedFileOf({ ...uploaded, name, type: content.type }, parts.download);
+    },
+    onError(listener) {
+      // With a wrapper, a function that is added twice is also removed one at a time.
+      const wrapper = (error: LatticeError): void => listener(error);
+      parts.errorListeners.add(wrapper);
+      return () => void parts.errorListeners.delete(wrapper);
+    },
+
+    // People. The casts are for the overloads with `dryRun`, which the handle has too.
+    me: live([members, status], () => people.me(status.read().value.membership === "member")),
+    members: live([members], () => people.members),
+    formerMembers: live([members], () => people.former),
+    presence: liveOf(presence.source),
+    setPresence: (state) => presence.set(state),
+    invite: (options) => store.invite({ page: pageAddress(), ...options }),
+    invites: () => store.invites(),
+    uninvite: ((invite, options) => {
+      const id = typeof invite === "string" ? invite : invite.id;
+      // `invites.map(team.uninvite)` passes an index as the options.
+      return store.uninvite(id, typeof options === "number" ? {} : options);
+    }) as Team["uninvite"],
+    setPhrase: (phrase, options) => store.setPhrase(phrase, options),
+    setRole: ((member, role, options) => store.setRole(keyOf(member), role, options)) as Team["setRole"],
+    remove: ((member, options) => store.remove(keyOf(member), options)) as Team["remove"],
+    handOver: (member, options) => store.handOver(keyOf(member), options),
+    async readmit(member, options) {
+      const key = typeof member === "string" ? member : await readmitKeyOf(store, member);
+      const { warnings } = await store.operations.readmit({ ...options, member: key });
+      return warnings;
+    },
+    rename: (name) => store.renamePerson(name),
+    addDevice: (options) => store.addDevice({ page: pageAddress(), ...options }),
+    removeDevice: (async (removed, options) =>
+      await store.removeDevice(keyOf(removed), {
+        ...options,
+        keep: options?.keep?.map(keyOf),
+      })) as Team["removeDevice"],
+    keepWrites: (member) => store.keepWrites(keyOf(member)),
+    link: () => store.link(),
+
+    // The team as a whole.
+    leave: async (options) => await leave({ device, parts, previews }, options),
+    destroy: async () => await destroy({ device, parts, previews }),
+    async copy(options) {
+      const copied = await copyTeam(parts, teamOptions, options);
+      // The signal and the join belong to the call that has opened this team.
+      return await openTeam(copied, { ...teamOptions, signal: undefined, join: undefined });
+    },
+
+    // Saving and syncing. The status warns of orphans, so it watches them too.
+    status: live([status, localChanges, { watch: deleted.orphans.subscribe }], () => parts.teamStatus),
+    flush: () => parts.flush(),
+    async confirmed(options) {
+      await Promise.all([parts.flush(), parts.texts.save()]);
+      await store.confirmed(options);
+    },
+    async synced(options) {
+      await store.synced(options);
+      // The node has the writes now, but the live values may not show them yet.
+      await parts.inOwnStores("flush");
+      await new Promise<void>((resolve) => parts.follower.whenCurrent(resolve));
+    },
+    store,
+    tablesStore,
+    async signOut(options) {
+      // A sign-out ends all teams of the device, so it saves the edits of all.
+      await saveEdits(options);
+      await device.signOut({ ...options, store: store.id });
+      await parts.close();
+      // This removes the rows that the page has saved for a reload.
+      previews?.write();
+    },
+    close: () => parts.close(),
+  });
+}
+
+/** Returns a live value that is computed again when a source changes. It is ready, and fails, with the first source. */
+function live<Value>(sources: Parameters<typeof derived>[0], compute: () => Value) {
+  return liveOf(derived(sources, compute));
+}
+
+function keyOf(named: { readonly key: string } | string): string {
+  return typeof named === "string" ? named : named.key;
+}
+
+/** Only a `File` has a name. Content that is not a blob at all must get as far as the check in the upload. */
+function fileNameOf(content: Blob): string {
+  return (content as Partial<File> | undefined)?.name ?? "";
+}
+
+/** A person from a row has the key of any of their devices, even a stolen one. So this asks the node which key to admit. */
+async function readmitKeyOf(store: StoreHandle<RowsClient>, { id, name }: Person): Promise<string> {
+  const devices = await store.members();
+  // A device has a `role` if it is still a member, and a `readmitKey` if its whole person is out.
+  const found = devices.find(({ person, role, readmitKey }) => person.id === id && (role ?? readmitKey));
+  if (found === undefined) throw invalid(`${name} is not a former member: pass one of team.formerMembers`);
+  return found.readmitKey ?? found.key;
+}
+
+function tablesOf(parts: TeamParts, schemas: readonly TableSchema[]): Table[] {
+  const { writer, people, deleted, relations, reads } = parts;
+  const { client } = parts.tablesStore;
+  return schemas.map((schema) => {
+    const queries = parts.queries.get(schema.storedName)!;
+    return tableOf(schema, { client, writer, people, deleted, relations, reads, queries });
+  });
+}
+
+/**
+ * Returns the object `team.tables`. A name that the app lacks gives a table whose functions throw, with a better message than
+ * "undefined has no property insert".
+ */
+function tablesByName(tables: readonly Table[]): Readonly<Record<string, Table>> {
+  const names = tables.map(({ name }) => name);
+  const tableByName = Object.freeze(Object.fromEntries(tables.map((table) => [table.name, table])));
+
+  return new Proxy(tableByName, {
+    get(target, name): unknown {
+      // Frameworks and printers look for their own marks on any object, under symbols or names such as `$$typeof`.
+      if (typeof name === "symbol" || name in target || /^[$_@]/.test(name)) return Reflect.get(target, name);
+
+      const refuse = (): never => {
+        const hint = didYouMean(name, names) || `; it has ${names.join(", ")}`;
+        throw invalid(`the app has no table "${name}"${hint}`);
+      };
+      const methods = Object.keys(tables[0] ?? {});
+      return { ...Object.fromEntries(methods.map((method) => [method, refuse])), name };
+    },
+  });
+}

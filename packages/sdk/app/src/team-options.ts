@@ -1,0 +1,30 @@
+/**
+ * All that is needed to open a team, besides its store: the device, and the checked schema of the app. `defineApp` makes these
+ * options for each call such as `join`, and `openTeam` takes them. They are internal, and no app sees them.
+ */
+import type { Device } from "@lattice/handle";
+import type { StandardSchemaV1 } from "@standard-schema/spec";
+import type { PreviewPlace } from "./preview/saved-preview.ts";
+import type { TableSchema } from "./schema/table-schema.ts";
+import type { TeamParts } from "./team-parts.ts";
+import type { AppSchema } from "./team.ts";
+
+export interface TeamOptions {
+  readonly device: Device;
+  /** One for each table of the app. */
+  readonly schemas: readonly TableSchema[];
+  /** The schema of the state that members show each other while they are online. */
+  readonly presence: StandardSchemaV1 | undefined;
+  readonly window: AppSchema["window"];
+  readonly keeperToken?: AppSchema["keeperToken"];
+  /** Cancels the opening only. */
+  readonly signal: AbortSignal | undefined;
+  /** Where a page saves the team's last rows, to show them at once after a reload. Undefined outside a page. */
+  readonly previews: PreviewPlace | undefined;
+  /** Set for an app with store types of its own. It adds their stores to the team. */
+  readonly addStores?: ((parts: TeamParts) => Promise<void>) | undefined;
+  /** Whether the app gives each person an account, which lists their teams. */
+  readonly isForAccount?: boolean;
+  /** Set for a join, which must not end before the tables have arrived. A device can also join a team that it is already in. */
+  readonly join?: { readonly isNewMember: boolean } | undefined;
+}

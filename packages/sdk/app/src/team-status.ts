@@ -1,0 +1,71 @@
+/**
+ * Computes the value of `team.status`. It is the node's status of the team, corrected by what only the app knows: the edits
+ * that have not reached the node, and the rows that are a problem under the app's schema.
+ */
+import { problemIn, type StoreStatus } from "@lattice/handle";
+import { coded, counted, type Reason } from "@lattice/model";
+import { INVALID_ID_COUNT_MAX } from "./limits.ts";
+import type { Watched } from "./reading/watched.ts";
+import type { TeamStatus } from "./team.ts";
+
+/** The node's status until its first report. */
+export const UNKNOWN_STATUS: StoreStatus = {
+  isOnline: false,
+  isInSync: false,
+  unconfirmedCount: 0,
+  unconfirmedFileCount: 0,
+  membership: "member",
+  isPersistent: false,
+  warnings: [],
+};
+
+/** The rows of one table that queries have left out, because they fail the schema. */
+interface InvalidTable {
+  readonly name: string;
+  readonly problemById: ReadonlyMap<string, string>;
+}
+
+interface KnownToApp {
+  /** The number of writes that are not on this device's disk yet. */
+  readonly unsavedCount: number;
+  /** The warning about rows whose parent is deleted, if there are any. */
+  readonly orphanProblems: readonly Reason[];
+  readonly tables: readonly InvalidTable[];
+}
+
+export function teamStatusOf(
+  nodeStatus: Watched<StoreStatus>,
+  { unsavedCount, orphanProblems, tables }: KnownToApp,
+): TeamStatus {
+  const { value: status, isReady } = nodeStatus.read();
+  const { isCurrent } = nodeStatus;
+  // After a write, the node's status is outdated for a moment. It may not count that write, which nobody has confirmed.
+  const unconfirmedCountMin = isReady && !isCurrent ? 1 : 0;
+  const unconfirmedCount = Math.max(status.unconfirmedCount, unconfirmedCountMin) + unsavedCount;
+
+  const invalidTables = tables.filter(({ problemById }) => problemById.size > 0);
+  // The node sends a problem only for the warnings that have a code or advice, but the app gets one for each.
+  const problems = [
+    ...status.warnings.map((text) => status.problems?.find((each) => each.text === text) ?? problemIn(text)),
+    ...orphanProblems.map((each) => problemIn(each)),
+    ...invalidTables.map((table) => problemIn(invalidRowsReason(table))),
+  ];
+
+  return {
+    ...status,
+    problems,
+    invalidRowCount: invalidTables.reduce((sum, { problemById }) => sum + problemById.size, 0),
+    warnings: problems.map(({ text }) => text),
+    unconfirmedCount,
+    isInSync: status.isInSync && unsavedCount === 0,
+    isSaved: isCurrent && unconfirmedCount + status.unconfirmedFileCount === 0,
+  };
+}
+
+function invalidRowsReason({ name: table, problemById }: InvalidTable): Reason {
+  const count = problemById.size;
+  const [example] = problemById.values();
+  const ids = [...problemById.keys()].slice(0, INVALID_ID_COUNT_MAX).join("\n");
+  const text = `${counted(count, `row of "${table}" is`, `rows of "${table}" are`)} left out (for example, ${example}). A newer version of this app may have written that: reload or update it. If that does not help, as after an erasure, set the fields or delete each row by its id`;
+  return coded("invalid-rows", { count, table, ids }, text);
+}
