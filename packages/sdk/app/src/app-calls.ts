@@ -1,9 +1,9 @@
 /**
- * Implements the calls of an app that lead to a team: `start`, `resume`, `join` and `create`. Each gets the team's root store
- * from the device, and `openTeam` makes a `Team` of it.
+ * Implements the calls of an app that lead to a team: `start`, `resume`, `join` and `create`. Each gets the team's root
+ * store from the device, and `openTeam` makes a `Team` of it.
  *
- * In a page, an invite arrives as a link, and so is in the page's address. `usingLink` removes it from there when a call has
- * used it, or when it can never work. Until then, a reload tries it again.
+ * In a page, an invite arrives as a link, and so is in the page's address. `usingLink` removes it from there when a
+ * call has used it, or when it can never work. Until then, a reload tries it again.
  */
 import { peekInvite, takeInvite, usingLink } from "#device";
 import type { JoinProgress } from "@lattice/handle";
@@ -42,7 +42,9 @@ export async function start(
   });
 }
 
-/** While a failing invite is in the address, each reload would throw, and so hide the team that this device already has. */
+/**
+ * While a failing invite is in the address, each reload would throw, and so hide the team that this device already has.
+ */
 async function dropInviteIfInTeam(app: AppContext, options: ResumeOptions): Promise<void> {
   // The error of the join is the one to show.
   const team = await resume(app, options).catch(() => undefined);
@@ -124,7 +126,10 @@ async function joinOnce(app: AppContext, invite: string, options: JoinOptions): 
   });
 }
 
-/** Implements both overloads: `create({ name, token })` for a team on a keeper, and `create(name, options)` for one without. */
+/**
+ * Implements both overloads: `create({ name, token })` for a team on a keeper, and `create(name, options)` for one
+ * without.
+ */
 export async function create(
   app: AppContext,
   first: string | NewTeamOptions,
@@ -140,8 +145,8 @@ export async function create(
   const teamOptions = await app.teamOptions(options);
   const { device } = teamOptions;
   const root = { type: rowsService, phrase, signal, ...forAccount };
-  // The window belongs to the child store with the tables. A team on a keeper or in an account gets that child together with
-  // its root. For any other, `openTeam` creates it.
+  // The window belongs to the child store with the tables. A team on a keeper or in an account gets that child together
+  // with its root. For any other, `openTeam` creates it.
   const store = hasKeeper
     ? await device.create({ ...root, name, token, keeper, child: TABLES_CHILD, window })
     : await device.create(name, { ...root, ...(forAccount && { window }) });

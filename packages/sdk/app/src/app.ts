@@ -1,6 +1,6 @@
 /**
- * The public type `App`, which `defineApp` returns, and the options of its calls. An app is a schema together with the calls
- * that lead to a team which uses it. `app-calls.ts` implements those.
+ * The public type `App`, which `defineApp` returns, and the options of its calls. An app is a schema together with the
+ * calls that lead to a team which uses it. `app-calls.ts` implements those.
  */
 import type { Device, JoinProgress, KeeperOptions } from "@lattice/handle";
 import type { WithAccount } from "./account/account.ts";
@@ -37,8 +37,8 @@ export interface NewTeamOptions extends CreateOptions, KeeperOptions {
 /** The options of {@link App.join}. */
 export interface JoinOptions extends OpenOptions, RetryOptions {
   /**
-   * A recovery phrase. With an invite, it is a new one, as in `create`. With the result of `team.link()`, it is that of a
-   * member, and this device becomes one of that person's devices.
+   * A recovery phrase. With an invite, it is a new one, as in `create`. With the result of `team.link()`, it is that of
+   * a member, and this device becomes one of that person's devices.
    */
   readonly phrase?: string | undefined;
   /** The name of this device in the list of members. */
@@ -52,24 +52,25 @@ export interface App<Schema extends AppSchema = AppSchema> extends WithAccount<S
   /** The argument of {@link defineApp}. */
   readonly schema: Schema;
   /**
-   * Returns the same app with a default `folder`, `database` or `device` for all its calls. In Node, `account` and `teams` need
-   * that, because they have no option for the folder.
+   * Returns the same app with a default `folder`, `database` or `device` for all its calls. In Node, `account` and
+   * `teams` need that, because they have no option for the folder.
    */
   readonly on: (place: Omit<OpenOptions, "signal">) => App<Schema>;
   /**
-   * The usual first call of a page. It joins with the invite in the page's address if there is one, and otherwise acts like
-   * `resume`. See {@link peekInvite}.
+   * The usual first call of a page. It joins with the invite in the page's address if there is one, and otherwise acts
+   * like `resume`. See {@link peekInvite}.
    */
   readonly start: (options?: JoinOptions & ResumeOptions) => Promise<Team<Schema> | undefined>;
   /**
-   * Opens the team that this device has, also offline. Resolves to undefined if it has none. With the option `invite`, it looks
-   * only for the team of that invite, and does not join it.
+   * Opens the team that this device has, also offline. Resolves to undefined if it has none. With the option `invite`,
+   * it looks only for the team of that invite, and does not join it.
    */
   readonly resume: (
     options?: ResumeOptions & { readonly invite?: string | undefined },
   ) => Promise<Team<Schema> | undefined>;
   /**
-   * Becomes a member of the invite's team, and fetches its tables. If this device is a member already, it opens its copy.
+   * Becomes a member of the invite's team, and fetches its tables. If this device is a member already, it opens its
+   * copy.
    *
    * @example
    * ```ts
@@ -81,13 +82,16 @@ export interface App<Schema extends AppSchema = AppSchema> extends WithAccount<S
   /** Creates a team that this person owns. */
   readonly create: {
     /**
-     * Creates an encrypted team on a keeper, with the app's window or one of 30 days. If the keeper refuses or is unreachable, it
-     * creates nothing. If this device owns a team of that name already, it opens that one.
+     * Creates an encrypted team on a keeper, with the app's window or one of 30 days. If the keeper refuses or is
+     * unreachable, it creates nothing. If this device owns a team of that name already, it opens that one.
      */
     (team: NewTeamOptions): Promise<Team<Schema>>;
     /** Creates a team that is not encrypted and has no keeper. A page cannot do that. */
     (name: string, options?: CreateOptions): Promise<Team<Schema>>;
   };
-  /** Draws twelve words for the option `phrase`. Nothing keeps them, so have the user write them down and type some back. */
+  /**
+   * Draws twelve words for the option `phrase`. Nothing keeps them, so have the user write them down and type some
+   * back.
+   */
   readonly newPhrase: (options?: OpenOptions) => Promise<string>;
 }

@@ -1,8 +1,10 @@
 /**
- * `defineApp`, the entry of every app. It checks the app's schema, and returns the calls that create, join and open teams.
+ * `defineApp`, the entry of every app. It checks the app's schema, and returns the calls that create, join and open
+ * teams.
  *
- * It starts nothing: each call first finds its *device*, which keeps the copies of the teams and runs the node. The import
- * `#device` gives the default one, in IndexedDB for a page and in a folder for Node. So the calls are the same on both.
+ * It starts nothing: each call first finds its *device*, which keeps the copies of the teams and runs the node. The
+ * import `#device` gives the default one, in IndexedDB for a page and in a folder for Node. So the calls are the same
+ * on both.
  */
 import { addPolyfills, defaultDevice, previewPlace } from "#device";
 import { checkType, windowMsOf } from "@lattice/handle";
@@ -16,8 +18,8 @@ import type { TeamOptions } from "./team-options.ts";
 import type { AppSchema } from "./team.ts";
 
 /**
- * Describes the tables of an app. The result creates, joins and opens teams that have them. Throws `invalid-argument` if
- * the schema is wrong.
+ * Describes the tables of an app. The result creates, joins and opens teams that have them. Throws `invalid-argument`
+ * if the schema is wrong.
  *
  * @example
  * ```ts

@@ -1,8 +1,9 @@
 /**
  * The public API of `@lattice/app`: typed tables that work offline and merge, with live queries, undo and members.
  *
- * An app describes its tables with `defineApp` and `table`. The resulting `App` creates, joins or opens a `Team`, which has
- * the tables. The same code runs in a page and in Node: `package.json` resolves `#device` to the file for each platform.
+ * An app describes its tables with `defineApp` and `table`. The resulting `App` creates, joins or opens a `Team`, which
+ * has the tables. The same code runs in a page and in Node: `package.json` resolves `#device` to the file for each
+ * platform.
  */
 export { peekAccountLink, peekInvite, takeAccountLink, takeInvite } from "#device";
 export { problemOf } from "@lattice/handle";

@@ -30,7 +30,10 @@ export const JOIN_RETRY_MS_MAX = 15_000;
 export const PROGRESS_MS = 250;
 /** The pause between two attempts to watch the account of a node that is closed. */
 export const REOPEN_PAUSE_MS = 100;
-/** `emptyTrash` waits this long for other devices to confirm the deletes. The receipts of those that are online lag by about a second. */
+/**
+ * `emptyTrash` waits this long for other devices to confirm the deletes. The receipts of those that are online lag by
+ * about a second.
+ */
 export const RECEIPTS_WAIT_MS = 3000;
 
 // The preview: the rows that a page saves in `localStorage`, to show them after a reload while its node starts.

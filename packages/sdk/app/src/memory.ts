@@ -1,8 +1,8 @@
 /**
  * The entry `@lattice/app/memory`, for the tests of an app. It runs all members of one team in this process.
  *
- * They are real nodes, but have no disk, no socket and no port. A test can cut them off from each other, let them write, connect
- * them again, and check what has merged.
+ * They are real nodes, but have no disk, no socket and no port. A test can cut them off from each other, let them
+ * write, connect them again, and check what has merged.
  */
 import type { Role } from "@lattice/handle";
 import { memoryDevices } from "@lattice/handle/memory";
@@ -48,7 +48,10 @@ export interface TeamInMemory<
   };
   /** Cuts a member off from another one, or from all. */
   readonly part: (member: AnyTeam, other?: AnyTeam) => void;
-  /** Connects a member again to another one, or to all. Without arguments, connects everybody. Then waits like `settled`. */
+  /**
+   * Connects a member again to another one, or to all. Without arguments, connects everybody. Then waits like
+   * `settled`.
+   */
   readonly join: (member?: AnyTeam, other?: AnyTeam) => Promise<void>;
   /** Resolves when all members that can reach each other have the same writes, and their live queries show them. */
   readonly settled: () => Promise<void>;
@@ -57,8 +60,8 @@ export interface TeamInMemory<
 }
 
 /**
- * For tests: makes a team with these members in this process, without a disk or a network. The first member creates the team,
- * and the others join it. Resolves when all are connected and in sync.
+ * For tests: makes a team with these members in this process, without a disk or a network. The first member creates the
+ * team, and the others join it. Resolves when all are connected and in sync.
  */
 export async function inMemory<Schema extends AppSchema, const Members extends readonly MemberInMemory[]>(
   app: App<Schema>,
@@ -108,7 +111,7 @@ export async function inMemory<Schema extends AppSchema, const Members extends r
       if (isOwner) {
         const team = await ownApp.create("team", { device });
         teams.push(team);
-        // All members run this release, so the team can use its newest features at once.
+        // A new root store keeps a format that older releases can read, and `addDevice` needs the newest one.
         await team.store.upgrade();
       } else {
         const invite = await inviteFor(member);

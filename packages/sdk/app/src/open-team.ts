@@ -1,9 +1,9 @@
 /**
- * Opens a `Team` for an app, given its root store. It finds the store with the tables, which may be a child, starts the parts
- * behind the team, and waits until they are ready for the first query.
+ * Opens a `Team` for an app, given its root store. It finds the store with the tables, which may be a child, starts the
+ * parts behind the team, and waits until they are ready for the first query.
  *
- * There are two ways in. `openTeam` takes an open store. `previewTeam` takes the *preview* that a page has saved, a copy of its
- * last rows, and returns a team that shows those while the store is still opening.
+ * There are two ways in. `openTeam` takes an open store. `previewTeam` takes the *preview* that a page has saved, a
+ * copy of its last rows, and returns a team that shows those while the store is still opening.
  */
 import type { StoreHandle } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
@@ -26,7 +26,10 @@ export async function openTeam(store: StoreHandle<RowsClient>, options: TeamOpti
   return await teamOver(await storesOf(store, options), options);
 }
 
-/** Returns before the node has started. If the node then cannot open the team, its calls and live values fail with `closed`. */
+/**
+ * Returns before the node has started. If the node then cannot open the team, its calls and live values fail with
+ * `closed`.
+ */
 export function previewTeam(preview: SavedPreview, options: TeamOptions): Promise<Team> {
   // The page draws the saved rows before the node starts.
   const opening = new Promise((resolve) => setTimeout(resolve, PREVIEW_HEAD_START_MS))
@@ -63,7 +66,8 @@ export async function teamOver(
     // The node's join brings only the root store.
     if (options.join !== undefined && tablesStore !== store) await fetchTables(tablesStore, options);
 
-    // Without the members and their confirmations, the first rows would lack the names of their authors, and pass for unsaved.
+    // Without the members and their confirmations, the first rows would lack the names of their authors, and pass for
+    // unsaved.
     await Promise.all([liveOf(parts.members).ready(), liveOf(parts.holdings).ready()]);
 
     await keepUnsavedTyping({

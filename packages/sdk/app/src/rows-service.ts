@@ -1,7 +1,9 @@
 /**
- * Describes the store type of tables, `core:rows`, to a device. Each call that opens, creates or joins a team passes it as `type`.
+ * Describes the store type of tables, `core:rows`, to a device. Each call that opens, creates or joins a team passes it
+ * as `type`.
  *
- * Every node of an app has the code of that type, so this has only what a caller needs, and keeps that code out of the page.
+ * Every node of an app has the code of that type, so this has only what a caller needs, and keeps that code out of the
+ * page.
  */
 import type { StoreService } from "@lattice/handle";
 import { ROWS_TYPE, RowsClient } from "@lattice/rows/client";
@@ -10,8 +12,8 @@ import { serviceInfoOf } from "@lattice/store";
 export const rowsService: StoreService<RowsClient> = {
   type: ROWS_TYPE,
   service: serviceInfoOf(RowsClient),
-  // The methods that write. When another tab takes over the node, open calls are sent again, and these must not run twice.
-  // A test compares the list with the type.
+  // The methods that write. When another tab takes over the node, open calls are sent again, and these must not run
+  // twice. A test compares the list with the type.
   commands: [
     "insert",
     "update",

@@ -1,8 +1,8 @@
 /**
  * Finds the store that has a team's tables, when the team is opened or exported.
  *
- * A *window* is the time after which a snapshot replaces old writes, and only a child store can have one. So the tables are
- * in the team's root store, or in its child `app-tables` if the team has a window.
+ * A *window* is the time after which a snapshot replaces old writes, and only a child store can have one. So the tables
+ * are in the team's root store, or in its child `app-tables` if the team has a window.
  */
 import type { StoreHandle } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
@@ -13,8 +13,8 @@ import type { AppSchema } from "./team.ts";
 export const TABLES_CHILD = "app-tables";
 
 /**
- * Returns `root` itself, or a new handle of the child. The app's `window` counts only for a team without tables. Tables that
- * exist stay where they are, or a version of the app with another `window` would hide all rows.
+ * Returns `root` itself, or a new handle of the child. The app's `window` counts only for a team without tables. Tables
+ * that exist stay where they are, or a version of the app with another `window` would hide all rows.
  */
 export async function tablesStoreOf(
   root: StoreHandle<RowsClient>,

@@ -1,9 +1,9 @@
 /**
  * Builds the `Team` object that an app gets, once the team is open. `team.ts` documents each of its members.
  *
- * The state is in `TeamParts`, and most calls about members go straight to the handle of the root store. So this file only
- * adapts: it accepts a person or a device where the handle takes a key, and makes live values of the parts' state. Apps
- * destructure a team and pass its functions around, so none of them uses `this`.
+ * The state is in `TeamParts`, and most calls about members go straight to the handle of the root store. So this file
+ * only adapts: it accepts a person or a device where the handle takes a key, and makes live values of the parts' state.
+ * Apps destructure a team and pass its functions around, so none of them uses `this`.
  */
 import type { StoreHandle } from "@lattice/handle";
 import { didYouMean, type LatticeError } from "@lattice/model";
@@ -150,7 +150,9 @@ function fileNameOf(content: Blob): string {
   return (content as Partial<File> | undefined)?.name ?? "";
 }
 
-/** A person from a row has the key of any of their devices, even a stolen one. So this asks the node which key to admit. */
+/**
+ * A person from a row has the key of any of their devices, even a stolen one. So this asks the node which key to admit.
+ */
 async function readmitKeyOf(store: StoreHandle<RowsClient>, { id, name }: Person): Promise<string> {
   const devices = await store.members();
   // A device has a `role` if it is still a member, and a `readmitKey` if its whole person is out.
@@ -169,8 +171,8 @@ function tablesOf(parts: TeamParts, schemas: readonly TableSchema[]): Table[] {
 }
 
 /**
- * Returns the object `team.tables`. A name that the app lacks gives a table whose functions throw, with a better message than
- * "undefined has no property insert".
+ * Returns the object `team.tables`. A name that the app lacks gives a table whose functions throw, with a better
+ * message than "undefined has no property insert".
  */
 function tablesByName(tables: readonly Table[]): Readonly<Record<string, Table>> {
   const names = tables.map(({ name }) => name);

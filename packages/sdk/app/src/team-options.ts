@@ -1,6 +1,6 @@
 /**
- * All that is needed to open a team, besides its store: the device, and the checked schema of the app. `defineApp` makes these
- * options for each call such as `join`, and `openTeam` takes them. They are internal, and no app sees them.
+ * All that is needed to open a team, besides its store: the device, and the checked schema of the app. `defineApp`
+ * makes these options for each call such as `join`, and `openTeam` takes them. They are internal, and no app sees them.
  */
 import type { Device } from "@lattice/handle";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
@@ -25,6 +25,9 @@ export interface TeamOptions {
   readonly addStores?: ((parts: TeamParts) => Promise<void>) | undefined;
   /** Whether the app gives each person an account, which lists their teams. */
   readonly isForAccount?: boolean;
-  /** Set for a join, which must not end before the tables have arrived. A device can also join a team that it is already in. */
+  /**
+   * Set for a join, which must not end before the tables have arrived. A device can also join a team that it is already
+   * in.
+   */
   readonly join?: { readonly isNewMember: boolean } | undefined;
 }

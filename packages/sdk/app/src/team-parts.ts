@@ -1,13 +1,13 @@
 /**
- * The state behind one open team. It creates the team's parts, connects them to each other and to the node, and closes them.
- * The `Team` that an app gets only calls them.
+ * The state behind one open team. It creates the team's parts, connects them to each other and to the node, and closes
+ * them. The `Team` that an app gets only calls them.
  *
  *   reading   node ──▶ follower ──▶ queries, one for each table ──▶ the app's live queries
  *   writing   the app ──▶ writer, texts, ownStores ──▶ node; the queries show the writer's changes at once
  *   people    node ──▶ members, holdings ──▶ people, holders ──▶ the names and confirmations that rows show
  *
- * A *slice* is the first rows of one query. The follower keeps all slices current through one stream, and applies each *step*
- * of that stream to all of them at once. A write is *unsaved* until it is on this device's disk.
+ * A *slice* is the first rows of one query. The follower keeps all slices current through one stream, and applies each
+ * *step* of that stream to all of them at once. A write is *unsaved* until it is on this device's disk.
  */
 import type { Holding, MemberInfo, StoreHandle, StoreStatus } from "@lattice/handle";
 import { fromHex, LatticeError, type PubKey } from "@lattice/model";
@@ -44,13 +44,19 @@ export interface TeamStores {
 /** The teams that are open in this program. They may hold edits that their node does not have yet. */
 const openTeams = new Set<TeamParts>();
 
-/** Writes the edits of all open teams, before a call that concerns the whole device. Without `force`, throws if a rich text cannot be saved. */
+/**
+ * Writes the edits of all open teams, before a call that concerns the whole device. Without `force`, throws if a rich
+ * text cannot be saved.
+ */
 export async function saveEdits({ force }: { readonly force?: boolean | undefined } = {}): Promise<void> {
   for (const { texts, writer, inOwnStores } of openTeams)
     await Promise.all([writer.flush(), inOwnStores("save"), force === true ? texts.flush() : texts.save()]);
 }
 
-/** Waits until a team's totals and other live reads are current. Only tests do that, because it is too slow for each `flush`. */
+/**
+ * Waits until a team's totals and other live reads are current. Only tests do that, because it is too slow for each
+ * `flush`.
+ */
 export async function settleReads(team: Pick<TeamParts, "store">): Promise<void> {
   for (const { store, reads } of openTeams) if (store === team.store) await reads.settled();
 }
@@ -165,8 +171,8 @@ export class TeamParts implements TeamStores {
     Promise.all(Array.from(this.ownStores.values(), (each) => each[method]()));
 
   /**
-   * Counts a write that does not go through `writer` as unsaved, until the returned function is called. `whenCurrent` runs after
-   * that, once the slices have the write.
+   * Counts a write that does not go through `writer` as unsaved, until the returned function is called. `whenCurrent`
+   * runs after that, once the slices have the write.
    */
   noteUnsaved(whenCurrent: () => void = () => undefined): () => void {
     this.#otherUnsavedCount += 1;
@@ -250,7 +256,8 @@ export class TeamParts implements TeamStores {
       },
       onError: (error) => {
         const isReported = this.#reportError(error);
-        // An edit of a text has no promise that could reject. Like a failed write of rows, it becomes an unhandled rejection.
+        // An edit of a text has no promise that could reject. Like a failed write of rows, it becomes an unhandled
+        // rejection.
         if (!isReported) void Promise.reject(error);
       },
     });
@@ -269,7 +276,10 @@ export class TeamParts implements TeamStores {
     return isUsable ? savedSlice(preview, slice) : undefined;
   }
 
-  /** A condition on `$author` names a person, but the node knows devices. So a new device can change what a query selects. */
+  /**
+   * A condition on `$author` names a person, but the node knows devices. So a new device can change what a query
+   * selects.
+   */
   #noteMembers(infos: readonly MemberInfo[]): void {
     const haveDevicesChanged = this.people.update(infos);
     if (!haveDevicesChanged) return;
@@ -304,7 +314,10 @@ export class TeamParts implements TeamStores {
     return this.queries.get(change.table)!.show(own);
   }
 
-  /** The node would refuse the write too, but only after the app has shown it. A device without a role gets the node's error. */
+  /**
+   * The node would refuse the write too, but only after the app has shown it. A device without a role gets the node's
+   * error.
+   */
   #assertWritable(change: rowsV1.Change): void {
     if (this.#whenClosed !== undefined) throw closedError();
 
@@ -318,7 +331,10 @@ export class TeamParts implements TeamStores {
       throw new LatticeError("permission-denied", forbiddenText(change));
   }
 
-  /** Returns whether the app listens. Its listeners run later, so that one that throws or writes cannot disturb the rollback. */
+  /**
+   * Returns whether the app listens. Its listeners run later, so that one that throws or writes cannot disturb the
+   * rollback.
+   */
   #reportError(error: LatticeError): boolean {
     for (const listener of this.errorListeners) queueMicrotask(() => listener(error));
     return this.errorListeners.size > 0;

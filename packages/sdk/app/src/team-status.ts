@@ -1,6 +1,6 @@
 /**
- * Computes the value of `team.status`. It is the node's status of the team, corrected by what only the app knows: the edits
- * that have not reached the node, and the rows that are a problem under the app's schema.
+ * Computes the value of `team.status`. It is the node's status of the team, corrected by what only the app knows: the
+ * edits that have not reached the node, and the rows that are a problem under the app's schema.
  */
 import { problemIn, type StoreStatus } from "@lattice/handle";
 import { coded, counted, type Reason } from "@lattice/model";

@@ -1,9 +1,9 @@
 /**
- * The public types `AppSchema`, which an app passes to `defineApp`, and `Team`, which it gets when it has created, joined or
- * opened a team: the tables, and the people who share them. `team-calls.ts` implements `Team`.
+ * The public types `AppSchema`, which an app passes to `defineApp`, and `Team`, which it gets when it has created,
+ * joined or opened a team: the tables, and the people who share them. `team-calls.ts` implements `Team`.
  *
- * A *person* is one user with all their devices. A *keeper* is a server that stores and syncs an encrypted team, and cannot
- * read it. A recovery *phrase* is twelve words with which a person returns after the loss of all devices.
+ * A *person* is one user with all their devices. A *keeper* is a server that stores and syncs an encrypted team, and
+ * cannot read it. A recovery *phrase* is twelve words with which a person returns after the loss of all devices.
  */
 import type {
   DryRun,
@@ -46,29 +46,44 @@ interface Cutting<Subject extends unknown[], Options> {
 export interface AppSchema {
   /** The tables of each team, by name. See {@link table}. */
   readonly tables: Readonly<Record<string, TableDefinition>>;
-  /** The app's own store types, for data that tables cannot merge. A page also needs them in its worker: see the option `types` of `@lattice/vite`. */
+  /**
+   * The app's own store types, for data that tables cannot merge. A page also needs them in its worker: see the option
+   * `types` of `@lattice/vite`.
+   */
   readonly types?: readonly StoreType[] | undefined;
-  /** The schema of the state that members show each other while they are online, such as a cursor. Default: any JSON. */
+  /**
+   * The schema of the state that members show each other while they are online, such as a cursor. Default: any JSON.
+   */
   readonly presence?: StandardSchemaV1 | undefined;
   /**
-   * How long a new team keeps its writes before a snapshot replaces them: milliseconds, or a text such as `30d`. A team that has
-   * tables keeps its choice. Default: 30 days for a team that is created on a keeper, and otherwise the whole history stays.
+   * How long a new team keeps its writes before a snapshot replaces them: milliseconds, or a text such as `30d`. A team
+   * that has tables keeps its choice. Default: 30 days for a team that is created on a keeper, and otherwise the whole
+   * history stays.
    */
   readonly window?: string | number | undefined;
   /**
-   * Returns a new token for the app's keeper. It is called when the keeper has lost a team, as after a restore from a backup.
-   * Only the devices of admins call it, once for each team.
+   * Returns a new token for the app's keeper. It is called when the keeper has lost a team, as after a restore from a
+   * backup. Only the devices of admins call it, once for each team.
    */
   readonly keeperToken?: (() => Promise<string>) | undefined;
-  /** Gives each person an account. One recovery phrase then covers all their teams, and a device is added or removed in all at once. */
+  /**
+   * Gives each person an account. One recovery phrase then covers all their teams, and a device is added or removed in
+   * all at once.
+   */
   readonly account?: AccountSchema | undefined;
 }
 
 /** The option `account` of {@link defineApp}. */
 export interface AccountSchema {
-  /** The keeper that `recover` and passkeys ask for an account: its `wss://` address, or a token of it. A function is called for each use. */
+  /**
+   * The keeper that `recover` and passkeys ask for an account: its `wss://` address, or a token of it. A function is
+   * called for each use.
+   */
   readonly keeper?: string | (() => Promise<string>) | undefined;
-  /** The domain that passkeys belong to: the page's, which is the default, or one above it. All sites below it can use them. */
+  /**
+   * The domain that passkeys belong to: the page's, which is the default, or one above it. All sites below it can use
+   * them.
+   */
   readonly passkeyDomain?: string | undefined;
   /** The tables that only a person's own devices have, by name. `app.account.open()` returns them. */
   readonly tables?: AppSchema["tables"] | undefined;
@@ -86,20 +101,25 @@ interface SignalOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The value of {@link Team.status}. It covers all stores of the team, and `unconfirmedCount` includes typing that is not written yet. */
+/**
+ * The value of {@link Team.status}. It covers all stores of the team, and `unconfirmedCount` includes typing that is
+ * not written yet.
+ */
 export interface TeamStatus extends StoreStatus {
   /** Whether another member or a keeper has confirmed all writes and files of this device. */
   readonly isSaved: boolean;
   /**
-   * The number of rows that this page or program has met and leaves out, because they fail its schema. Usually a newer version
-   * of the app has written them. Lists and sums are then incomplete, and `warnings` says so.
+   * The number of rows that this page or program has met and leaves out, because they fail its schema. Usually a newer
+   * version of the app has written them. Lists and sums are then incomplete, and `warnings` says so.
    */
   readonly invalidRowCount: number;
   /** The same as `warnings`, each with a code, data and advice, so that an app can choose its own words. */
   readonly problems: readonly Problem[];
 }
 
-/** An open team: its tables, and the people who share them. {@link App.start} returns one. The functions need no `this`. */
+/**
+ * An open team: its tables, and the people who share them. {@link App.start} returns one. The functions need no `this`.
+ */
 export interface Team<Schema extends AppSchema = AppSchema> {
   /** The id of the root store. It never changes. */
   readonly id: string;
@@ -112,41 +132,47 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   /** Returns the team's store for one of the app's `types` from `defineJsonStore`. It is the same object each time. */
   readonly storeOf: <Op, Value>(type: JsonStoreType<Op, Value>) => JsonStore<Op, Value>;
   /**
-   * Makes one write of all that the function `write` does with rows, so every member sees all of it or nothing. The function
-   * must be synchronous. If it throws, nothing is written.
+   * Makes one write of all that the function `write` does with rows, so every member sees all of it or nothing. The
+   * function must be synchronous. If it throws, nothing is written.
    */
   readonly transaction: (write: () => unknown) => Promise<void>;
   /**
-   * Takes back the last step that was made through this object: a write of rows, a transaction, or typing without a pause. It
-   * spares the fields that were changed since. Resolves to whether there was a step.
+   * Takes back the last step that was made through this object: a write of rows, a transaction, or typing without a
+   * pause. It spares the fields that were changed since. Resolves to whether there was a step.
    */
   readonly undo: () => Promise<boolean>;
   /** Repeats the step that `undo` has last taken back. Resolves to whether there was one. */
   readonly redo: () => Promise<boolean>;
   /** Whether there is something to undo or redo. */
   readonly history: Live<UndoState>;
-  /** Returns the latest writes to all tables, to one table, or to one row. Equal queries give the same object while it is in use. */
+  /**
+   * Returns the latest writes to all tables, to one table, or to one row. Equal queries give the same object while it
+   * is in use.
+   */
   readonly activity: <Name extends keyof Schema["tables"] & string>(
     query?: ActivityQuery<Name>,
   ) => Live<Activity<Pick<Schema["tables"], Name>>>;
-  /** The first 200 rows whose parent is deleted but does not hide them, such as a card that somebody has moved into a deleted column. */
+  /**
+   * The first 200 rows whose parent is deleted but does not hide them, such as a card that somebody has moved into a
+   * deleted column.
+   */
   readonly orphans: Live<readonly Orphan<Schema["tables"]>[]>;
   /**
-   * For admins of a team with a window: erases all deleted rows, the rows that those hide, and the history. Without `force`, every
-   * device that may write must have confirmed the deletes. See `erase` of `StoreHandle`.
+   * For admins of a team with a window: erases all deleted rows, the rows that those hide, and the history. Without
+   * `force`, every device that may write must have confirmed the deletes. See `erase` of `StoreHandle`.
    */
   readonly emptyTrash: StoreHandle<RowsClient>["erase"];
   /**
-   * Stores content on this device, and returns the value for a field of the kind `file()`. The name defaults to that of a `File`.
-   * Content that no row gets is freed later.
+   * Stores content on this device, and returns the value for a field of the kind `file()`. The name defaults to that of
+   * a `File`. Content that no row gets is freed later.
    */
   readonly upload: (
     content: Blob,
     options?: TransferOptions & { readonly name?: string },
   ) => Promise<StoredFile>;
   /**
-   * Calls `listener` for each write that has failed and was rolled back, until the returned function is called. Without a
-   * listener, such a write is an unhandled rejection, unless its promise is awaited.
+   * Calls `listener` for each write that has failed and was rolled back, until the returned function is called. Without
+   * a listener, such a write is an unhandled rejection, unless its promise is awaited.
    */
   readonly onError: (listener: (error: LatticeError) => void) => () => void;
 
@@ -161,8 +187,8 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   /** Shows a state to the members who are online, until it is set to undefined or the team is closed. */
   readonly setPresence: (state: PresenceOf<Schema, "input"> | undefined) => void;
   /**
-   * For admins: makes an invite for {@link App.join}. By default, it admits one writer within seven days. In a page, the
-   * result is a link to that page.
+   * For admins: makes an invite for {@link App.join}. By default, it admits one writer within seven days. In a page,
+   * the result is a link to that page.
    *
    * @example
    * ```ts
@@ -180,8 +206,8 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   /** Changes the role of a person, on all their devices. */
   readonly setRole: Cutting<[member: Person | string, role: Role], PhraseOptions>;
   /**
-   * For admins: removes a person with all their devices. With `dryRun`, it changes nothing, and resolves with what would
-   * be lost.
+   * For admins: removes a person with all their devices. With `dryRun`, it changes nothing, and resolves with what
+   * would be lost.
    *
    * @example
    * ```ts
@@ -191,7 +217,10 @@ export interface Team<Schema extends AppSchema = AppSchema> {
    * ```
    */
   readonly remove: Cutting<[member: Person | string], PhraseOptions & { readonly force?: boolean }>;
-  /** For admins: lets a former member back in, with their devices and their phrase, by default in their last role. Resolves with warnings. */
+  /**
+   * For admins: lets a former member back in, with their devices and their phrase, by default in their last role.
+   * Resolves with warnings.
+   */
   readonly readmit: (
     member: Person | string,
     options?: SignalOptions & { readonly role?: Role | undefined },
@@ -200,24 +229,32 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly handOver: (member: Person | string, options?: PhraseOptions) => Promise<void>;
   /** Changes the name of this device's person. `store.rename` changes the name of the device. */
   readonly rename: (name: string) => Promise<void>;
-  /** Makes an invite for another device of this person. Every member may do that. The invite is valid for ten minutes. */
+  /**
+   * Makes an invite for another device of this person. Every member may do that. The invite is valid for ten minutes.
+   */
   readonly addDevice: (options?: Pick<InviteOptions, "page"> & SignalOptions) => Promise<string>;
-  /** Removes one device, and the devices that it has added. Removing an own device that is older than this one needs the phrase. */
+  /**
+   * Removes one device, and the devices that it has added. Removing an own device that is older than this one needs the
+   * phrase.
+   */
   readonly removeDevice: Cutting<
     [device: MemberDevice | string],
     Omit<RemoveDeviceOptions, "keep"> & { readonly keep?: readonly (MemberDevice | string)[] }
   >;
   /**
-   * For admins: makes the late writes of a person or device count again. A removal or a lower role cuts off the writes that had
-   * not arrived by then, and `status` warns of them. Resolves with their number.
+   * For admins: makes the late writes of a person or device count again. A removal or a lower role cuts off the writes
+   * that had not arrived by then, and `status` warns of them. Resolves with their number.
    */
   readonly keepWrites: (member: Person | MemberDevice | string) => Promise<number>;
-  /** Returns a text that leads to the team, with which a member can `join` by their phrase. Without a phrase, it grants nothing. */
+  /**
+   * Returns a text that leads to the team, with which a member can `join` by their phrase. Without a phrase, it grants
+   * nothing.
+   */
   readonly link: () => Promise<string>;
 
   /**
-   * Takes all devices of this person out of the team, and closes it. It needs the `phrase`, or `withoutPhrase` if that is lost.
-   * Resolves with warnings.
+   * Takes all devices of this person out of the team, and closes it. It needs the `phrase`, or `withoutPhrase` if that
+   * is lost. Resolves with warnings.
    */
   readonly leave: (
     options?: PhraseOptions & { readonly force?: boolean; readonly withoutPhrase?: boolean | undefined },
@@ -225,29 +262,43 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   /** Ends the team for all its members, and closes it. Only an owner may do that. Resolves with warnings. */
   readonly destroy: () => Promise<Problem[]>;
   /**
-   * Creates a team with the present rows, files and rich texts of this one, or nothing at all. Every member may do that, and is the
-   * owner and only member of the copy. This team stays open.
+   * Creates a team with the present rows, files and rich texts of this one, or nothing at all. Every member may do
+   * that, and is the owner and only member of the copy. This team stays open.
    */
   readonly copy: (options: CopyOptions) => Promise<Team<Schema>>;
 
   /** Whether this device is connected and its writes are saved, and what needs attention. */
   readonly status: Live<TeamStatus>;
-  /** Resolves when all writes and typing so far are on this device's disk or have failed, and live queries show the result. */
+  /**
+   * Resolves when all writes and typing so far are on this device's disk or have failed, and live queries show the
+   * result.
+   */
   readonly flush: () => Promise<void>;
-  /** Resolves when another member or a keeper has all writes and typing so far on its disk. Waits while this device is offline. */
+  /**
+   * Resolves when another member or a keeper has all writes and typing so far on its disk. Waits while this device is
+   * offline.
+   */
   readonly confirmed: (options?: SignalOptions) => Promise<void>;
-  /** Resolves when the tables show all that the connected members and the keepers have now. Waits while this device is offline. */
+  /**
+   * Resolves when the tables show all that the connected members and the keepers have now. Waits while this device is
+   * offline.
+   */
   readonly synced: (options?: SyncedOptions) => Promise<void>;
   /** The handle of the root store, for all that a team has no call for, such as child stores and keepers. */
   readonly store: StoreHandle<RowsClient>;
-  /** The handle of the store with the tables, for `prune` and `erase`. That is the root store, unless the team has a window. */
+  /**
+   * The handle of the store with the tables, for `prune` and `erase`. That is the root store, unless the team has a
+   * window.
+   */
   readonly tablesStore: StoreHandle<RowsClient>;
   /**
-   * Closes the team, and deletes the identity of this device and its copies of all teams. Without `force`, it throws unless
-   * members or keepers confirm that they have everything, and this person keeps a way into each other team.
+   * Closes the team, and deletes the identity of this device and its copies of all teams. Without `force`, it throws
+   * unless members or keepers confirm that they have everything, and this person keeps a way into each other team.
    */
   readonly signOut: (options?: { readonly force?: boolean }) => Promise<void>;
-  /** Writes the last edits, and closes the team. The device stays a member, and keeps its copy. It can be called twice. */
+  /**
+   * Writes the last edits, and closes the team. The device stays a member, and keeps its copy. It can be called twice.
+   */
   readonly close: () => Promise<void>;
 }
 
@@ -257,6 +308,9 @@ export interface CopyOptions extends KeeperOptions, SignalOptions {
   readonly name: string;
   /** The person's recovery phrase. An app with accounts needs it if the person has a phrase, but no account yet. */
   readonly phrase?: string | undefined;
-  /** Copies what this device has, even if that is not everything, instead of throwing `copy-incomplete`. `store.joinProblems` of the copy names what it lacks. */
+  /**
+   * Copies what this device has, even if that is not everything, instead of throwing `copy-incomplete`.
+   * `store.joinProblems` of the copy names what it lacks.
+   */
   readonly acceptIncomplete?: boolean | undefined;
 }

@@ -1,8 +1,8 @@
 /**
  * Reports how far a join or a recovery has come, for the option `onProgress` of an app.
  *
- * The node's own join ends when it has the root store, but the longest part is the tables, which arrive after that. So this
- * also polls the node for the number of writes so far, and merges both sources into one series of reports.
+ * The node's own join ends when it has the root store, but the longest part is the tables, which arrive after that. So
+ * this also polls the node for the number of writes so far, and merges both sources into one series of reports.
  */
 import type { Device, JoinProgress } from "@lattice/handle";
 import { withCalls } from "./account/device-calls.ts";
@@ -18,8 +18,8 @@ interface ProgressOptions {
 }
 
 /**
- * Runs `work`, which may report its stages too. The stage `done` comes once, when `work` has succeeded. The node should still
- * run then, because it is asked for the final count.
+ * Runs `work`, which may report its stages too. The stage `done` comes once, when `work` has succeeded. The node should
+ * still run then, because it is asked for the final count.
  */
 export async function withProgress<T>(
   { device, invite, onProgress }: ProgressOptions,

@@ -8,7 +8,10 @@ import { JOIN_RETRY_MS_MAX, RETRY_MS } from "./limits.ts";
 
 /** The options of a call that can wait for a connection. */
 export interface RetryOptions {
-  /** With this, a call that lacks a connection does not throw. It reports each failure here and tries again, until `signal` aborts. */
+  /**
+   * With this, a call that lacks a connection does not throw. It reports each failure here and tries again, until
+   * `signal` aborts.
+   */
   readonly onRetry?: ((error: LatticeError) => void) | undefined;
   /** Cancels the call, including its retries. */
   readonly signal?: AbortSignal | undefined;

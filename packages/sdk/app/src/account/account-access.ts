@@ -1,8 +1,9 @@
 /**
- * How the calls of `app.account` reach the node. They belong to no open team, so each finds the app's device again, and starts
- * its node if that is not running.
+ * How the calls of `app.account` reach the node. They belong to no open team, so each finds the app's device again, and
+ * starts its node if that is not running.
  *
- * Every app has these calls, but only one with the option `account` may use them. That is checked here, on the way to the device.
+ * Every app has these calls, but only one with the option `account` may use them. That is checked here, on the way to
+ * the device.
  */
 import type { Argument, CallName, Device, Operations, Reply } from "@lattice/handle";
 import { invalid } from "../schema/table-schema.ts";
@@ -22,13 +23,19 @@ export interface AccountAccess {
   readonly accountSchema: () => AccountSchema;
   readonly teamOptions: () => Promise<TeamOptions>;
   readonly device: () => Promise<Device>;
-  /** Sends one of the node's named calls. Those keep their names and arguments, because a tab of an older release may run the node. */
+  /**
+   * Sends one of the node's named calls. Those keep their names and arguments, because a tab of an older release may
+   * run the node.
+   */
   readonly request: <Name extends CallName>(
     name: Name,
     argument: Argument<Name>,
     signal?: AbortSignal,
   ) => Promise<Reply<Name>>;
-  /** Runs an entry of the node's table of operations, which has options that the named calls lack. An older tab refuses it. */
+  /**
+   * Runs an entry of the node's table of operations, which has options that the named calls lack. An older tab refuses
+   * it.
+   */
   readonly operate: <Name extends keyof Operations>(
     name: Name,
     argument: Parameters<Operations[Name]>[0],
@@ -58,7 +65,8 @@ export function accountAccess(host: AccountHost): AccountAccess {
     argument: Argument<Name>,
     signal?: AbortSignal,
   ): Promise<Reply<Name>> => {
-    // If another tab takes over the node, a write is not run a second time. `awaitLink` only waits, and must go on waiting.
+    // If another tab takes over the node, a write is not run a second time. `awaitLink` only waits, and must go on
+    // waiting.
     const isWrite = name !== "awaitLink";
     return await withCalls(await device(), (calls) => calls.request(name, argument, { signal, isWrite }));
   };

@@ -1,11 +1,13 @@
 /**
- * Implements the calls of `app.account`, and `app.joinAccount` and `app.recover`. `account.ts` documents each. An account ties
- * a person's devices and teams to one recovery phrase.
+ * Implements the calls of `app.account`, and `app.joinAccount` and `app.recover`. `account.ts` documents each. An
+ * account ties a person's devices and teams to one recovery phrase.
  *
- * The node does the work. A call here checks its options, because an app without types can pass anything, and sends a request.
- * Open teams may hold typing that the node lacks, so a call that exports, moves or deletes their data first runs `saveEdits`.
+ * The node does the work. A call here checks its options, because an app without types can pass anything, and sends a
+ * request. Open teams may hold typing that the node lacks, so a call that exports, moves or deletes their data first
+ * runs `saveEdits`.
  *
- * A device *moves* if it enters an account although it has another one, and takes its teams along. `bringTeams` asks for that.
+ * A device *moves* if it enters an account although it has another one, and takes its teams along. `bringTeams` asks
+ * for that.
  */
 import { usingLink } from "#device";
 import { checkText, linkStart, lossesIn, type AccountDevice, type Problem } from "@lattice/handle";
@@ -160,7 +162,8 @@ async function removeDevice(
     return [...warnings, ...teams.flatMap((team) => lossesIn(team.removal!, force)), ...failures];
   }
 
-  // A node in a tab of an older release would ignore `keepAdmitted` in the request below. It refuses a dry run, so that stops it.
+  // A node in a tab of an older release would ignore `keepAdmitted` in the request below. It refuses a dry run, so that
+  // stops it.
   if (keepAdmitted) await runDry();
   return await request("removeFromAccount", removal, signal);
 }

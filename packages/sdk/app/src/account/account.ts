@@ -1,9 +1,10 @@
 /**
- * The public types of what an app with the option `account` offers. `account-calls.ts` and `app-account.ts` implement them.
+ * The public types of what an app with the option `account` offers. `account-calls.ts` and `app-account.ts` implement
+ * them.
  *
- * An *account* is a private store that lists one person's devices and teams. So one recovery *phrase* of twelve words brings
- * all teams back, and a device is added or removed in all of them at once. A *keeper* is a server that holds encrypted copies,
- * from which a person recovers after the loss of all devices.
+ * An *account* is a private store that lists one person's devices and teams. So one recovery *phrase* of twelve words
+ * brings all teams back, and a device is added or removed in all of them at once. A *keeper* is a server that holds
+ * encrypted copies, from which a person recovers after the loss of all devices.
  */
 import type {
   AccountDevice,
@@ -51,18 +52,24 @@ interface Forced extends PhraseOptions {
 
 /** The options of a call that leaves teams. Leaving a team completely needs the `phrase`. */
 interface LeaveChoices extends Forced {
-  /** Set this if the phrase is lost. The device then removes the keys that it may remove, and the problem `keys-remain` names the rest. */
+  /**
+   * Set this if the phrase is lost. The device then removes the keys that it may remove, and the problem `keys-remain`
+   * names the rest.
+   */
   readonly withoutPhrase?: boolean | undefined;
 }
 
 /** The options for entering an account on a device that already has another one. */
 interface Moving {
   /**
-   * Moves this device out of its present account, and brings its teams and private tables along. Ask the user first, and open
-   * the private tables again afterwards.
+   * Moves this device out of its present account, and brings its teams and private tables along. Ask the user first,
+   * and open the private tables again afterwards.
    */
   readonly bringTeams?: boolean | undefined;
-  /** The phrase of the account that the device leaves. It is not needed while it is still on the device. If it is lost, pass `force`. */
+  /**
+   * The phrase of the account that the device leaves. It is not needed while it is still on the device. If it is lost,
+   * pass `force`.
+   */
   readonly oldPhrase?: string | undefined;
 }
 
@@ -91,47 +98,77 @@ export interface Account<Schema extends AppSchema = AppSchema> {
   readonly open: () => Promise<PrivateTables<Schema> | undefined>;
   /** Sets the person's name in all teams. */
   readonly rename: (name: string) => Promise<void>;
-  /** Returns the recovery phrase, for the user to write down. Resolves to undefined once the phrase is confirmed, and so has left this device. */
+  /**
+   * Returns the recovery phrase, for the user to write down. Resolves to undefined once the phrase is confirmed, and so
+   * has left this device.
+   */
   readonly showPhrase: () => Promise<string | undefined>;
   /** Checks the words that the user has typed back, and then deletes the phrase from this device. */
   readonly confirmPhrase: (words: string) => Promise<void>;
   /**
-   * Resolves to false if this browser surely cannot use passkeys. Only an attempt shows whether the user's password manager can,
-   * so always offer the phrase too.
+   * Resolves to false if this browser surely cannot use passkeys. Only an attempt shows whether the user's password
+   * manager can, so always offer the phrase too.
    */
   readonly canUsePasskeys: () => Promise<boolean>;
   /**
    * Creates a passkey that holds a copy of the phrase, and deletes the phrase from this device. Call it from a click.
    *
-   * Pass `phrase` if the device no longer has it. `name` is what the password manager shows. If the result has the problem
-   * `passkey-not-synced`, the passkey may not work on other devices, and the phrase stays on this one.
+   * Pass `phrase` if the device no longer has it. `name` is what the password manager shows. If the result has the
+   * problem `passkey-not-synced`, the passkey may not work on other devices, and the phrase stays on this one.
    */
   readonly addPasskey: (
     options?: PhraseOptions & { readonly name?: string | undefined },
   ) => Promise<Problem[]>;
-  /** Asks the user for a passkey, and resolves with its phrase, for `app.recover` or any other call. The device needs no account. Call it from a click. */
+  /**
+   * Asks the user for a passkey, and resolves with its phrase, for `app.recover` or any other call. The device needs no
+   * account. Call it from a click.
+   */
   readonly phraseFromPasskey: (options?: Pick<RecoverOptions, "keeper" | "signal">) => Promise<string>;
-  /** Replaces a lost phrase. The device moves to a new account with its teams and private tables, and `showPhrase` then has the new words. */
+  /**
+   * Replaces a lost phrase. The device moves to a new account with its teams and private tables, and `showPhrase` then
+   * has the new words.
+   */
   readonly newPhrase: (options?: Omit<Forced, "phrase">) => Promise<Problem[]>;
-  /** Makes a link for `app.joinAccount` on another device. In a page, the link leads to that page. The phrase must be confirmed first. */
+  /**
+   * Makes a link for `app.joinAccount` on another device. In a page, the link leads to that page. The phrase must be
+   * confirmed first.
+   */
   readonly link: (options?: SignalOptions & { readonly page?: string | undefined }) => Promise<string>;
-  /** Waits until a device has used a link from `link`, and resolves with its name. `isDone` says whether all teams and their keepers know that device. */
+  /**
+   * Waits until a device has used a link from `link`, and resolves with its name. `isDone` says whether all teams and
+   * their keepers know that device.
+   */
   readonly linked: (
     link: string,
     options?: SignalOptions,
   ) => Promise<{ readonly name: string; readonly isDone: boolean }>;
-  /** Removes a device, and the devices that it has added, from the account and all teams. If the call throws halfway, repeat it to finish. */
+  /**
+   * Removes a device, and the devices that it has added, from the account and all teams. If the call throws halfway,
+   * repeat it to finish.
+   */
   readonly removeDevice: (
     device: AccountDevice | string,
     options?: RemoveFromAccountOptions,
   ) => Promise<Problem[]>;
-  /** Leaves one of `app.teams`, like `team.leave`. It also works for a team that is missing on this device, or has ended. */
+  /**
+   * Leaves one of `app.teams`, like `team.leave`. It also works for a team that is missing on this device, or has
+   * ended.
+   */
   readonly leave: (team: TeamInfo | string, options?: LeaveChoices) => Promise<Problem[]>;
-  /** Adds the teams from before the app had accounts to the account. With a keeper's `token`, the account stays on that keeper even without any team. */
+  /**
+   * Adds the teams from before the app had accounts to the account. With a keeper's `token`, the account stays on that
+   * keeper even without any team.
+   */
   readonly save: (options?: Forced & { readonly token?: string | undefined }) => Promise<Problem[]>;
-  /** Returns a ZIP file with all rows and files of all teams and of the private tables. Throws if some cannot be fetched, unless `force` is set. */
+  /**
+   * Returns a ZIP file with all rows and files of all teams and of the private tables. Throws if some cannot be
+   * fetched, unless `force` is set.
+   */
   readonly export: (options?: Omit<Forced, "phrase">) => Promise<Blob>;
-  /** Deletes all copies from this device. Without `force`, it throws unless the phrase and a keeper would bring everything back. */
+  /**
+   * Deletes all copies from this device. Without `force`, it throws unless the phrase and a keeper would bring
+   * everything back.
+   */
   readonly signOut: (options?: Omit<Forced, "phrase">) => Promise<void>;
   /** Deletes the account. It leaves all teams, destroys those that have no other people, and signs out. */
   readonly delete: (options?: LeaveChoices) => Promise<Problem[]>;
@@ -155,15 +192,19 @@ export interface RecoverOptions extends DeviceName, Moving {
   readonly onProgress?: ((progress: JoinProgress) => void) | undefined;
 }
 
-/** The part of an {@link App} that concerns the account. Its calls throw unless `defineApp` has got the option `account`. */
+/**
+ * The part of an {@link App} that concerns the account. Its calls throw unless `defineApp` has got the option
+ * `account`.
+ */
 export interface WithAccount<Schema extends AppSchema = AppSchema> {
   /** The person's devices, phrase and private tables. */
   readonly account: Account<Schema>;
   /** The person's teams, sorted by name. `app.resume({ store: id })` opens one. */
   readonly teams: Live<readonly TeamInfo[]>;
   /**
-   * Adds this device to the account that has made a link with `account.link()`. Ask the user first, because that account gets all
-   * teams that this device creates or joins. `isDone` says whether the device has all teams of the account.
+   * Adds this device to the account that has made a link with `account.link()`. Ask the user first, because that
+   * account gets all teams that this device creates or joins. `isDone` says whether the device has all teams of the
+   * account.
    *
    * With `bringTeams`, the call needs the `phrase` of that account, and its result also has `problems`.
    */
@@ -172,8 +213,9 @@ export interface WithAccount<Schema extends AppSchema = AppSchema> {
     options?: DeviceName & Moving & Forced & RetryOptions,
   ) => Promise<{ readonly isDone: boolean; readonly problems?: readonly Problem[] }>;
   /**
-   * Returns to an account and all its teams with the recovery phrase. Resolves with a problem for each team that is not back
-   * yet: repeat the call to finish those. The problem `device-retired` says that a long unused device was removed to make room.
+   * Returns to an account and all its teams with the recovery phrase. Resolves with a problem for each team that is not
+   * back yet: repeat the call to finish those. The problem `device-retired` says that a long unused device was removed
+   * to make room.
    */
   readonly recover: (options: RecoverOptions) => Promise<Problem[]>;
 }

@@ -1,10 +1,10 @@
 /**
- * Builds the members of an app that concern the account: `account`, `teams`, `joinAccount` and `recover`. The calls are in
- * `account-calls.ts`, and this file adds the live values.
+ * Builds the members of an app that concern the account: `account`, `teams`, `joinAccount` and `recover`. The calls are
+ * in `account-calls.ts`, and this file adds the live values.
  *
- * Those come from the node's status of the account, whose `isSaved` says whether a keeper has everything. Apps use it to decide
- * whether a sign-out is safe, so it must never be true too long. It is corrected here in two cases that the node cannot report
- * in time: an open team still holds typing, or has only just written.
+ * Those come from the node's status of the account, whose `isSaved` says whether a keeper has everything. Apps use it
+ * to decide whether a sign-out is safe, so it must never be true too long. It is corrected here in two cases that the
+ * node cannot report in time: an open team still holds typing, or has only just written.
  */
 import type { AccountStatus } from "@lattice/handle";
 import { liveOf } from "@lattice/store/live";
@@ -58,7 +58,10 @@ function watchedStatus(host: AccountHost): Watched<AccountStatus> {
     closed: neverAborted,
   });
 
-  /** The node reports a write a moment later, and a program may ask at once. So the team counts as unsaved until a fresh status arrives. */
+  /**
+   * The node reports a write a moment later, and a program may ask at once. So the team counts as unsaved until a fresh
+   * status arrives.
+   */
   function onWrite(teamId: string): void {
     const { value } = status.read();
     const passesForSaved = value.isSaved || value.teams.some((team) => team.id === teamId && team.isSaved);

@@ -1,6 +1,6 @@
 /**
- * Implements `team.copy`: the node creates a new team with the present data of an open one, and this device as its only member.
- * That lets a team go on after it has lost all its admins, for example.
+ * Implements `team.copy`: the node creates a new team with the present data of an open one, and this device as its only
+ * member. That lets a team go on after it has lost all its admins, for example.
  */
 import type { Device, StoreHandle } from "@lattice/handle";
 import { checkOptions } from "@lattice/model";
@@ -28,7 +28,8 @@ export async function copyTeam(
   const relations = parts.relations.length > 0 ? JSON.stringify(parts.relations) : undefined;
   const { id, warnings } = await parts.store.operations.copyTeam({ ...request, relations });
 
-  // With the option `isForAccount`, even if it is false, a page remembers the team as its last one, as it does after `create`.
+  // With the option `isForAccount`, even if it is false, a page remembers the team as its last one, as it does after
+  // `create`.
   const opening = { type: rowsService, isForAccount };
   const copy = await device.open(id, opening);
   // An app reads the warnings of a copy where it reads those of a join or a creation.

@@ -1,8 +1,8 @@
 /**
  * Reaches the node of a device without an open store, for calls about the account or the device as a whole.
  *
- * A device runs its node only while somebody holds a *share* of it. Each handle of a store has one. These functions take a
- * share of their own, whose `calls` send requests to the node.
+ * A device runs its node only while somebody holds a *share* of it. Each handle of a store has one. These functions
+ * take a share of their own, whose `calls` send requests to the node.
  */
 import { keeping, type Calls, type Device, type Share } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";

@@ -1,8 +1,8 @@
 /**
  * Implements `team.leave` and `team.destroy`, which both end a team on this device.
  *
- * They are calls of the device and not of the store's handle, because they also concern the person's account, which lists
- * their teams. Both first write the team's last edits. If the node refuses, the team stays open.
+ * They are calls of the device and not of the store's handle, because they also concern the person's account, which
+ * lists their teams. Both first write the team's last edits. If the node refuses, the team stays open.
  */
 import type { Calls, Device, Problem } from "@lattice/handle";
 import { checkOptions } from "@lattice/model";

@@ -1,13 +1,15 @@
 /**
- * Implements `app.account.export()`, which writes all that a person has into a ZIP file. It asks the stores what they hold, so
- * it does not depend on the app's schema. Each team gets a FOLDER, and the account's private tables get the folder `private`.
+ * Implements `app.account.export()`, which writes all that a person has into a ZIP file. It asks the stores what they
+ * hold, so it does not depend on the app's schema. Each team gets a FOLDER, and the account's private tables get the
+ * folder `private`.
  *
  *   account.json                      the person, the devices, and each team with its folder and its members
  *   FOLDER/TABLE.jsonl                one row a line; rich texts are plain text, a file is its path, and `$conflicts` has the other values
  *   FOLDER/files/HASH/NAME
  *   FOLDER/STORE.json                 the value of a store with one of the app's JSON types; `leftOut` in account.json names all others
  *
- * An export that would lack something that this device could still fetch throws. With `force`, it lists that in `leftOut` instead.
+ * An export that would lack something that this device could still fetch throws. With `force`, it lists that in
+ * `leftOut` instead.
  */
 import {
   Handle,
@@ -34,7 +36,9 @@ interface ExportOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A file that a row refers to. Its content is added after the rows, because a ZIP file is written one entry at a time. */
+/**
+ * A file that a row refers to. Its content is added after the rows, because a ZIP file is written one entry at a time.
+ */
 interface PendingFile {
   readonly path: string;
   readonly file: rowsV1.FileField;
@@ -60,7 +64,10 @@ class Export {
   readonly #share: Share;
   readonly #options: ExportOptions;
   readonly #zip = new ZipFile();
-  /** Maps the path that a file would have to the safe one that it got. So a file that several rows share is written once. */
+  /**
+   * Maps the path that a file would have to the safe one that it got. So a file that several rows share is written
+   * once.
+   */
   readonly #pathByWantedPath = new Map<string, string>();
   readonly #leftOut: string[] = [];
   /** All stores of the device, except destroyed ones. */
@@ -101,7 +108,9 @@ class Export {
     return this.#stores.filter(({ parent }) => parent === undefined);
   }
 
-  /** Adds every team on this device, also one that the account does not list. Returns their entries for `account.json`. */
+  /**
+   * Adds every team on this device, also one that the account does not list. Returns their entries for `account.json`.
+   */
   async #addTeams(listed: readonly TeamInfo[]): Promise<object[]> {
     for (const { name } of listed.filter(({ state }) => state === "missing")) {
       const cause = coded("team-missing", { team: name }, `the team "${name}" is not on this device`);
@@ -147,7 +156,10 @@ class Export {
         this.#leftOut.push(`the store "${name}" of type ${type}`);
   }
 
-  /** Adds all stores below one that have a JSON type of the app. Another type does not stop the export, because trying again would not help. */
+  /**
+   * Adds all stores below one that have a JSON type of the app. Another type does not stop the export, because trying
+   * again would not help.
+   */
   async #addChildren(parentId: string, place: ChildPlace): Promise<void> {
     const { types = [], signal } = this.#options;
     const { folder, tablesId } = place;
@@ -168,7 +180,9 @@ class Export {
     }
   }
 
-  /** Fetches the latest writes of a store. Offline, the copy is good enough, unless its first sync has never finished. */
+  /**
+   * Fetches the latest writes of a store. Offline, the copy is good enough, unless its first sync has never finished.
+   */
   async #sync(store: Pick<StoreHandle<unknown>, "synced" | "status">, whatMayLack: string): Promise<void> {
     const { signal } = this.#options;
     await store.synced({ wait: false, signal }).catch(async (error: unknown) => {

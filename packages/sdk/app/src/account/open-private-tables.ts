@@ -1,8 +1,8 @@
 /**
  * Implements `app.account.open()`, which opens the tables that only a person's own devices have.
  *
- * An account is built like a team of one person: a root store, and a child with the tables. So the result is an ordinary `Team`,
- * and only its public type `PrivateTables` hides the calls about members.
+ * An account is built like a team of one person: a root store, and a child with the tables. So the result is an
+ * ordinary `Team`, and only its public type `PrivateTables` hides the calls about members.
  */
 import { Handle } from "@lattice/handle";
 import { teamOver } from "../open-team.ts";

@@ -1,8 +1,8 @@
 /**
  * Follows the status of a device's account, for `app.account.status` and `app.teams`.
  *
- * Those live values belong to the app, and so outlast any one run of the node. A sign-out stops the node, and they must then
- * show that there is no account. So the watch starts the next node when its stream ends.
+ * Those live values belong to the app, and so outlast any one run of the node. A sign-out stops the node, and they must
+ * then show that there is no account. So the watch starts the next node when its stream ends.
  */
 import { supplyTokens, type AccountStatus, type Device } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";

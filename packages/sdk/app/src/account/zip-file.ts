@@ -1,13 +1,17 @@
 /**
  * Writes the ZIP file of an account's export, so that it unpacks to the same paths on Linux, macOS and Windows.
  *
- * The names of teams, tables and files come from other members, so they may be hostile, too long, or equal on a file system
- * that ignores case. `reserve` turns each into a safe and unique path, and `add` then starts the entry for that path.
+ * The names of teams, tables and files come from other members, so they may be hostile, too long, or equal on a file
+ * system that ignores case. `reserve` turns each into a safe and unique path, and `add` then starts the entry for that
+ * path.
  */
 import { LatticeError, utf8 } from "@lattice/model";
 import { Zip, ZipDeflate } from "fflate";
 
-/** Marks an entry as made on Unix. The default is MS-DOS, whose names `unzip` reads in an old code page, even if they are marked as UTF-8. */
+/**
+ * Marks an entry as made on Unix. The default is MS-DOS, whose names `unzip` reads in an old code page, even if they
+ * are marked as UTF-8.
+ */
 const FROM_UNIX = 3;
 /** A regular file that only its owner can read, because `unzip` ignores the umask. */
 const MODE = 0o100600;
@@ -18,7 +22,9 @@ const START_BYTES_LIMIT = 2 ** 32;
 /** The levels of deflate: its default, and none. */
 const COMPRESSED = 6;
 const UNCOMPRESSED = 0;
-/** The stem is a name without its extension. File systems take 255 bytes, of which the extension and a number need some. */
+/**
+ * The stem is a name without its extension. File systems take 255 bytes, of which the extension and a number need some.
+ */
 const STEM_BYTES_MAX = 200;
 const STEM_LENGTH_MAX = 100;
 
@@ -44,7 +50,10 @@ export class ZipFile {
   readonly #taken = new Set<string>();
   #sizeBytes = 0;
 
-  /** Returns an unused path for a file or folder, which never leads out of `folder`. A name that is taken gets a number, as in `a (2).txt`. */
+  /**
+   * Returns an unused path for a file or folder, which never leads out of `folder`. A name that is taken gets a number,
+   * as in `a (2).txt`.
+   */
   reserve(name: string, { folder }: { readonly folder?: string } = {}): string {
     const extension = EXTENSION.exec(name)?.[0] ?? "";
     const stem = safeStem(name.slice(0, name.length - extension.length));
@@ -56,7 +65,9 @@ export class ZipFile {
     return path;
   }
 
-  /** Starts the entry for a path from `reserve`. `push(bytes, true)` ends it, which must happen before the next `add`. */
+  /**
+   * Starts the entry for a path from `reserve`. `push(bytes, true)` ends it, which must happen before the next `add`.
+   */
   add(path: string, { compress = true }: { readonly compress?: boolean } = {}): Pick<ZipDeflate, "push"> {
     if (this.#sizeBytes >= START_BYTES_LIMIT)
       throw new LatticeError(
@@ -64,8 +75,8 @@ export class ZipFile {
         "the export would be over 4 GiB: download the largest files one by one",
       );
 
-    // An entry's size is written after its content. A reader of a stream, such as Java's, then finds the end only of a deflated
-    // entry. So even content that is not compressed has that form.
+    // An entry's size is written after its content. A reader of a stream, such as Java's, then finds the end only of a
+    // deflated entry. So even content that is not compressed has that form.
     const entry = new ZipDeflate(path, { level: compress ? COMPRESSED : UNCOMPRESSED });
     Object.assign(entry, { os: FROM_UNIX, attrs: ATTRIBUTES });
     this.#zip.add(entry);

@@ -1,9 +1,9 @@
 /**
- * Opens a rich text: a Yjs document that stays in sync with one field of a row. `Texts` calls this for each `open()` of an app.
- * Only this file imports Yjs, and it loads when the first text is opened.
+ * Opens a rich text: a Yjs document that stays in sync with one field of a row. `Texts` calls this for each `open()` of
+ * an app. Only this file imports Yjs, and it loads when the first text is opened.
  *
- * A `LatticeProvider` exchanges the updates with the node. This file adds what the team needs to know: whether the text has
- * edits that are not on disk, for its status, and which ones, for a page that closes before they are written.
+ * A `LatticeProvider` exchanges the updates with the node. This file adds what the team needs to know: whether the text
+ * has edits that are not on disk, for its status, and which ones, for a page that closes before they are written.
  */
 import type { LatticeError } from "@lattice/model";
 import type { RowsClient, rowsV1 } from "@lattice/rows/client";

@@ -1,6 +1,7 @@
 /**
- * Converts between the two forms of a field of the kind `file()`: the `FileField` in a node's rows, and the `StoredFile`
- * that an app reads and writes. Both only describe a file. Its content is stored apart, by its hash, and is fetched on demand.
+ * Converts between the two forms of a field of the kind `file()`: the `FileField` in a node's rows, and the
+ * `StoredFile` that an app reads and writes. Both only describe a file. Its content is stored apart, by its hash, and
+ * is fetched on demand.
  */
 import { fileTooLarge, problemOf, type TransferOptions } from "@lattice/handle";
 import { fromHex, isFileRef, LatticeError, toHex, type FileRef } from "@lattice/model";
@@ -17,15 +18,19 @@ export interface StoredFile {
   /** The hash that names the content, in hex. */
   readonly hash: string;
   /**
-   * Returns the content, and first fetches it if it is not on this device. Throws `unavailable` if no member that is online
-   * has it. The blob has the file's `type` only if browsers run no script in that type, so its URL is safe to open.
+   * Returns the content, and first fetches it if it is not on this device. Throws `unavailable` if no member that is
+   * online has it. The blob has the file's `type` only if browsers run no script in that type, so its URL is safe to
+   * open.
    */
   readonly blob: (options?: TransferOptions) => Promise<Blob>;
 }
 
 export type Download = (file: FileRef, options?: TransferOptions) => Promise<Blob>;
 
-/** The types without scripts. A page that opens the URL of an HTML or SVG blob runs its scripts, with access to the identity of this site. */
+/**
+ * The types without scripts. A page that opens the URL of an HTML or SVG blob runs its scripts, with access to the
+ * identity of this site.
+ */
 const PASSIVE_TYPE =
   /^(image\/(png|jpeg|gif|webp|avif|bmp)|(audio|video)\/[\w.-]+|text\/plain|application\/pdf)$/i;
 
@@ -53,7 +58,10 @@ export function storedFileOf(
   return Object.freeze(file) as StoredFile;
 }
 
-/** Returns undefined unless `given` is a `StoredFile`, or a copy of its plain data. `field` is the stored name of the field. */
+/**
+ * Returns undefined unless `given` is a `StoredFile`, or a copy of its plain data. `field` is the stored name of the
+ * field.
+ */
 export function fileFieldOf(field: string, given: unknown): rowsV1.FileField | undefined {
   const { name, type, size, hash } = (given ?? {}) as Partial<StoredFile>;
   const hasTexts = typeof name === "string" && typeof type === "string" && typeof hash === "string";

@@ -1,9 +1,9 @@
 /**
- * The rich texts of one open team. A rich text is a Yjs document in a field of a row, and its edits do not go through the
- * writer of rows.
+ * The rich texts of one open team. A rich text is a Yjs document in a field of a row, and its edits do not go through
+ * the writer of rows.
  *
- * Rows get the value of such a field from `at`. This class also tracks the documents that the app has opened, so that the team
- * can save their edits when it flushes or closes.
+ * Rows get the value of such a field from `at`. This class also tracks the documents that the app has opened, so that
+ * the team can save their edits when it flushes or closes.
  */
 import type { rowsV1 } from "@lattice/rows/client";
 import type { TextPlace } from "@lattice/rows/text";
@@ -40,7 +40,10 @@ export class Texts {
     return this.#valueByPlace.get(key)!;
   }
 
-  /** Resolves when all edits so far are on disk. Rejects if some are refused: unlike writes of rows, they stay in their text. */
+  /**
+   * Resolves when all edits so far are on disk. Rejects if some are refused: unlike writes of rows, they stay in their
+   * text.
+   */
   async save(): Promise<void> {
     await Promise.all(this.#unsaved().map(({ provider }) => provider.flush()));
   }

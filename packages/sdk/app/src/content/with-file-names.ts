@@ -1,8 +1,8 @@
 /**
  * Rewrites the problem `file-too-large` in a team's status, so that it names a file as users know it.
  *
- * The node's status knows a file only by the key `table/row/field`, with stored names. This looks up the row, and puts the
- * name of the file and the app's name of the table into the problem and into its line among the warnings.
+ * The node's status knows a file only by the key `table/row/field`, with stored names. This looks up the row, and puts
+ * the name of the file and the app's name of the table into the problem and into its line among the warnings.
  */
 import { fileTooLarge, problemIn, type Problem, type StoreStatus } from "@lattice/handle";
 import type { RowsClient } from "@lattice/rows/client";

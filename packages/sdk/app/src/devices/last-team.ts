@@ -1,13 +1,17 @@
 /**
  * Lets a browser that is in several teams return to the one that it has used last.
  *
- * A device that is asked to open "the" team throws `ambiguous` if it has several, and a page that has just loaded cannot know
- * which one to name. So this wrapper notes the id of each team that it creates or joins, and opens that one instead.
+ * A device that is asked to open "the" team throws `ambiguous` if it has several, and a page that has just loaded
+ * cannot know which one to name. So this wrapper notes the id of each team that it creates or joins, and opens that one
+ * instead.
  */
 import type { CreateOptions, Device, StoreHandle, TeamOptions } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
 
-/** `key` names the entry that has the id. `storage` is a function, because even reading `localStorage` throws if it is blocked. */
+/**
+ * `key` names the entry that has the id. `storage` is a function, because even reading `localStorage` throws if it is
+ * blocked.
+ */
 export function withLastTeam(
   device: Device,
   key: string,
@@ -33,8 +37,8 @@ export function withLastTeam(
     async open(store, options) {
       try {
         const opened = await device.open(store, options);
-        // In an app with accounts, users switch between teams, so opening one counts too. Only the presence of the option
-        // matters: `team.copy` passes it as false in other apps, to have the copy remembered.
+        // In an app with accounts, users switch between teams, so opening one counts too. Only the presence of the
+        // option matters: `team.copy` passes it as false in other apps, to have the copy remembered.
         return "isForAccount" in options ? remember(opened) : opened;
       } catch (error) {
         const isAmbiguous = store === undefined && LatticeError.from(error).code === "ambiguous";

@@ -1,8 +1,8 @@
 /**
  * What the import `#device` means in Node. `page.ts` has the same exports for browsers, and `package.json` chooses one.
  *
- * The device keeps its stores in a folder. Its code is in `@lattice/runtime`, which is an optional dependency and loads on
- * first use. So a server that only renders the pages of an app does not need it.
+ * The device keeps its stores in a folder. Its code is in `@lattice/runtime`, which is an optional dependency and loads
+ * on first use. So a server that only renders the pages of an app does not need it.
  */
 import type { Device } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
@@ -34,7 +34,10 @@ export async function defaultDevice(
   return folderDevice(folder);
 }
 
-/** A page saves its last rows, to show them while its node starts. A program opens its store as fast as it could read those. */
+/**
+ * A page saves its last rows, to show them while its node starts. A program opens its store as fast as it could read
+ * those.
+ */
 export function previewPlace(_options: PlaceOptions): PreviewPlace | undefined {
   return undefined;
 }
@@ -42,5 +45,8 @@ export function previewPlace(_options: PlaceOptions): PreviewPlace | undefined {
 /** Node has all the built-in functions that older browsers lack. */
 export function addPolyfills(): void {}
 
-/** These look for a link in the address of the page. They find none on a server, but a test with a simulated DOM has an address. */
+/**
+ * These look for a link in the address of the page. They find none on a server, but a test with a simulated DOM has an
+ * address.
+ */
 export { peekAccountLink, peekInvite, takeAccountLink, takeInvite, usingLink } from "@lattice/browser/device";

@@ -1,6 +1,6 @@
 /**
- * The store types with which a page runs its node, besides `kvstore`, which every node has. They are the type of tables, and
- * the app's own, which its bundler puts in place of the module `@lattice/app/own-types`.
+ * The store types with which a page runs its node, besides `kvstore`, which every node has. They are the type of
+ * tables, and the app's own, which its bundler puts in place of the module `@lattice/app/own-types`.
  *
  * The worker imports this file. The page itself loads it only if the node must run in the main thread.
  */

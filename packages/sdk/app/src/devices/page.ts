@@ -1,8 +1,10 @@
 /**
- * What the import `#device` means in a browser. `node.ts` has the same exports for Node, and `package.json` chooses one.
+ * What the import `#device` means in a browser. `node.ts` has the same exports for Node, and `package.json` chooses
+ * one.
  *
- * The device keeps its stores in IndexedDB, and runs its node in a worker. Two small things are in `localStorage`, which a page
- * can read at once: the id of the last team, and the *preview*, a copy of the last rows to show until the node has started.
+ * The device keeps its stores in IndexedDB, and runs its node in a worker. Two small things are in `localStorage`,
+ * which a page can read at once: the id of the last team, and the *preview*, a copy of the last rows to show until the
+ * node has started.
  */
 import { pageDevice, previewKey } from "@lattice/browser/device";
 import type { Device } from "@lattice/handle";
@@ -43,7 +45,10 @@ export async function defaultDevice(
   return withLastTeam(device, lastTeamKey(database), () => localStorage);
 }
 
-/** Returns the entry for the preview of a database, which has room for one team. Undefined in a worker, which has no `localStorage`. */
+/**
+ * Returns the entry for the preview of a database, which has room for one team. Undefined in a worker, which has no
+ * `localStorage`.
+ */
 export function previewPlace({ database = DEFAULT_DATABASE }: PlaceOptions): PreviewPlace | undefined {
   if (!("document" in globalThis)) return undefined;
   const key = previewKey(database);

@@ -1,10 +1,10 @@
 /**
- * Gets a secret from a passkey, with the `prf` extension of Web Authentication Level 3. The extension computes the same secret
- * from a fixed input each time. The node uses it to encrypt and decrypt a copy of the account's recovery phrase.
+ * Gets a secret from a passkey, with the `prf` extension of Web Authentication Level 3. The extension computes the same
+ * secret from a fixed input each time. The node uses it to encrypt and decrypt a copy of the account's recovery phrase.
  *
  * No server checks a signature, so the challenge means nothing. The passkey's *user handle* starts with the hash of the
- * account's first write, its genesis, so that a new device learns which account to ask for. Random bytes follow, because a new
- * passkey replaces one with the same handle.
+ * account's first write, its genesis, so that a new device learns which account to ask for. Random bytes follow,
+ * because a new passkey replaces one with the same handle.
  */
 import {
   advice,
@@ -21,7 +21,9 @@ export interface Passkey {
   /** Names the account. */
   readonly genesisHash: Uint8Array;
   readonly secret: Uint8Array;
-  /** Whether the person's other devices can be expected to get the same secret. Otherwise the phrase must be kept too. */
+  /**
+   * Whether the person's other devices can be expected to get the same secret. Otherwise the phrase must be kept too.
+   */
   readonly isSynced: boolean;
 }
 
@@ -51,7 +53,10 @@ const extensions = { prf: { eval: { first: new Uint8Array(utf8("lattice/passkey/
 /** For privacy, browsers do not say whether the user has cancelled or has no passkey. These errors mean either. */
 const NO_PASSKEY_ERRORS = ["NotAllowedError", "AbortError", "OperationError"];
 
-/** Creates a passkey that the password manager lists as `name`. It reads it back, because only that shows what a sign-in will get. */
+/**
+ * Creates a passkey that the password manager lists as `name`. It reads it back, because only that shows what a sign-in
+ * will get.
+ */
 export async function createPasskey(
   genesisHash: Uint8Array,
   name: string,
@@ -63,7 +68,8 @@ export async function createPasskey(
     user: { id: new Uint8Array(concatBytes(genesisHash, randomBytes())), name, displayName: name },
     challenge: randomBytes(),
     pubKeyCredParams: ALGORITHMS.map((alg) => ({ type: "public-key", alg })),
-    // A new device knows no id to ask for, so the passkey must be discoverable. Older browsers read only the second option.
+    // A new device knows no id to ask for, so the passkey must be discoverable. Older browsers read only the second
+    // option.
     authenticatorSelection: {
       residentKey: "required",
       requireResidentKey: true,
@@ -82,7 +88,8 @@ export async function createPasskey(
     if (secretAtCreation && !equalBytes(passkey.secret, secretAtCreation)) throw unsupported();
     return passkey;
   } catch (error) {
-    // The new passkey opens nothing, so the password manager should stop offering it. Not every browser can tell it that.
+    // The new passkey opens nothing, so the password manager should stop offering it. Not every browser can tell it
+    // that.
     void PublicKeyCredential.signalUnknownCredential?.({ rpId: domain, credentialId: created.id }).catch(
       () => undefined,
     );

@@ -1,6 +1,6 @@
 /**
- * Implements the calls of `app.account` that use a passkey. A passkey stands in for the recovery phrase: it gives a secret, and
- * that secret decrypts a copy of the phrase, which the account stores and the app's keeper hands out.
+ * Implements the calls of `app.account` that use a passkey. A passkey stands in for the recovery phrase: it gives a
+ * secret, and that secret decrypts a copy of the phrase, which the account stores and the app's keeper hands out.
  *
  * Only the page can talk to the authenticator, so it gets the secret here. The node does the rest.
  */
@@ -23,7 +23,10 @@ export function passkeyCalls({
   accountSchema,
   request,
 }: AccountAccess): Pick<Account, "canUsePasskeys" | "addPasskey" | "phraseFromPasskey"> {
-  /** A passkey that was created, but that the keeper has not confirmed. The next attempt reuses it, so that the user does not collect passkeys. */
+  /**
+   * A passkey that was created, but that the keeper has not confirmed. The next attempt reuses it, so that the user
+   * does not collect passkeys.
+   */
   let unconfirmed: PasskeyName | undefined;
 
   async function findKeeper(): Promise<string> {
@@ -74,7 +77,9 @@ export function passkeyCalls({
   };
 }
 
-/** Returns the name that the password manager shows. After a new phrase, the date tells two passkeys of a person apart. */
+/**
+ * Returns the name that the password manager shows. After a new phrase, the date tells two passkeys of a person apart.
+ */
 function defaultLabel(personName: string): string {
   const now = new Date().toLocaleString([], { dateStyle: "medium", timeStyle: "short" });
   return `${personName || "Account"} (${now})`;

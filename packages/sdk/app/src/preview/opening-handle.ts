@@ -1,9 +1,10 @@
 /**
  * Stands in for the handle of a store that is still being opened.
  *
- * After a reload, a page returns its team before the node has started, and shows the rows of a saved *preview*. The team
- * needs handles at once, so it gets these. They answer from the preview what they can: the id, the name, the members, and
- * the holdings, which say who has confirmed which writes. Every other call waits for the real handle, in order.
+ * After a reload, a page returns its team before the node has started, and shows the rows of a saved *preview*. The
+ * team needs handles at once, so it gets these. They answer from the preview what they can: the id, the name, the
+ * members, and the holdings, which say who has confirmed which writes. Every other call waits for the real handle, in
+ * order.
  */
 import type { StoreHandle } from "@lattice/handle";
 import type { RowsClient } from "@lattice/rows/client";
@@ -13,7 +14,9 @@ import type { SavedPreview, SavedStore } from "./saved-preview.ts";
 type Handle = StoreHandle<RowsClient>;
 type Functions = Record<PropertyKey, (...args: unknown[]) => unknown>;
 
-/** The methods of a handle and of its client that return an `AsyncIterable`. A stand-in for any other returns a promise. */
+/**
+ * The methods of a handle and of its client that return an `AsyncIterable`. A stand-in for any other returns a promise.
+ */
 const STREAMS: ReadonlySet<PropertyKey> = new Set([
   "watchStatus",
   "watchMembers",
@@ -23,7 +26,10 @@ const STREAMS: ReadonlySet<PropertyKey> = new Set([
   ),
 ]);
 
-/** Promises, frameworks and printers look for such properties on any object. With a `then`, a stand-in would pass for a promise. */
+/**
+ * Promises, frameworks and printers look for such properties on any object. With a `then`, a stand-in would pass for a
+ * promise.
+ */
 const PROBED_NAME = /^(then|toJSON)$|^[$_@]/;
 
 /** `store` is the part of `saved` that describes this store: the team's root, or its child with the tables. */
@@ -71,7 +77,10 @@ export function openingHandle(opening: Promise<Handle>, store: SavedStore, saved
   });
 }
 
-/** Returns an object that has the properties of `known`. Any other name is a method that waits for the target, and calls it there. */
+/**
+ * Returns an object that has the properties of `known`. Any other name is a method that waits for the target, and calls
+ * it there.
+ */
 function standInFor<Target extends object>(target: () => Promise<Target>, known: object = {}): Target {
   return new Proxy(known as Target, {
     get(_, name): unknown {

@@ -1,9 +1,10 @@
 /**
- * Saves and reads the *preview*: what a page keeps in `localStorage`, so that after a reload it can show its last rows before
- * its node has started. It has the *slice* of each loaded query, which is its first rows, and their *position* in the log. The
- * node then reports only what has changed since that position.
+ * Saves and reads the *preview*: what a page keeps in `localStorage`, so that after a reload it can show its last rows
+ * before its node has started. It has the *slice* of each loaded query, which is its first rows, and their *position*
+ * in the log. The node then reports only what has changed since that position.
  *
- * Each change removes the preview at once, and a new one is saved a moment later. So it never outlasts a deletion or an erasure.
+ * Each change removes the preview at once, and a new one is saved a moment later. So it never outlasts a deletion or an
+ * erasure.
  */
 import type { Holding, MemberInfo, StoreHandle } from "@lattice/handle";
 import { fromHex, toHex } from "@lattice/model";
@@ -28,7 +29,10 @@ export interface SavedPreview {
   readonly queries: Readonly<Record<string, readonly string[]>>;
   /** The position of the rows, in hex. Release 0.4 saves neither this nor `extents`. */
   readonly position?: string;
-  /** The extent of each query that can continue from `position`. A release whose queries select or sort differently must rename this field. */
+  /**
+   * The extent of each query that can continue from `position`. A release whose queries select or sort differently must
+   * rename this field.
+   */
   readonly extents?: Readonly<Record<string, Extent>>;
 }
 
@@ -36,7 +40,10 @@ export interface SavedPreview {
 interface Extent {
   /** Whether further rows match after the last saved one. */
   readonly hasMore: boolean;
-  /** The defaults of the fields that the query compares. They are the only part of a schema that decides which rows a slice has. */
+  /**
+   * The defaults of the fields that the query compares. They are the only part of a schema that decides which rows a
+   * slice has.
+   */
   readonly defaults: string;
 }
 
@@ -87,7 +94,9 @@ export function savedSlice(
   }
 }
 
-/** Keeps the preview of an open team up to date, until `closed` aborts. Returns the function to call after each change. */
+/**
+ * Keeps the preview of an open team up to date, until `closed` aborts. Returns the function to call after each change.
+ */
 export function keepPreview(place: PreviewPlace, current: () => TeamState, closed: AbortSignal): () => void {
   /** Set while a change waits to be saved. */
   let cancelTimer: (() => void) | undefined;

@@ -1,9 +1,9 @@
 /**
- * The functions with which an app describes its tables for `defineApp`. A field is any Standard Schema, such as one of Zod,
- * or one of the kinds here, which merge or refer to other rows in their own way.
+ * The functions with which an app describes its tables for `defineApp`. A field is any Standard Schema, such as one of
+ * Zod, or one of the kinds here, which merge or refer to other rows in their own way.
  *
- * The functions only return plain descriptions, which `TableSchema` checks later. The key `~lattice` says what each describes,
- * as `~standard` marks a Standard Schema.
+ * The functions only return plain descriptions, which `TableSchema` checks later. The key `~lattice` says what each
+ * describes, as `~standard` marks a Standard Schema.
  */
 import { LatticeError } from "@lattice/model";
 import { WRITE_RULES, type WriteRule } from "@lattice/rows/client";
@@ -28,8 +28,8 @@ export interface TableDefinition<Own extends Fields = Fields> {
 /** The second argument of {@link table}. */
 export interface TableOptions {
   /**
-   * Who may write a row: its `author` and admins, or only `admins`. Default: every writer. All nodes enforce the rule. It is
-   * part of the table's stored name, so changing the rule starts an empty table.
+   * Who may write a row: its `author` and admins, or only `admins`. Default: every writer. All nodes enforce the rule.
+   * It is part of the table's stored name, so changing the rule starts an empty table.
    */
   readonly write?: WriteRule | undefined;
 }
@@ -63,8 +63,9 @@ export interface RefField<Id = string> extends StandardSchemaV1<Id> {
 /** The second argument of {@link ref}. */
 export interface RefOptions {
   /**
-   * With `cascade`, deleting a row also hides the rows that refer to it, as far as the deleting device has seen them. A row
-   * that somebody adds or changes at the same time stays, and is listed in `team.orphans`. By default, all of them stay.
+   * With `cascade`, deleting a row also hides the rows that refer to it, as far as the deleting device has seen them. A
+   * row that somebody adds or changes at the same time stays, and is listed in `team.orphans`. By default, all of them
+   * stay.
    */
   readonly onDelete?: "cascade" | undefined;
 }
@@ -96,8 +97,8 @@ export function table<const Own extends Fields>(
 }
 
 /**
- * Describes a field that is a set of texts, numbers or booleans. Unlike an array, it merges the concurrent changes of several
- * members. An addition wins over a removal that had not seen it.
+ * Describes a field that is a set of texts, numbers or booleans. Unlike an array, it merges the concurrent changes of
+ * several members. An addition wins over a removal that had not seen it.
  */
 export function setOf<Element extends StandardSchemaV1<unknown, string | number | boolean>>(
   element: Element,
@@ -110,14 +111,17 @@ export function richText(): RichTextField {
   return { "~lattice": "text" };
 }
 
-/** Describes an optional field that holds a file of up to 1 GiB, with its name and type. Set it to the result of `team.upload`. */
+/**
+ * Describes an optional field that holds a file of up to 1 GiB, with its name and type. Set it to the result of
+ * `team.upload`.
+ */
 export function file(): FileField {
   return { "~lattice": "file" };
 }
 
 /**
- * Describes a field that holds the id of a row of `table`. That row must exist when the field is written, but others can
- * delete it later.
+ * Describes a field that holds the id of a row of `table`. That row must exist when the field is written, but others
+ * can delete it later.
  *
  * @example
  * ```ts

@@ -1,8 +1,9 @@
 /**
- * Warns a developer on the console if a team's data has tables or fields that the app's schema lacks, or has in another kind.
+ * Warns a developer on the console if a team's data has tables or fields that the app's schema lacks, or has in another
+ * kind.
  *
- * An app ignores such data, so a field that was renamed without `storedAs` would just look empty. An open team loads this
- * file only if `NODE_ENV` is `development`.
+ * An app ignores such data, so a field that was renamed without `storedAs` would just look empty. An open team loads
+ * this file only if `NODE_ENV` is `development`.
  */
 import { counted } from "@lattice/model";
 import { shownName, type rowsV1 } from "@lattice/rows/client";
@@ -16,7 +17,10 @@ interface Mismatch {
   readonly text: string;
 }
 
-/** How an app declares each special kind. The node and the schema use the same names for these, but not for plain values. */
+/**
+ * How an app declares each special kind. The node and the schema use the same names for these, but not for plain
+ * values.
+ */
 const DECLARATION_BY_KIND: Readonly<Record<string, string>> = {
   set: "setOf()",
   file: "file()",

@@ -1,11 +1,13 @@
 /**
- * Orders rows by fractional indexing: a move writes only the moved row, with a rank between those of its new neighbours.
+ * Orders rows by fractional indexing: a move writes only the moved row, with a rank between those of its new
+ * neighbours.
  *
- * A *rank* is the part of a fraction in base 36 after the point, so it sorts as a text. The rank of a new row begins with the
- * time, so it goes last without a look at other rows. Each rank has a random end, so two people who drop rows into the same
- * gap get different ranks, with room between them.
+ * A *rank* is the part of a fraction in base 36 after the point, so it sorts as a text. The rank of a new row begins
+ * with the time, so it goes last without a look at other rows. Each rank has a random end, so two people who drop rows
+ * into the same gap get different ranks, with room between them.
  *
- * The arithmetic takes nine characters at a time, and calls them one *digit*. A time in milliseconds fits into one digit.
+ * The arithmetic takes nine characters at a time, and calls them one *digit*. A time in milliseconds fits into one
+ * digit.
  */
 import { LatticeError } from "@lattice/model";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
@@ -31,8 +33,8 @@ export const MISSING_RANK = "001";
 let lastMs = 0;
 
 /**
- * Describes a field to sort by, for drag and drop. A new row goes last, and {@link between} moves a row. If two members move
- * the same row at once, one move wins, and `$conflicts` does not list the other.
+ * Describes a field to sort by, for drag and drop. A new row goes last, and {@link between} moves a row. If two members
+ * move the same row at once, one move wins, and `$conflicts` does not list the other.
  *
  * @example
  * ```ts
@@ -52,9 +54,9 @@ export function order(): OrderField {
 }
 
 /**
- * Returns a value for an {@link order} field that sorts between those of two rows. `above` is that of the row that comes
- * first, and `below` that of the next row. At an end of the list, pass undefined for the missing neighbour. If `below` is not
- * greater than `above`, the result comes directly after `above`.
+ * Returns a value for an {@link order} field that sorts between those of two rows. `above` is that of the row that
+ * comes first, and `below` that of the next row. At an end of the list, pass undefined for the missing neighbour. If
+ * `below` is not greater than `above`, the result comes directly after `above`.
  */
 export function between(above: string | undefined, below: string | undefined): string {
   if ([above, below].some((rank) => rank !== undefined && !isRank(rank)))
@@ -77,8 +79,8 @@ function rankAtEnd(last: string): string {
 }
 
 /**
- * Returns a text that lies between two ranks, whatever is appended to it. It copies the digits of `above` up to the first
- * position that has a free digit before `below`.
+ * Returns a text that lies between two ranks, whatever is appended to it. It copies the digits of `above` up to the
+ * first position that has a free digit before `below`.
  */
 function prefixBetween(above: string, below: string | undefined): string {
   let prefix = "";

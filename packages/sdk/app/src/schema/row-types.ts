@@ -43,15 +43,23 @@ type Optional<Own> = {
   [Name in Writable<Own>]: undefined extends InputOf<Own[Name]> ? Name : never;
 }[Writable<Own>];
 
-/** The names of the fields that have one value at a time, and so can be in conflict. Sets and rich texts merge instead. */
+/**
+ * The names of the fields that have one value at a time, and so can be in conflict. Sets and rich texts merge instead.
+ */
 type Single<Own> = NamesOf<Own, StandardSchemaV1 | FileField>;
 
-/** A row at one moment, with its fields and its {@link RowExtras}. It is frozen: after a change, a live query gives a new object. */
+/**
+ * A row at one moment, with its fields and its {@link RowExtras}. It is frozen: after a change, a live query gives a
+ * new object.
+ */
 export type Row<Own extends Fields = Fields> = {
   readonly [Name in keyof Own]: ValueOf<Own[Name]>;
 } & RowExtras<Own>;
 
-/** What every row has besides its fields. `{ ...row }` and `JSON.stringify` leave out the properties that start with `$`. */
+/**
+ * What every row has besides its fields. `{ ...row }` and `JSON.stringify` leave out the properties that start with
+ * `$`.
+ */
 export interface RowExtras<Own extends Fields> {
   /** Names the row within its table. It never changes. */
   readonly id: string;
@@ -65,11 +73,17 @@ export interface RowExtras<Own extends Fields> {
   readonly $authors: { readonly [Name in Single<Own>]?: Signature };
   /** The fields that got different values in several places at once. The value that the row shows comes first. */
   readonly $conflicts: { readonly [Name in Single<Own>]?: readonly Version<ValueOf<Own[Name]>>[] };
-  /** The other devices and the keepers that have confirmed this state of the row, with its files and texts. If it is empty, the row may exist only here. */
+  /**
+   * The other devices and the keepers that have confirmed this state of the row, with its files and texts. If it is
+   * empty, the row may exist only here.
+   */
   readonly $heldBy: readonly Person[];
   /** Like `update` of the table, but made for typing: quick changes of the same text become one write. */
   readonly $set: (patch: RowEdit<Own>) => Promise<void>;
-  /** Returns why `$set` would refuse the patch, in the words of the schema, or undefined if the patch is valid. It writes nothing. */
+  /**
+   * Returns why `$set` would refuse the patch, in the words of the schema, or undefined if the patch is valid. It
+   * writes nothing.
+   */
   readonly $check: (patch: RowEdit<Own>) => string | undefined;
   /** Moves the row to the trash, like `delete` of the table. */
   readonly $delete: () => Promise<void>;
@@ -91,7 +105,10 @@ export interface Version<Value> extends Signature {
   readonly keep: () => Promise<void>;
 }
 
-/** The argument of `insert` and `upsert`. It may leave out optional fields, fields with a default, and for `insert` the `id`. */
+/**
+ * The argument of `insert` and `upsert`. It may leave out optional fields, fields with a default, and for `insert` the
+ * `id`.
+ */
 export type NewRow<Own extends Fields> = { readonly id?: string | undefined } & {
   readonly [Name in Exclude<Writable<Own>, Optional<Own>>]: InputOf<Own[Name]>;
 } & { readonly [Name in Optional<Own>]?: InputOf<Own[Name]> };
@@ -104,14 +121,20 @@ export interface SetPatch<Element> {
   readonly remove?: readonly Element[];
 }
 
-/** The fields that `update` changes. `undefined` removes a field, or sets it to its default. A set takes `{ add, remove }`. */
+/**
+ * The fields that `update` changes. `undefined` removes a field, or sets it to its default. A set takes
+ * `{ add, remove }`.
+ */
 export type RowPatch<Own extends Fields> = {
   readonly [Name in Writable<Own>]?: Own[Name] extends SetField<infer Element>
     ? SetPatch<Input<Element>>
     : InputOf<Own[Name]>;
 };
 
-/** The argument of `$set`. It is like a {@link RowPatch}, but a set may also be an array, which adds and removes what differs from the row. */
+/**
+ * The argument of `$set`. It is like a {@link RowPatch}, but a set may also be an array, which adds and removes what
+ * differs from the row.
+ */
 export type RowEdit<Own extends Fields> = {
   readonly [Name in Writable<Own>]?: RowPatch<Own>[Name] | InputOf<Own[Name]>;
 };
@@ -129,7 +152,10 @@ type Scalar<Value> =
 /** The limit of a range. It may be any text or number, even if the field allows only some. */
 type Bound<Value> = Value extends string ? string : Value extends number ? number : never;
 
-/** The conditions on one field. All that are given must hold. Texts compare by UTF-16 code units, so `Z` comes before `a`. */
+/**
+ * The conditions on one field. All that are given must hold. Texts compare by UTF-16 code units, so `Z` comes before
+ * `a`.
+ */
 export interface Operators<Value> {
   /** The field equals one of these values. */
   readonly in?: readonly Scalar<Value>[] | undefined;
@@ -154,8 +180,8 @@ export interface Operators<Value> {
 }
 
 /**
- * Selects rows. Each field takes a value that it must equal, or {@link Operators}. All conditions must hold, and one that is
- * `undefined` is ignored.
+ * Selects rows. Each field takes a value that it must equal, or {@link Operators}. All conditions must hold, and one
+ * that is `undefined` is ignored.
  */
 export type Where<Own extends Fields> = Conditions<Own> & {
   /** At least one of these must match, so an empty list selects nothing. */
@@ -186,7 +212,10 @@ export interface Query<Own extends Fields> {
   readonly orderBy?: Order<Own> | readonly Order<Own>[] | undefined;
   /** The greatest number of rows in the result. Default: no limit. */
   readonly limit?: number | undefined;
-  /** Selects rows by any test. It runs in the app, on the rows that `where` selects, before the limit counts. No index helps it. */
+  /**
+   * Selects rows by any test. It runs in the app, on the rows that `where` selects, before the limit counts. No index
+   * helps it.
+   */
   readonly filter?: ((row: Row<Own>) => boolean) | undefined;
 }
 
@@ -207,7 +236,10 @@ type NumberName<Own> = {
 export interface TotalsQuery<Own extends Fields, By = undefined> {
   /** The conditions that a row must meet to count. Default: all rows. */
   readonly where?: Where<Own> | undefined;
-  /** Gives a total for each value of this field, for each element of a set or an array, or for the `id` of each `$author`. */
+  /**
+   * Gives a total for each value of this field, for each element of a set or an array, or for the `id` of each
+   * `$author`.
+   */
   readonly by?: By;
   /** The field to add up. */
   readonly sum?: NumberName<Own> | undefined;
@@ -225,14 +257,17 @@ export interface Total {
 type GroupKey<Value> = Value extends readonly (infer Element)[] ? Scalar<Element> | null : Scalar<Value>;
 
 /**
- * The value of `totals`: one {@link Total}, or with the option `by` a map with one for each group. The map has only the groups
- * with rows, in no fixed order. Rows without a value count for `null`.
+ * The value of `totals`: one {@link Total}, or with the option `by` a map with one for each group. The map has only the
+ * groups with rows, in no fixed order. Rows without a value count for `null`.
  */
 export type Totals<Own extends Fields, By> = By extends string
   ? ReadonlyMap<By extends keyof Own ? GroupKey<ValueOf<Own[By]>> : string, Total>
   : Total;
 
-/** A row that queries leave out, because it fails the schema of this app. Usually a newer version of the app has written it. */
+/**
+ * A row that queries leave out, because it fails the schema of this app. Usually a newer version of the app has written
+ * it.
+ */
 export interface InvalidRow {
   /** The id of the row. `update` and `delete` still take it. */
   readonly id: string;

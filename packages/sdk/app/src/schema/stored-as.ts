@@ -1,17 +1,21 @@
 /**
- * Lets an app rename a field or a table without a migration. Members run different versions of an app at the same time, so
- * the name in the data must never change. `storedAs` puts that name on the definition, under the key `~stored`, and
+ * Lets an app rename a field or a table without a migration. Members run different versions of an app at the same time,
+ * so the name in the data must never change. `storedAs` puts that name on the definition, under the key `~stored`, and
  * `nameInData` reads it when the schema is checked.
  */
 import { LatticeError } from "@lattice/model";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { Field, TableDefinition } from "./fields.ts";
 
-/** The result of {@link storedAs}. A schema loses its methods, such as `optional()`, because their results would lose the name. */
+/**
+ * The result of {@link storedAs}. A schema loses its methods, such as `optional()`, because their results would lose
+ * the name.
+ */
 type Stored<Inner> = Inner extends StandardSchemaV1 ? Pick<Inner, "~standard"> : Inner;
 
 /**
- * Renames a field or a table in the app, and keeps `name` in the data. So older versions of the app share the same values.
+ * Renames a field or a table in the app, and keeps `name` in the data. So older versions of the app share the same
+ * values.
  *
  * @example
  * ```ts

@@ -1,9 +1,10 @@
 /**
- * One table of an app's schema, checked and prepared for use. `defineApp` makes one for each `table({ … })`, so a wrong schema
- * throws there. Nodes know no schema: the app validates each row that it writes, and again each row that it reads.
+ * One table of an app's schema, checked and prepared for use. `defineApp` makes one for each `table({ … })`, so a wrong
+ * schema throws there. Nodes know no schema: the app validates each row that it writes, and again each row that it
+ * reads.
  *
- * A table and its fields have two names each. The app uses those of its schema, and nodes the *stored* ones. They differ after
- * `storedAs`, and the stored name of a table also includes its write rule.
+ * A table and its fields have two names each. The app uses those of its schema, and nodes the *stored* ones. They
+ * differ after `storedAs`, and the stored name of a table also includes its write rule.
  */
 import { didYouMean, LatticeError } from "@lattice/model";
 import {
@@ -103,8 +104,8 @@ export class TableSchema {
   }
 
   /**
-   * Validates a stored row, given a function that reads its fields by their stored names. Returns the values and sets that
-   * the app sees, or as a text the problem of the first field that fails. Files and rich texts are not included.
+   * Validates a stored row, given a function that reads its fields by their stored names. Returns the values and sets
+   * that the app sees, or as a text the problem of the first field that fails. Files and rich texts are not included.
    */
   read(readStored: (name: string) => Json | undefined): Record<string, unknown> | string {
     const values: Record<string, unknown> = {};
@@ -148,8 +149,9 @@ export class TableSchema {
   }
 
   /**
-   * An insert stores the defaults, so only rows from before the field was added lack it. If the schema now gives another
-   * default than `value`, as for a random id, each device shows something else in those rows. An order always differs here.
+   * An insert stores the defaults, so only rows from before the field was added lack it. If the schema now gives
+   * another default than `value`, as for a random id, each device shows something else in those rows. An order always
+   * differs here.
    */
   #warnIfDefaultVaries(stored: string, value: Json | undefined): void {
     const name = this.fieldCalled(stored)!;
@@ -165,7 +167,10 @@ export class TableSchema {
   }
 }
 
-/** The app must not change a value in place: no query would show that, and `$set` would take a changed set for the stored one. */
+/**
+ * The app must not change a value in place: no query would show that, and `$set` would take a changed set for the
+ * stored one.
+ */
 function deepFreeze(value: unknown): unknown {
   if (!Array.isArray(value) && !isPlainObject(value)) return value;
   Object.freeze(value);
@@ -211,7 +216,10 @@ function fieldSchemaOf(path: string, definition: unknown, tables: Tables): Field
   };
 }
 
-/** Returns the mark that `setOf`, `ref`, `order`, `richText` and `file` put on their results. A library's schema has none. */
+/**
+ * Returns the mark that `setOf`, `ref`, `order`, `richText` and `file` put on their results. A library's schema has
+ * none.
+ */
 function latticeKindOf(definition: unknown): string | undefined {
   return (definition as { "~lattice"?: string } | undefined)?.["~lattice"];
 }

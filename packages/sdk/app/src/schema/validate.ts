@@ -1,6 +1,7 @@
 /**
- * The one place from which this package gets its checks of values. An app describes its fields and its presence with any
- * library that implements Standard Schema, such as Zod. The code that runs those schemas is shared with JSON store types.
+ * The one place from which this package gets its checks of values. An app describes its fields and its presence with
+ * any library that implements Standard Schema, such as Zod. The code that runs those schemas is shared with JSON store
+ * types.
  */
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 

@@ -1,8 +1,8 @@
 /**
  * Prepares an app for the store types in its option `types`. Only such an app loads this file.
  *
- * The node must know all of those types. For each type from `defineJsonStore`, every team also gets one child store, which the
- * app reaches with `team.storeOf`. The app itself creates the stores of other types.
+ * The node must know all of those types. For each type from `defineJsonStore`, every team also gets one child store,
+ * which the app reaches with `team.storeOf`. The app itself creates the stores of other types.
  */
 import { windowMsOf, type Device } from "@lattice/handle";
 import { isJsonStoreType, type StoreType } from "@lattice/store";
@@ -31,7 +31,9 @@ export function appTypes(device: Device, types: readonly StoreType[]): AppTypes 
   };
 }
 
-/** Only admins can create a store. Their devices do so at once, so that writers need not wait until an admin uses it. */
+/**
+ * Only admins can create a store. Their devices do so at once, so that writers need not wait until an admin uses it.
+ */
 async function createStores({ people, ownStores }: TeamParts): Promise<void> {
   const { role } = people.me();
   if (role !== "admin" && role !== "owner") return;

@@ -1,6 +1,6 @@
 /**
- * The public type of the result of `team.storeOf`. It is apart from its implementation in `own-store.ts`, which only apps with
- * store types of their own load.
+ * The public type of the result of `team.storeOf`. It is apart from its implementation in `own-store.ts`, which only
+ * apps with store types of their own load.
  */
 import type { Live } from "@lattice/store/live";
 

@@ -1,10 +1,10 @@
 /**
- * The child store that a team has for one of the app's types from `defineJsonStore`. `team.storeOf` returns its `api`: the live
- * value of the store, and `submit`.
+ * The child store that a team has for one of the app's types from `defineJsonStore`. `team.storeOf` returns its `api`:
+ * the live value of the store, and `submit`.
  *
- * The store opens on first use, and is created then if this device is an admin. Its id is derived from its name, so admins who
- * create it while apart get one store. Until one of them has, other members read the type's empty value,
- * and their `submit` fails with `unavailable`.
+ * The store opens on first use, and is created then if this device is an admin. Its id is derived from its name, so
+ * admins who create it while apart get one store. Until one of them has, other members read the type's empty value, and
+ * their `submit` fails with `unavailable`.
  */
 import type { StoreHandle } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
@@ -48,7 +48,9 @@ export class OwnStore {
     this.api = Object.freeze({ ...liveOf(this.#value), submit: (op: object) => this.#submit(op) });
   }
 
-  /** Opens the store, and creates it if it is missing and this device may. After a failure, the next call tries again. */
+  /**
+   * Opens the store, and creates it if it is missing and this device may. After a failure, the next call tries again.
+   */
   open(): Promise<StoreHandle<JsonClient>> {
     this.#opening ??= this.#openChild();
     return this.#opening;

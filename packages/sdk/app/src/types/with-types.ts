@@ -1,8 +1,9 @@
 /**
  * Wraps a device so that its node knows the app's own store types. A store of an unknown type would stay closed.
  *
- * A device runs its node only while somebody holds a *share* of it, and the node learns a type from each share that is taken
- * for that type. It may have stopped and forgotten them since the last call, so each call registers the types again.
+ * A device runs its node only while somebody holds a *share* of it, and the node learns a type from each share that is
+ * taken for that type. It may have stopped and forgotten them since the last call, so each call registers the types
+ * again.
  */
 import type { Device, Share } from "@lattice/handle";
 import type { StoreType } from "@lattice/store";

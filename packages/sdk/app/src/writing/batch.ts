@@ -1,6 +1,6 @@
 /**
- * The changes of rows that `Writer` sends to the node as one write: a single call such as `insert`, a transaction, or the
- * latest value of a field that somebody is typing into.
+ * The changes of rows that `Writer` sends to the node as one write: a single call such as `insert`, a transaction, or
+ * the latest value of a field that somebody is typing into.
  *
  * Several calls of the app can share a batch. Each gets a promise that settles with the node's one reply.
  */
@@ -8,7 +8,9 @@ import type { rowsV1 } from "@lattice/rows/client";
 
 export class Batch {
   readonly changes: rowsV1.Change[] = [];
-  /** Live queries show the changes before the node has them. Each of these functions takes one change out of them again. */
+  /**
+   * Live queries show the changes before the node has them. Each of these functions takes one change out of them again.
+   */
   readonly hiders: (() => void)[] = [];
   /** Resolves, when the write is on disk, with the changes that would undo it. */
   readonly reply = Promise.withResolvers<rowsV1.Change[]>();

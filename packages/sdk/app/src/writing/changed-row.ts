@@ -1,8 +1,9 @@
 /**
- * Predicts what a row will be after a change of this device, so that live queries can show it before the node has answered.
+ * Predicts what a row will be after a change of this device, so that live queries can show it before the node has
+ * answered.
  *
- * It follows the rules by which the node applies a `Change`. What only the node can know stays open: the write has no id yet,
- * and its time is that of the app's clock. The node's own row replaces the prediction a moment later.
+ * It follows the rules by which the node applies a `Change`. What only the node can know stays open: the write has no
+ * id yet, and its time is that of the app's clock. The node's own row replaces the prediction a moment later.
  */
 import { compareValues, rowsV1, type Json } from "@lattice/rows/client";
 import { StoredRow } from "../reading/stored-row.ts";

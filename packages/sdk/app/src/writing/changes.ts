@@ -2,8 +2,9 @@
  * Checks what an app passes to `insert`, `update`, `upsert` or `$set` against the table's schema, and turns it into the
  * `Change` that a node takes.
  *
- * Only the app knows the schema, so this is the only check of the values. It is synchronous, so invalid input throws before
- * any query shows it. A change names tables and fields by their stored names, which differ from the app's after `storedAs`.
+ * Only the app knows the schema, so this is the only check of the values. It is synchronous, so invalid input throws
+ * before any query shows it. A change names tables and fields by their stored names, which differ from the app's after
+ * `storedAs`.
  */
 import { kindOf, LatticeError, sizeText, utf8 } from "@lattice/model";
 import { checkRowId, rowsV1, VALUE_BYTES_MAX, type Json } from "@lattice/rows/client";
@@ -22,8 +23,8 @@ export function bareChange(schema: TableSchema, kind: rowsV1.Change_Kind, id: st
 }
 
 /**
- * Adds the fields of `input` to a bare change, and returns that change. Throws `invalid-argument` or `too-large`, with the
- * field in `details.field` and the schema's own words in `details.problem`.
+ * Adds the fields of `input` to a bare change, and returns that change. Throws `invalid-argument` or `too-large`, with
+ * the field in `details.field` and the schema's own words in `details.problem`.
  */
 export function withFields(schema: TableSchema, change: rowsV1.Change, input: unknown): rowsV1.Change {
   if (!isPlainObject(input))
@@ -77,8 +78,8 @@ class FieldWriter {
   }
 
   /**
-   * Returns the schema's result for a value or an element of a set, or undefined if there is nothing to store. A ref is also
-   * listed in the change, so that the node checks that its row exists.
+   * Returns the schema's result for a value or an element of a set, or undefined if there is nothing to store. A ref is
+   * also listed in the change, so that the node checks that its row exists.
    */
   checkValue({ schema, refersTo }: Validated, given: unknown): Json | undefined {
     const verdict = validateToStore(schema, given);

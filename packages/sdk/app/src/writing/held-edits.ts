@@ -1,5 +1,6 @@
 /**
- * Tracks which open teams of this program have edits that their node lacks, such as typing that is written with a delay.
+ * Tracks which open teams of this program have edits that their node lacks, such as typing that is written with a
+ * delay.
  *
  * The node cannot know of such edits, so its status of the account would call those teams saved. Each open team reports
  * here, and the account reads the list to correct its status.

@@ -1,11 +1,12 @@
 /**
- * Lays this device's changes over the rows of one table, so that live queries show them before the node has reported them.
+ * Lays this device's changes over the rows of one table, so that live queries show them before the node has reported
+ * them.
  *
- * Each query has a *slice*: its first rows, in order, as the node has sent them. The overlay never changes a slice. `over`
- * returns a copy in which each changed row is replaced, moved, added or left out.
+ * Each query has a *slice*: its first rows, in order, as the node has sent them. The overlay never changes a slice.
+ * `over` returns a copy in which each changed row is replaced, moved, added or left out.
  *
- * A change stays until the slices are known to contain it. For a moment it can therefore lie over a row that has it already,
- * which is harmless, because each change gives the same row when it is repeated.
+ * A change stays until the slices are known to contain it. For a moment it can therefore lie over a row that has it
+ * already, which is harmless, because each change gives the same row when it is repeated.
  */
 import type { RowSlice } from "../reading/row-slice.ts";
 import type { StoredRow } from "../reading/stored-row.ts";
@@ -18,13 +19,22 @@ export type { OwnChange };
 interface Entry {
   /** The oldest first. */
   changes: OwnChange[];
-  /** The row as the node has last sent it. It is kept here too, because an earlier own write can take it out of all slices. */
+  /**
+   * The row as the node has last sent it. It is kept here too, because an earlier own write can take it out of all
+   * slices.
+   */
   base: StoredRow | undefined;
-  /** Caches the base with the changes. Undefined until that is computed, while `row` is undefined if there is no row to show. */
+  /**
+   * Caches the base with the changes. Undefined until that is computed, while `row` is undefined if there is no row to
+   * show.
+   */
   shown: { readonly row: StoredRow | undefined } | undefined;
 }
 
-/** The rows of a slice with the own changes. It stays the same object until they change, so callers compare it by identity. */
+/**
+ * The rows of a slice with the own changes. It stays the same object until they change, so callers compare it by
+ * identity.
+ */
 export interface Merged {
   readonly rows: StoredRow[];
   /** The ids of those `rows` that have own changes. */
@@ -39,7 +49,9 @@ export class Overlay {
   readonly #entryById = new Map<string, Entry>();
   /** Caches the results of `over`. `add` updates them in place, so that each of many writes moves only its own row. */
   readonly #mergedBySlice = new Map<RowSlice, Merged>();
-  /** The rows that have lost a change or got another base. The next `over` drops the cached results that they concern. */
+  /**
+   * The rows that have lost a change or got another base. The next `over` drops the cached results that they concern.
+   */
   readonly #outdatedIds = new Set<string>();
 
   /** `findBase` returns a row as the node has last sent it, if any slice has it. */

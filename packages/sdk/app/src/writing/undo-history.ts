@@ -1,11 +1,13 @@
 /**
  * The two stacks behind `team.undo()` and `team.redo()`. `Writer` records each write of this open team here.
  *
- * The node answers each write with its *inverse*: the changes that take it back. So a step is exact, even for rows and fields
- * that this app has never loaded. An undo writes the inverses of a step, and the inverse of that write becomes the step for redo.
+ * The node answers each write with its *inverse*: the changes that take it back. So a step is exact, even for rows and
+ * fields that this app has never loaded. An undo writes the inverses of a step, and the inverse of that write becomes
+ * the step for redo.
  *
- * Writes are recorded at once, but undos and redos wait for the node and run one after another. So the app can call `undo()`
- * and write again before the undo runs. Each call therefore gets a number, and acts only on the steps of earlier calls.
+ * Writes are recorded at once, but undos and redos wait for the node and run one after another. So the app can call
+ * `undo()` and write again before the undo runs. Each call therefore gets a number, and acts only on the steps of
+ * earlier calls.
  */
 import type { rowsV1 } from "@lattice/rows/client";
 import { UNDO_PAUSE_MS, UNDO_STEP_COUNT_MAX } from "../limits.ts";
@@ -70,8 +72,8 @@ export class UndoHistory {
   }
 
   /**
-   * Adds a write, given the promise of its inverse. If it fails or changes nothing, it leaves no step. This does not call
-   * `onChange`: the write is not sent yet, and a listener that wrote would overtake it.
+   * Adds a write, given the promise of its inverse. If it fails or changes nothing, it leaves no step. This does not
+   * call `onChange`: the write is not sent yet, and a listener that wrote would overtake it.
    */
   record(reply: Promise<Changes>, typingTarget: string | undefined): void {
     const nowMs = Date.now();
@@ -105,7 +107,10 @@ export class UndoHistory {
     return moved;
   }
 
-  /** Returns the latest step if a write continues its typing: into the same fields, soon enough, and with no call in between. */
+  /**
+   * Returns the latest step if a write continues its typing: into the same fields, soon enough, and with no call in
+   * between.
+   */
   #stepToContinue(typingTarget: string | undefined, nowMs: number): Step | undefined {
     const last = this.#done.at(-1);
     if (typingTarget === undefined || last?.typingTarget !== typingTarget) return undefined;

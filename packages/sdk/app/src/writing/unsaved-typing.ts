@@ -2,8 +2,8 @@
  * Saves the last typing of a page that is closed or reloaded. Each team sets this up while it opens.
  *
  * Typing waits for a moment before it is written, and a page that closes has no time left to reach IndexedDB. Only
- * `localStorage` is synchronous. So the page leaves its unsaved typing there, and the next page that opens the team writes it.
- * Each of these writes is harmless if it has happened already.
+ * `localStorage` is synchronous. So the page leaves its unsaved typing there, and the next page that opens the team
+ * writes it. Each of these writes is harmless if it has happened already.
  */
 import { fromHex, LatticeError, toHex } from "@lattice/model";
 import { rowsV1, type RowsClient } from "@lattice/rows/client";
@@ -28,7 +28,9 @@ export interface UnsavedTypingOptions {
   readonly closed: AbortSignal;
 }
 
-/** The JSON of an entry in `localStorage`: the messages of `Unsaved`, encoded and in hex. Later releases read it too. */
+/**
+ * The JSON of an entry in `localStorage`: the messages of `Unsaved`, encoded and in hex. Later releases read it too.
+ */
 interface Entry {
   readonly changes: readonly string[];
   readonly texts: readonly string[];
@@ -73,8 +75,8 @@ function saveWhenPageEnds(prefix: string, { unsaved, flush, closed }: UnsavedTyp
 }
 
 /**
- * Resolves to whether the entry is finished, or else is worth another try at the next start. Each change and text is a write
- * of its own, so one that is refused does not stop the others. A damaged entry counts as finished.
+ * Resolves to whether the entry is finished, or else is worth another try at the next start. Each change and text is a
+ * write of its own, so one that is refused does not stop the others. A damaged entry counts as finished.
  */
 function writeEntry(client: UnsavedTypingOptions["client"], json: string | null): Promise<boolean> {
   return attempt(async () => {
@@ -92,7 +94,9 @@ function writeEntry(client: UnsavedTypingOptions["client"], json: string | null)
   });
 }
 
-/** Resolves to false if `save` does so or fails for a temporary reason, and to true if it succeeds or can never succeed. */
+/**
+ * Resolves to false if `save` does so or fails for a temporary reason, and to true if it succeeds or can never succeed.
+ */
 async function attempt(save: () => Promise<object | boolean>): Promise<boolean> {
   try {
     return (await save()) !== false;

@@ -1,13 +1,15 @@
 /**
- * Sends an app's changes of rows to its node, in the order of the calls. Each open team has one writer for all its tables.
+ * Sends an app's changes of rows to its node, in the order of the calls. Each open team has one writer for all its
+ * tables.
  *
  * Writes are optimistic: live queries show a change at once, on top of the rows that they have from the node.
  *
  *   call ──▶ shown ──▶ held, only for typing ──▶ sent ──▶ on disk ──▶ hidden, once the node's rows include it
  *                                                  └────▶ refused ──▶ hidden, and the error is reported
  *
- * Typing is throttled, because every write stays in the log. The first keystroke is sent at once. Later ones into the same
- * fields replace each other in a *held* batch, which is sent when `TYPING_MS` have passed, or before any other write.
+ * Typing is throttled, because every write stays in the log. The first keystroke is sent at once. Later ones into the
+ * same fields replace each other in a *held* batch, which is sent when `TYPING_MS` have passed, or before any other
+ * write.
  */
 import { LatticeError } from "@lattice/model";
 import { rowsV1, type Json, type RowsClient } from "@lattice/rows/client";
@@ -56,8 +58,9 @@ export class Writer {
   #transaction: Batch | undefined;
   #typing: Typing | undefined;
   /**
-   * A node may wait for the content of files before it writes, and later writes must not overtake that one. So from such a
-   * write on, each write waits for the answer to the one before. This is the end of that queue, until the queue is empty.
+   * A node may wait for the content of files before it writes, and later writes must not overtake that one. So from
+   * such a write on, each write waits for the answer to the one before. This is the end of that queue, until the queue
+   * is empty.
    */
   #barrier: Promise<unknown> | undefined;
 
@@ -76,8 +79,8 @@ export class Writer {
   }
 
   /**
-   * The typing and the single new rows that are not on disk yet, for a page that is about to close. Its next start writes
-   * them. `expected` makes each a conditional write, which leaves a later value or a deletion alone.
+   * The typing and the single new rows that are not on disk yet, for a page that is about to close. Its next start
+   * writes them. `expected` makes each a conditional write, which leaves a later value or a deletion alone.
    */
   get unsavedTyping(): rowsV1.Change[] {
     return [...this.#unsaved].flatMap(({ changes, replacedFields }) => {
@@ -114,8 +117,8 @@ export class Writer {
     if (ongoing === undefined) this.#endTyping();
 
     const batch = ongoing?.held ?? new Batch();
-    // `seen` lists the versions that a change replaces. The typing has covered any version that arrived since the batch's
-    // first keystroke, so the person has not seen it, and it must stay as a conflict.
+    // `seen` lists the versions that a change replaces. The typing has covered any version that arrived since the
+    // batch's first keystroke, so the person has not seen it, and it must stay as a conflict.
     const { seen } = batch.changes[0] ?? change;
     batch.changes[0] = { ...change, seen: seen! };
     batch.replacedFields ??= ongoing?.sent.changes[0]!.fields ?? fieldsReplacedBy(change, before);
@@ -127,7 +130,9 @@ export class Writer {
     return batch.written;
   }
 
-  /** Makes one write of all that `collect` writes. If it throws, nothing is written. A nested call joins the outer one. */
+  /**
+   * Makes one write of all that `collect` writes. If it throws, nothing is written. A nested call joins the outer one.
+   */
   transaction(collect: () => unknown): Promise<void> {
     if (isAsyncFunction(collect))
       throw invalid(
@@ -274,8 +279,8 @@ export class Writer {
 }
 
 /**
- * Returns a text that names the row and the fields of a change, if that could be a keystroke or the move of a slider: it only
- * sets texts or numbers. Two changes with the same target can replace each other.
+ * Returns a text that names the row and the fields of a change, if that could be a keystroke or the move of a slider:
+ * it only sets texts or numbers. Two changes with the same target can replace each other.
  */
 function typingTarget(change: rowsV1.Change): string | undefined {
   const { table, id, fields, files, sets, unset, references } = change;
