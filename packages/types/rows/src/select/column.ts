@@ -1,35 +1,55 @@
-/** The values that the rows of a table have in one field, in memory, and their order. Core; no I/O. */
+/**
+ * The values that the rows of a table have in one field, in memory, and their order. Queries filter and sort by it without
+ * reading the rows. Core; no I/O.
+ *
+ * A *slot* is the number of a row in the index of its table. For each slot, a column keeps a *key*: the value, or a shortened
+ * form if that is large. `order` lists the slots sorted by key, and then by id. For example:
+ *
+ *   ids    "a"  "b"  "c"
+ *   keys    7    2    7
+ *   order   1    0    2     so the rows with the key 7 are at the positions from 1 to 3
+ *
+ * The table's index fills in the keys. Sorting is done on demand, in steps between which a search can pause.
+ */
 import type { StateRange } from "@lattice/store";
 import { INDEXED_ELEMENT_COUNT_MAX, INDEXED_UNIT_COUNT_MAX } from "../limits.ts";
-import { compareValues, type Condition, type Json } from "../query.ts";
+import { compareValues, type Condition, type Json, type Operators } from "../query.ts";
 import type { StoredRow } from "../state/stored-row.ts";
 
-/** Places in the order of a column. */
-export type Span = readonly [from: number, to: number];
+/** Positions in the order of a column, from `from` up to, but without, `to`. */
+export interface Interval {
+  readonly from: number;
+  readonly to: number;
+}
 
-/** Stands for an object, or for a large array. */
+/** The key of any object, and of an array that is too large to keep. */
 const LARGE: Json = Object.freeze({});
-const SORT_STEP_COUNT = 2048;
+const SLOTS_PER_SORT_STEP = 2048;
+
+// Values sort as null, booleans, numbers, texts, and then arrays and objects, which are all equal.
+const LOWEST_NUMBER = -Infinity;
+const LOWEST_TEXT = "";
 
 /** What a column keeps of a value. Keys sort as their values do, but several values can share one. */
 export function keyOf(value: Json): Json {
-  // A slice would keep the whole text in memory.
-  if (typeof value === "string")
+  if (typeof value === "string") {
+    // A slice alone would keep the whole text in memory, so it is copied.
     return isExact(value) ? value : structuredClone(value.slice(0, INDEXED_UNIT_COUNT_MAX));
+  }
   if (typeof value !== "object" || value === null) return value;
-  const isSmall =
+  const isSmallArray =
     Array.isArray(value) &&
     value.length <= INDEXED_ELEMENT_COUNT_MAX &&
     (value as Json[]).every((each) => typeof each !== "object" && isExact(each));
-  return isSmall ? value : LARGE;
+  return isSmallArray ? value : LARGE;
 }
 
-/** Whether a key is its value. */
+/** Whether a key is certainly the whole value. A text of the full length may have been shortened. */
 export function isExact(key: Json): boolean {
   return typeof key === "string" ? key.length < INDEXED_UNIT_COUNT_MAX : key !== LARGE;
 }
 
-/** Whether the rows that meet a condition lie in few spans. */
+/** Whether a condition names values or bounds, so that the rows which meet it lie side by side in the order. */
 export function isNarrow(condition: Condition): boolean {
   if (typeof condition !== "object" || condition === null) return true;
   const { in: among, gt, gte, lt, lte } = condition;
@@ -39,17 +59,18 @@ export function isNarrow(condition: Condition): boolean {
 export class Column {
   readonly field: string;
   readonly #fallback: Json;
-  /** By slot. The table's index appends to it. */
+  /** The id of each slot. The table's index shares this array with all its columns, and appends to it. */
   readonly #ids: readonly string[];
+  /** The key of each slot. Once it is filled in, it stays, because a row whose value changes gets a new slot. */
   readonly keys: Json[] = [];
-  /** The rows whose keys it has yet to get. */
+  /** The part of the table that the index has yet to scan for this column. Undefined when that is done. */
   unread: StateRange | undefined;
-  /** The first slots, by key and id. It is replaced and never changed, so a search can keep it across a pause. */
+  /** The slots that are sorted so far, which are the first. It is replaced and never changed, so a paused search can keep it. */
   order: Int32Array = new Int32Array();
-  /** Whether each slot in the order has a higher id than the slot before it. */
+  /** Whether the ids of the slots that are sorted so far rise with their numbers, as they do after a scan. */
   #hasRisingIds = true;
 
-  /** `fallback` counts for the rows that lack the field. */
+  /** `fallback` is the value that counts for the rows that lack the field. */
   constructor(options: { field: string; fallback: Json; ids: readonly string[]; unread: StateRange }) {
     this.field = options.field;
     this.#fallback = options.fallback;
@@ -63,74 +84,85 @@ export class Column {
   }
 
   set(slot: number, key: Json): void {
-    // A gap would turn the array into a slow dictionary.
+    // For speed: a gap would make the engine turn the array into a slow dictionary.
     while (this.keys.length < slot) this.keys.push(null);
     this.keys[slot] = key;
   }
 
-  /** Adds some of the slots that the order lacks, and returns their number. */
+  /** Merges some of the slots that the order lacks into it. Returns their number, which is 0 once the order is complete. */
   sortSome(): number {
     const old = this.order;
-    const length = Math.min(SORT_STEP_COUNT, this.#ids.length - old.length);
-    if (length === 0) return 0;
-    // A slot that has ended before its row was read has no key.
+    const newCount = Math.min(SLOTS_PER_SORT_STEP, this.#ids.length - old.length);
+    if (newCount === 0) return 0;
+    // A slot has no key if its row changed or was deleted before this column was filled. Searches skip such a slot.
     while (this.keys.length < this.#ids.length) this.keys.push(null);
-    const order = new Int32Array(old.length + length);
-    let from = 0;
-    let count = 0;
-    for (const run of this.#runsOf(old.length, length)) {
-      const to = this.#placeOf(run[0]!, from);
-      if (to > from) order.set(old.subarray(from, to), from + count);
-      order.set(run, to + count);
-      from = to;
-      count += run.length;
+
+    // For each run of new slots, copy the old ones that come before it, and then the run.
+    const order = new Int32Array(old.length + newCount);
+    let oldCopied = 0;
+    let newCopied = 0;
+    for (const run of this.#sortedRuns(old.length, newCount)) {
+      const position = this.#placeOf(run[0]!, oldCopied);
+      if (position > oldCopied) order.set(old.subarray(oldCopied, position), oldCopied + newCopied);
+      order.set(run, position + newCopied);
+      oldCopied = position;
+      newCopied += run.length;
     }
-    order.set(old.subarray(from), from + length);
+    order.set(old.subarray(oldCopied), oldCopied + newCount);
     this.order = order;
-    return length;
-  }
-
-  /** In order, and without overlaps. They have all slots that meet a narrow condition, and perhaps others. */
-  spansOf(condition: Condition): Span[] {
-    const {
-      in: among,
-      gt,
-      gte,
-      lt,
-      lte,
-    } = typeof condition === "object" && condition !== null ? condition : { in: [condition] };
-    if (among !== undefined)
-      return [...new Set(among.map(keyOf))].sort(compareValues).map((key) => this.spanOf(key));
-    const lower = gt ?? gte;
-    const upper = lt ?? lte;
-    const isNumber = typeof (lower ?? upper) === "number";
-    const [from] = this.spanOf(lower === undefined ? (isNumber ? -Infinity : "") : keyOf(lower));
-    const to = upper === undefined ? this.spanOf(isNumber ? "" : LARGE)[0] : this.spanOf(keyOf(upper))[1];
-    return [[from, Math.max(from, to)]];
-  }
-
-  /** The slots with this key. With an id, only that of this row. */
-  spanOf(key: Json, id?: string): Span {
-    const orderOf = (slot: number): number =>
-      compareValues(this.keys[slot]!, key) || (id === undefined ? 0 : compareValues(this.#ids[slot]!, id));
-    const from = firstWhere(this.order, (slot) => orderOf(slot) >= 0, 0);
-    return [from, firstWhere(this.order, (slot) => orderOf(slot) > 0, from)];
+    return newCount;
   }
 
   /**
-   * Sorts new slots into runs, within which no other slot belongs. A scan adds slots in the order of their ids, and most fields
-   * have few values. So usually only the distinct keys need sorting.
+   * Returns where the slots that meet a narrow condition are, in order and without overlaps. The intervals may have other slots
+   * too. For example, `gt` includes its bound, because a longer text can have the same key.
    */
-  #runsOf(first: number, length: number): number[][] {
-    const slots = Array.from({ length }, (_, at) => first + at);
+  intervalsOf(condition: Condition): Interval[] {
+    const operators: Operators =
+      typeof condition === "object" && condition !== null ? condition : { in: [condition] };
+    if (operators.in !== undefined) {
+      const keys = [...new Set(operators.in.map(keyOf))].sort(compareValues);
+      return keys.map((key) => this.intervalOf(key));
+    }
+
+    // A range takes only values of the type of its bound. So an open end stops where that type does.
+    const lower = operators.gt ?? operators.gte;
+    const upper = operators.lt ?? operators.lte;
+    const isOfNumbers = typeof (lower ?? upper) === "number";
+    const lowestOfType = isOfNumbers ? LOWEST_NUMBER : LOWEST_TEXT;
+    const lowestOfNextType = isOfNumbers ? LOWEST_TEXT : LARGE;
+    const { from } = this.intervalOf(lower === undefined ? lowestOfType : keyOf(lower));
+    const to =
+      upper === undefined ? this.intervalOf(lowestOfNextType).from : this.intervalOf(keyOf(upper)).to;
+    return [{ from, to: Math.max(from, to) }];
+  }
+
+  /** Returns where the slots with this key are, or would be. With an id, only those of that row. */
+  intervalOf(key: Json, id?: string): Interval {
+    const orderOf = (slot: number): number =>
+      compareValues(this.keys[slot]!, key) || (id === undefined ? 0 : compareValues(this.#ids[slot]!, id));
+    const from = firstWhere(this.order, (slot) => orderOf(slot) >= 0, 0);
+    return { from, to: firstWhere(this.order, (slot) => orderOf(slot) > 0, from) };
+  }
+
+  /**
+   * Sorts new slots into *runs*, within which no other slot belongs. In general, each slot is a run of its own.
+   *
+   * The rest is for speed. A scan adds slots in the order of their ids, so those with one key are sorted already, and all come
+   * after the older ones with that key. Most fields have few distinct keys, and then only those need sorting.
+   */
+  #sortedRuns(firstSlot: number, length: number): number[][] {
+    const slots = Array.from({ length }, (_, at) => firstSlot + at);
     const ids = this.#ids;
     this.#hasRisingIds &&= slots.every((slot) => slot === 0 || ids[slot - 1]! < ids[slot]!);
     if (!this.#hasRisingIds) return slots.sort((a, b) => this.#compare(a, b)).map((slot) => [slot]);
-    // Arrays and objects all sort the same.
+
+    // Arrays and objects all sort the same, so they share one run.
     const runs = Map.groupBy(slots, (slot) => (Array.isArray(this.keys[slot]) ? LARGE : this.keys[slot]!));
     return [...runs.keys()].sort(compareValues).map((key) => runs.get(key)!);
   }
 
+  /** The position in the order at which a new slot belongs. It is not before `from`. */
   #placeOf(slot: number, from: number): number {
     return firstWhere(this.order, (other) => this.#compare(other, slot) > 0, from);
   }

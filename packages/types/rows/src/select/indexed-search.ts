@@ -1,8 +1,15 @@
 /**
- * Finds the candidates of a query in the index of its table. Core; no I/O.
+ * Counts or lists the candidates of a query with the index of its table, which is in memory. Core; no I/O.
  *
- * If few rows meet one of the conditions, it sorts those. Otherwise it walks the order of the first field, and sorts only the
- * rows that are equal in that.
+ * The index gives each row a *slot*, and has a *column* for each field. A column keeps a *key* for each slot, and the slots in the
+ * order of their keys. A key is the value, unless that is large: then it is shortened and not *exact*, and the row must be read.
+ * A condition is *narrow* if it names values or bounds, so that its rows lie in a few intervals of that order.
+ *
+ * There are two plans for a list. If few rows meet one narrow condition, it sorts those. Otherwise it walks along the order of
+ * the first field in `orderBy`, and sorts only the rows that have equal keys there.
+ *
+ * The generators yield undefined when it is time for a pause. Writes can happen then, but a changed row gets a new slot. So a
+ * search goes on with the slots and orders from its start.
  */
 import { INDEXED_CONDITION_COUNT_MAX } from "../limits.ts";
 import {
@@ -15,7 +22,7 @@ import {
   type Json,
 } from "../query.ts";
 import { StoredRow } from "../state/stored-row.ts";
-import { isExact, isNarrow, keyOf, type Column, type Span } from "./column.ts";
+import { isExact, isNarrow, keyOf, type Column, type Interval } from "./column.ts";
 import { inOrder } from "./in-order.ts";
 import { orderedField, readerOf, type Selection } from "./selection.ts";
 import { indexOf, type IndexContext, type TableIndex } from "./table-index.ts";
@@ -26,30 +33,40 @@ interface Filter {
   readonly holds: (value: Json) => boolean;
 }
 
-/** Some slots of a column, in its order at the start of the search. */
-interface Stretch {
+/** Some slots of a column. */
+interface ColumnPart {
   readonly column: Column;
+  /** The column's order at the start of the search. Other searches may give the column a longer one during a pause. */
   readonly order: Int32Array;
-  readonly spans: readonly Span[];
+  readonly intervals: readonly Interval[];
 }
 
-/** Of sorting one row, in an index or in a search. */
+/** The work of sorting one row, in an index or in a search. */
 const SORT_COST = 1 / 2;
+/** A search gives up if it has had to start its columns more often than this. */
 const BUILD_COUNT_MAX = 2;
+/** When a plan is chosen, the limit of a query counts as at most this part of the table. */
+const LIMIT_PART_MAX = 1 / 32;
 
-/** An index keeps only the start of a long text, so it does not help to search in texts. */
+const TEXT_OPERATORS = ["contains", "search", "words"];
+
+/** Returns the conditions that the index checks. It keeps only the start of a long text, so it does not help to search in texts. */
 export function indexedConditions({ where }: Selection): [field: string, condition: Condition][] {
-  const isOfText = (condition: Condition): boolean =>
-    !isNarrow(condition) &&
-    Object.keys(condition!).every((name) => ["contains", "search", "words"].includes(name));
   return requiredConditions(where)
-    .filter(([, condition]) => !isOfText(condition))
+    .filter(([, condition]) => !onlySearchesText(condition))
     .slice(0, INDEXED_CONDITION_COUNT_MAX);
 }
 
+function onlySearchesText(condition: Condition): boolean {
+  // A plain value is narrow, so only an object of operators gets to the second test.
+  return !isNarrow(condition) && Object.keys(condition!).every((name) => TEXT_OPERATORS.includes(name));
+}
+
 /**
- * Brings the index up to date. Without `isOrdered`, the search can only count. Returns undefined if its columns keep getting
- * lost meanwhile, to other searches or to cut writes.
+ * Brings the columns that a query needs up to date, and returns its search. Without `isOrdered`, that can only count.
+ *
+ * During a pause, columns can be dropped: by searches for other fields, or because a revocation has changed the past. If that
+ * keeps happening, this returns undefined, and the caller must scan the table.
  */
 export function* indexedSearch(
   context: IndexContext,
@@ -57,28 +74,40 @@ export function* indexedSearch(
   { turn, isOrdered }: { readonly turn: Turn; readonly isOrdered: boolean },
 ): Steps<never, IndexedSearch | undefined> {
   const conditions = indexedConditions(selection);
-  const ordered = isOrdered ? selection.orderBy.map(orderedField) : [];
-  const sorted = [
-    ...ordered.slice(0, 1),
-    ...conditions.flatMap(([field, each]) => (isNarrow(each) ? field : [])),
-  ];
-  const met = new Set<Column>();
-  for (; ; yield) {
+  const orderFields = isOrdered ? selection.orderBy.map(orderedField) : [];
+  const neededFields = [...orderFields, ...conditions.map(([field]) => field)];
+  // The other columns are only looked up by slot, so they need no order.
+  const narrowFields = conditions.filter(([, condition]) => isNarrow(condition)).map(([field]) => field);
+  const sortedFields = [...orderFields.slice(0, 1), ...narrowFields];
+
+  const startedColumns = new Set<Column>();
+  for (;;) {
+    // Asking for the index again is what tells it of the writes during a pause.
     const index = indexOf(context, selection.table);
     const columns = new Map(
-      [...ordered, ...conditions.map(([field]) => field)].map((field) => [
-        field,
-        index.column(field, selection.defaults.get(field) ?? null),
-      ]),
+      neededFields.map((field) => [field, index.column(field, selection.defaults.get(field) ?? null)]),
     );
-    for (const column of columns.values()) met.add(column);
-    if (met.size > columns.size * BUILD_COUNT_MAX) return undefined;
-    const sortSome = (): number => sorted.reduce((sum, field) => sum || columns.get(field)!.sortSome(), 0);
+    for (const column of columns.values()) startedColumns.add(column);
+    if (startedColumns.size > columns.size * BUILD_COUNT_MAX) return undefined;
+
+    const sortedColumns = sortedFields.map((field) => columns.get(field)!);
     let cost: number;
-    do cost = index.fillSome([...columns.values()]) || sortSome() * SORT_COST;
-    while (cost > 0 && !turn.isOverAfter(cost));
-    if (cost === 0) return new IndexedSearch({ context, selection, turn, index, columns });
+    do {
+      // Each returns 0 if it has nothing left to do, so all columns are filled before one is sorted.
+      cost = index.fillSome([...columns.values()]) || sortSome(sortedColumns);
+      if (cost === 0) return new IndexedSearch({ context, selection, turn, index, columns });
+    } while (!turn.isOverAfter(cost));
+    yield;
   }
+}
+
+/** Does one step for the first column that is not yet sorted, and returns its cost. */
+function sortSome(columns: readonly Column[]): number {
+  for (const column of columns) {
+    const sortedCount = column.sortSome();
+    if (sortedCount > 0) return sortedCount * SORT_COST;
+  }
+  return 0;
 }
 
 interface IndexedSearchOptions {
@@ -86,16 +115,18 @@ interface IndexedSearchOptions {
   readonly selection: Selection;
   readonly turn: Turn;
   readonly index: TableIndex;
+  /** By field. */
   readonly columns: ReadonlyMap<string, Column>;
 }
 
 class IndexedSearch {
   readonly #options: IndexedSearchOptions;
+  // Slots are only added and ended. So these two counts say which were current at the start of the search.
   readonly #slotCount: number;
   readonly #endedCount: number;
   readonly #filters: Filter[] = [];
-  /** Of the narrow conditions, the shortest first. */
-  readonly #stretches: Stretch[] = [];
+  /** For each narrow condition, the part of its column that may meet it. The smallest comes first. */
+  readonly #narrowParts: ColumnPart[] = [];
 
   constructor(options: IndexedSearchOptions) {
     const { index, columns, selection } = options;
@@ -106,16 +137,18 @@ class IndexedSearch {
       const column = columns.get(field)!;
       this.#filters.push({ column, holds: testOf(condition) });
       if (isNarrow(condition))
-        this.#stretches.push({ column, order: column.order, spans: column.spansOf(condition) });
+        this.#narrowParts.push({ column, order: column.order, intervals: column.intervalsOf(condition) });
     }
-    this.#stretches.sort((a, b) => lengthOf(a) - lengthOf(b));
+    this.#narrowParts.sort((a, b) => sizeOf(a) - sizeOf(b));
   }
 
-  /** Of the rows that meet the indexed conditions. */
+  /** Counts the rows that meet the indexed conditions. Without a narrow one, it looks at all slots, which needs no order. */
   *count(): Steps<never, number> {
-    const { order, spans = [[0, this.#slotCount] as const] } = this.#stretches[0] ?? {};
+    const [smallest] = this.#narrowParts;
+    const order = smallest?.order;
+    const intervals = smallest?.intervals ?? [{ from: 0, to: this.#slotCount }];
     let count = 0;
-    for (const [from, to] of spans) {
+    for (const { from, to } of intervals) {
       for (let at = from; at < to; at++) {
         if (this.#passes(order === undefined ? at : order[at]!)) count += 1;
         if (this.#options.turn.isOverAfter(SLOT_COST)) yield;
@@ -124,101 +157,118 @@ class IndexedSearch {
     return count;
   }
 
-  /** Yields the id and the order fields of those rows, in order. */
+  /** Yields the rows that meet the indexed conditions, in the query's order. Each has only its id and the fields of that order. */
   candidates(): Steps<FieldReader> {
     const { selection, columns } = this.#options;
     const column = columns.get(orderedField(selection.orderBy[0]!))!;
-    const [shortest] = this.#stretches;
-    // A walk passes limit × rows ÷ matches slots, and sorting one costs as much as passing eight.
-    const countMax = Math.sqrt((Math.min(selection.limit, this.#slotCount / 32) * this.#slotCount) / 8);
-    if (shortest !== undefined && shortest.column !== column && lengthOf(shortest) <= countMax)
-      return this.#sorted(shortest);
+    const [smallest] = this.#narrowParts;
+    // A part of the order's own column is sorted already, so walking it is always best.
+    if (smallest !== undefined && smallest.column !== column && this.#isCheaperToSort(sizeOf(smallest)))
+      return this.#sorted(smallest);
+
     const { order } = column;
-    const spans = this.#stretches.find((each) => each.column === column)?.spans ?? [[0, order.length]];
-    const [first, last] = this.#rest(column);
-    return this.#walk({
-      column,
-      order,
-      spans: spans.map(([from, to]) => [Math.max(from, first), Math.min(to, last)]),
-    });
+    const ownPart = this.#narrowParts.find((each) => each.column === column);
+    const allowed = ownPart?.intervals ?? [{ from: 0, to: order.length }];
+    const rest = this.#intervalAfterCursor(column);
+    const intervals = allowed.map(({ from, to }) => ({
+      from: Math.max(from, rest.from),
+      to: Math.min(to, rest.to),
+    }));
+    return this.#walk({ column, order, intervals });
   }
 
-  *#walk({ column, order, spans }: Stretch): Steps<FieldReader> {
+  /** A walk passes about limit × slots ÷ matches slots, and sorting handles each match. This solves for equal costs. */
+  #isCheaperToSort(matchCount: number): boolean {
+    const limit = Math.min(this.#options.selection.limit, this.#slotCount * LIMIT_PART_MAX);
+    return matchCount <= Math.sqrt((limit * this.#slotCount * SLOT_COST) / SORT_COST);
+  }
+
+  *#walk({ column, order, intervals }: ColumnPart): Steps<FieldReader> {
     const { selection, turn } = this.#options;
     const { orderBy, after } = selection;
-    const step = this.#isReversed ? -1 : 1;
-    for (const [from, to] of step > 0 ? spans : spans.toReversed()) {
-      for (let at = step > 0 ? from : to - 1; at >= from && at < to; at += step) {
+    const isReversed = this.#isReversed;
+    const step = isReversed ? -1 : 1;
+    const intervalsInOrder = isReversed ? intervals.toReversed() : intervals;
+    for (const { from, to } of intervalsInOrder) {
+      for (let at = isReversed ? to - 1 : from; at >= from && at < to; at += step) {
         const key = column.keys[order[at]!]!;
         if (!this.#isOrderedById(key)) {
+          // The column does not know the order of the rows with this key. So go to the last of them, and sort them all.
           const start = at;
-          const isEqual = (next: number): boolean =>
+          const hasSameKey = (next: number): boolean =>
             next >= from && next < to && compareValues(column.keys[order[next]!]!, key) === 0;
-          while (isEqual(at + step)) at += step;
-          yield* this.#sorted({ column, order, spans: [[Math.min(start, at), Math.max(start, at) + 1]] });
+          while (hasSameKey(at + step)) at += step;
+          const ties = { from: Math.min(start, at), to: Math.max(start, at) + 1 };
+          yield* this.#sorted({ column, order, intervals: [ties] });
         } else if (this.#passes(order[at]!)) {
-          const read = this.#readerOf(order[at]!);
-          if (after === undefined || compareRows(orderBy, read, after) > 0) yield read;
+          const candidate = this.#candidateOf(order[at]!);
+          if (after === undefined || compareRows(orderBy, candidate, after) > 0) yield candidate;
         }
         if (turn.isOverAfter(SLOT_COST)) yield;
       }
     }
   }
 
-  #sorted(stretch: Stretch): Steps<FieldReader> {
-    return inOrder(() => this.#readers(stretch), this.#options.selection);
+  #sorted(part: ColumnPart): Steps<FieldReader> {
+    return inOrder(() => this.#unsorted(part), this.#options.selection);
   }
 
-  *#readers({ order, spans }: Stretch): Steps<FieldReader> {
-    for (const [from, to] of spans) {
+  *#unsorted({ order, intervals }: ColumnPart): Steps<FieldReader> {
+    for (const { from, to } of intervals) {
       for (let at = from; at < to; at++) {
         const passes = this.#passes(order[at]!);
-        if (passes) yield this.#readerOf(order[at]!);
+        if (passes) yield this.#candidateOf(order[at]!);
         if (this.#options.turn.isOverAfter(passes ? SORT_COST : SLOT_COST)) yield;
       }
     }
   }
 
-  /** The slots that may come after the cursor. */
-  #rest(column: Column): Span {
+  /** The positions that may follow the previous page. They include its last row, which later comparisons leave out. */
+  #intervalAfterCursor(column: Column): Interval {
     const { after } = this.#options.selection;
-    if (after === undefined) return [0, Infinity];
+    if (after === undefined) return { from: 0, to: Infinity };
     const key = keyOf(after(column.field) ?? null);
-    const [from, to] = column.spanOf(key, this.#isOrderedById(key) ? (after("id") as string) : undefined);
-    return this.#isReversed ? [0, to] : [from, Infinity];
+    const id = this.#isOrderedById(key) ? (after("id") as string) : undefined;
+    const { from, to } = column.intervalOf(key, id);
+    return this.#isReversed ? { from: 0, to } : { from, to: Infinity };
   }
 
+  /** Whether a slot was current at the start, meets the indexed conditions, and is not hidden by a deleted parent row. */
   #passes(slot: number): boolean {
     if (!this.#options.index.slots.wasCurrent(slot, this.#endedCount)) return false;
     for (const filter of this.#filters) if (!filter.holds(this.#valueOf(filter.column, slot))) return false;
     return this.#options.selection.hidden?.has(this.#options.index.slots.ids[slot]!) !== true;
   }
 
-  #readerOf(slot: number): FieldReader {
+  #candidateOf(slot: number): FieldReader {
     const { index, columns } = this.#options;
-    let whole: Map<string, Json> | undefined;
+    // Sorting asks for a value many times, so a long text is read from its row only once.
+    let longTexts: Map<string, Json> | undefined;
     return (name) => {
       if (name === "id") return index.slots.ids[slot];
       const column = columns.get(name)!;
-      // Arrays and objects all sort the same.
-      if (typeof column.keys[slot] !== "string" || isExact(column.keys[slot])) return column.keys[slot];
-      whole ??= new Map();
-      if (!whole.has(name)) whole.set(name, this.#valueOf(column, slot));
-      return whole.get(name);
+      // Arrays and objects all sort the same, so only a shortened text needs its row.
+      const key = column.keys[slot];
+      if (typeof key !== "string" || isExact(key)) return key;
+      longTexts ??= new Map();
+      if (!longTexts.has(name)) longTexts.set(name, this.#valueOf(column, slot));
+      return longTexts.get(name);
     };
   }
 
+  /** Returns the whole value, for which it reads the row unless the key is exact. */
   #valueOf({ keys, field }: Column, slot: number): Json {
-    if (isExact(keys[slot]!)) return keys[slot]!;
+    const key = keys[slot]!;
+    if (isExact(key)) return key;
     const { context, selection, index, turn } = this.#options;
     const row = new StoredRow(context.read, { table: selection.table, id: index.slots.ids[slot]! });
     turn.spend(row.cost);
     const value = row.exists ? (readerOf(row, selection)(field) ?? null) : null;
-    // A row that has changed during a pause must not leave its place.
-    return compareValues(keyOf(value), keys[slot]!) === 0 ? value : keys[slot]!;
+    // The row may have changed during a pause. It must not leave its place in the order, so its old key then counts.
+    return compareValues(keyOf(value), key) === 0 ? value : key;
   }
 
-  /** Whether the rows with this key are in the order of their ids, as in the column. */
+  /** Whether the query orders the rows with this key by id, as the column does. A further field or the rest of a text may decide. */
   #isOrderedById(key: Json): boolean {
     return this.#options.selection.orderBy.length === 1 && (typeof key !== "string" || isExact(key));
   }
@@ -228,13 +278,14 @@ class IndexedSearch {
   }
 }
 
-function lengthOf({ spans }: Stretch): number {
-  return spans.reduce((sum, [from, to]) => sum + to - from, 0);
+function sizeOf({ intervals }: ColumnPart): number {
+  return intervals.reduce((sum, { from, to }) => sum + to - from, 0);
 }
 
+/** Gives the same answers as `holds`. For speed, it looks up the values of `in`, of which there can be thousands, in a set. */
 function testOf(condition: Condition): Filter["holds"] {
   if (typeof condition !== "object" || condition?.in === undefined) return (value) => holds(condition, value);
-  const { in: all, ...others } = condition;
-  const among = new Set<Json>(all);
-  return (value) => among.has(value) && holds(others, value);
+  const { in: values, ...otherOperators } = condition;
+  const among = new Set<Json>(values);
+  return (value) => among.has(value) && holds(otherOperators, value);
 }

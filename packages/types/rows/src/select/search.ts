@@ -1,8 +1,17 @@
 /**
- * Finds the rows of a query, in its order. Core; no I/O.
+ * The query planner: lists or counts the rows of a query, in the cheapest way that it finds. Core; no I/O.
  *
- * The candidates come from the ids that the query names, from a column of texts, from a scan, or from the index. query.ts then
- * decides about each. A row that changes during a pause may be missing or come twice, but all others come once.
+ * A list takes its *candidates* from the first of these sources that applies:
+ *
+ *   1. the ids that the query names
+ *   2. the texts of a searched field, which are kept in memory, if few rows match there
+ *   3. a scan of the table, if the query is ordered by id and has no condition for the index
+ *   4. the table's index in memory, or a scan if that index keeps getting dropped
+ *
+ * A source may offer too many. Each candidate is read from the state and checked against the whole query, so all give the same rows.
+ *
+ * The generators yield undefined when it is time for a pause, during which others can write. A row that changes then may be
+ * missing or come twice, but all others come once.
  */
 import type { StateRange } from "@lattice/store";
 import { idProblem } from "../names.ts";
@@ -18,11 +27,14 @@ import type { IndexContext } from "./table-index.ts";
 import { textCandidates } from "./text-candidates.ts";
 import { Turn, type Steps } from "./turn.ts";
 
-/** After reading this part of a table in vain, row by row, a search scans it. */
-const MISSED_PART_MAX = 1 / 32;
-const MISSED_COUNT_MIN = 64;
+// A *miss* is a candidate that was read in vain. After this many, plus this part of the table, one scan is cheaper than more.
+const MISS_COUNT_BASE = 64;
+const MISS_PART_MAX = 1 / 32;
 /** Reading a row costs as much as passing this many in the index. */
 const SLOTS_PER_ROW = 64;
+// The work for each id and each candidate, besides that of reading the row. `Turn` adds it up to know when to pause.
+const ID_COST = 1;
+const CANDIDATE_COST = 1 / 4;
 
 export class Search {
   readonly #context: IndexContext;
@@ -34,96 +46,112 @@ export class Search {
     this.#selection = selection;
   }
 
+  /** Yields the rows in the query's order. It does not stop at the limit, which only guides the plan. */
   *rows(): Steps<StoredRow> {
     const context = this.#context;
     const selection = this.#selection;
     const turn = this.#turn;
-    const ids = this.#namedIds();
-    if (ids?.length === 1 && selection.after === undefined) return yield* this.#read(ids);
-    if (ids !== undefined) return yield* this.#sorted(ids);
-    const count = rowCount(context.read, selection.table);
-    if (count === 0) return;
-    const found = yield* textCandidates(context, selection, turn);
-    if (found !== undefined && this.#isFew(found.size, count)) return yield* this.#sorted(found);
-    if (this.#isInOrderOfKeys) return yield* this.#read(this.#scan(this.#rest));
+
+    const namedIds = this.#namedIds();
+    // A single row needs no sorting, unless it must be compared with a cursor.
+    if (namedIds?.length === 1 && selection.after === undefined) return yield* this.#readMatching(namedIds);
+    if (namedIds !== undefined) return yield* this.#sorted(namedIds);
+
+    const tableSize = rowCount(context.read, selection.table);
+    if (tableSize === 0) return;
+
+    const textIds = yield* textCandidates(context, selection, turn);
+    if (textIds !== undefined && this.#isCheaperToSort(textIds.size, tableSize))
+      return yield* this.#sorted(textIds);
+
+    if (this.#isInOrderOfKeys) return yield* this.#readMatching(this.#scan(this.#rangeAfterCursor));
+
     const search = yield* indexedSearch(context, selection, { turn, isOrdered: true });
-    const scanned = (): Steps<FieldReader> => this.#ordersOf(this.#scan(rangeUnder(selection.table)));
-    yield* this.#confirmed(
-      search?.candidates() ?? inOrder(scanned, selection),
-      MISSED_COUNT_MIN + count * MISSED_PART_MAX,
-      found,
-    );
+    const scanAll = (): Steps<FieldReader> => this.#candidatesOf(this.#scan(rangeUnder(selection.table)));
+    const candidates = search?.candidates() ?? inOrder(scanAll, selection);
+    yield* this.#confirmed(candidates, MISS_COUNT_BASE + tableSize * MISS_PART_MAX, textIds);
   }
 
   *count(): Steps<never, number> {
     const context = this.#context;
     const selection = this.#selection;
     const turn = this.#turn;
-    const all = rowCount(context.read, selection.table);
-    const { length } = Object.keys(selection.where);
-    if (all === 0 || length === 0) return all - (selection.hidden?.size ?? 0);
+
+    const tableSize = rowCount(context.read, selection.table);
+    const conditionCount = Object.keys(selection.where).length;
+    if (tableSize === 0 || conditionCount === 0) return tableSize - (selection.hidden?.size ?? 0);
+
     const ids = this.#namedIds() ?? (yield* textCandidates(context, selection, turn));
-    const isIndexed = ids === undefined && indexedConditions(selection).length === length;
-    const search = isIndexed
-      ? yield* indexedSearch(context, selection, { turn, isOrdered: false })
-      : undefined;
-    if (search !== undefined) return yield* search.count();
+    // The index counts without reading the rows, so it must be able to check every condition.
+    if (ids === undefined && indexedConditions(selection).length === conditionCount) {
+      const search = yield* indexedSearch(context, selection, { turn, isOrdered: false });
+      if (search !== undefined) return yield* search.count();
+    }
+
+    const matching = ids === undefined ? this.#scan(rangeUnder(selection.table)) : this.#readMatching(ids);
     let count = 0;
-    for (const found of ids === undefined ? this.#scan(rangeUnder(selection.table)) : this.#read(ids)) {
-      if (found === undefined) yield;
+    for (const match of matching) {
+      if (match === undefined) yield;
       else count += 1;
     }
     return count;
   }
 
+  /** Returns the ids to which `id: …` or `id: { in: […] }` limits the query. It drops invalid ones, which no row has. */
   #namedIds(): string[] | undefined {
     const { id } = this.#selection.where;
-    const named = typeof id === "object" && id !== null ? id.in : id === undefined ? undefined : [id];
+    if (id === undefined) return undefined;
+    const named = typeof id === "object" && id !== null ? id.in : [id];
     return named && [...new Set(named as string[])].filter((each) => idProblem(each) === undefined);
   }
 
-  /** Whether sorting the candidates is cheaper than walking the index until it has passed enough of them. */
-  #isFew(foundCount: number, count: number): boolean {
-    const passedCount = count * Math.min(1, this.#selection.limit / foundCount);
-    return this.#isById || foundCount <= 1 + passedCount / SLOTS_PER_ROW;
+  /** Sorting must read every candidate, unless it is by id. The alternative walks the index until it has passed `limit` of them. */
+  #isCheaperToSort(candidateCount: number, tableSize: number): boolean {
+    const walkedCount = tableSize * Math.min(1, this.#selection.limit / candidateCount);
+    return this.#isOrderedById || candidateCount <= 1 + walkedCount / SLOTS_PER_ROW;
   }
 
   #sorted(ids: Iterable<string>): Steps<StoredRow> {
     const selection = this.#selection;
-    if (!this.#isById) return this.#confirmed(inOrder(() => this.#ordersOf(ids), selection));
-    const last = selection.after?.("id") as string | undefined;
-    const isReversed = selection.orderBy[0] !== "id";
-    const rest = [...ids].filter((id) => last === undefined || (isReversed ? id < last : id > last)).sort();
-    return this.#read(isReversed ? rest.reverse() : rest);
+    if (!this.#isOrderedById) return this.#confirmed(inOrder(() => this.#candidatesOf(ids), selection));
+
+    const cursorId = selection.after?.("id") as string | undefined;
+    const isReversed = selection.orderBy[0] === "-id";
+    const isAfterCursor = (id: string): boolean =>
+      cursorId === undefined || (isReversed ? id < cursorId : id > cursorId);
+    const rest = [...ids].filter(isAfterCursor).sort();
+    return this.#readMatching(isReversed ? rest.reverse() : rest);
   }
 
-  get #isById(): boolean {
+  get #isOrderedById(): boolean {
     return orderedField(this.#selection.orderBy[0]!) === "id";
   }
 
+  /** Keys sort by UTF-8 and queries by UTF-16. The orders differ only for ids that the table counts under `WIDE_IDS`. */
   get #isInOrderOfKeys(): boolean {
     const { table } = this.#selection;
     return (
-      this.#isById &&
+      this.#isOrderedById &&
       indexedConditions(this.#selection).length === 0 &&
       kindsOf(this.#context.read, table, WIDE_IDS).size === 0
     );
   }
 
-  /** The keys after the cursor. */
-  get #rest(): StateRange {
+  /** The keys that follow the previous page of a query by id. A row can have several keys, so it skips all of the last row's. */
+  get #rangeAfterCursor(): StateRange {
     const { table, orderBy, after } = this.#selection;
-    const all = rangeUnder(table);
-    const reverse = orderBy[0] !== "id";
-    if (after === undefined) return { ...all, reverse };
-    const last = rangeUnder(rowKey({ table, id: after("id") as string }));
-    return reverse ? { ...all, lt: last.gte, reverse } : { ...all, gte: last.lt };
+    const ofTable = rangeUnder(table);
+    const reverse = orderBy[0] === "-id";
+    if (after === undefined) return { ...ofTable, reverse };
+    const ofLastRow = rangeUnder(rowKey({ table, id: after("id") as string }));
+    return reverse ? { ...ofTable, lt: ofLastRow.gte, reverse } : { ...ofTable, gte: ofLastRow.lt };
   }
 
-  /** Yields the ids of the rows that meet the conditions. */
+  /** Yields the ids of the rows that match. It checks a whole batch before the first `yield`, after which the state may change. */
   *#scan(start: StateRange): Steps<string> {
     const selection = this.#selection;
-    for (let range: StateRange | undefined = start; range !== undefined;) {
+    let range: StateRange | undefined = start;
+    while (range !== undefined) {
       const batch: Batch = scanBatch(this.#context.read, range);
       const found = batch.rows.filter(
         (row) => row.exists && matches(selection.where, readerOf(row, selection)),
@@ -134,46 +162,69 @@ export class Search {
     }
   }
 
-  *#read(ids: Iterable<string | undefined>): Steps<StoredRow> {
+  /** Reads the rows of these ids, and yields those that match. An undefined id is a request for a pause, and is passed on. */
+  *#readMatching(ids: Iterable<string | undefined>): Steps<StoredRow> {
     for (const id of ids) {
-      const row = id === undefined ? undefined : this.#match(id);
+      if (id === undefined) {
+        yield;
+        continue;
+      }
+      const row = this.#rowIfMatching(id);
       if (row !== undefined) yield row;
-      if (id === undefined || this.#turn.isOverAfter(1)) yield;
+      if (this.#turn.isOverAfter(ID_COST)) yield;
     }
   }
 
-  /** Keeps only the values that decide the order, because rows can be large. */
-  *#ordersOf(ids: Iterable<string | undefined>): Steps<FieldReader> {
+  /** Rows can be large. So while they are sorted, each is only a function that returns its id and the values of the order. */
+  *#candidatesOf(ids: Iterable<string | undefined>): Steps<FieldReader> {
     const names = ["id", ...this.#selection.orderBy.map(orderedField)];
-    for (const row of this.#read(ids)) {
-      const read = row && readerOf(row, this.#selection);
-      const values = read && new Map(names.map((name) => [name, read(name)]));
-      yield values?.get.bind(values);
+    for (const row of this.#readMatching(ids)) {
+      if (row === undefined) {
+        yield;
+        continue;
+      }
+      const read = readerOf(row, this.#selection);
+      const values = new Map(names.map((name) => [name, read(name)]));
+      // A closure could keep the row in memory.
+      yield values.get.bind(values);
     }
   }
 
-  /** Yields the rows of the candidates that meet all conditions, and still have their place. Only those in `among` can. */
+  /**
+   * Reads the rows of sorted candidates. It yields those that match, and that no write has moved to another place in the order.
+   *
+   * `knownIds` has all rows that may match, so others need not be read. If it is missing and more than `missCountMax` candidates
+   * fail, one scan provides it.
+   */
   *#confirmed(
     candidates: Steps<FieldReader>,
-    missedCountMax = Infinity,
-    among?: ReadonlySet<string>,
+    missCountMax = Infinity,
+    knownIds?: ReadonlySet<string>,
   ): Steps<StoredRow> {
     const selection = this.#selection;
-    let missedCount = 0;
-    let scanned = among;
+    let possibleIds = knownIds;
+    let missCount = 0;
     for (const candidate of candidates) {
-      const id = candidate?.("id") as string | undefined;
-      if (id === undefined || this.#turn.isOverAfter(1 / 4)) yield;
-      if (id === undefined || scanned?.has(id) === false) continue;
-      const row = this.#match(id);
-      if (row !== undefined && compareRows(selection.orderBy, readerOf(row, selection), candidate!) === 0)
+      if (candidate === undefined) {
+        yield;
+        continue;
+      }
+      const id = candidate("id") as string;
+      if (this.#turn.isOverAfter(CANDIDATE_COST)) yield;
+      if (possibleIds?.has(id) === false) continue;
+
+      const row = this.#rowIfMatching(id);
+      if (row !== undefined && compareRows(selection.orderBy, readerOf(row, selection), candidate) === 0) {
         yield row;
-      else if (++missedCount > missedCountMax) scanned ??= yield* this.#allIds();
-      if (scanned?.size === 0) return;
+      } else {
+        missCount += 1;
+        if (missCount > missCountMax) possibleIds ??= yield* this.#allMatchingIds();
+      }
+      if (possibleIds?.size === 0) return;
     }
   }
 
-  *#allIds(): Steps<never, ReadonlySet<string>> {
+  *#allMatchingIds(): Steps<never, ReadonlySet<string>> {
     const ids = new Set<string>();
     for (const id of this.#scan(rangeUnder(this.#selection.table))) {
       if (id === undefined) yield;
@@ -182,7 +233,8 @@ export class Search {
     return ids;
   }
 
-  #match(id: string): StoredRow | undefined {
+  /** `hidden` has the rows that count as deleted because a parent row is. */
+  #rowIfMatching(id: string): StoredRow | undefined {
     if (this.#selection.hidden?.has(id) === true) return undefined;
     const row = new StoredRow(this.#context.read, { table: this.#selection.table, id });
     this.#turn.spend(row.cost);

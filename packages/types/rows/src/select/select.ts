@@ -1,4 +1,9 @@
-/** Runs searches, with pauses that let the node answer others. */
+/**
+ * Runs a query for the methods that list, count or follow rows.
+ *
+ * `Search` finds the rows. It is synchronous, and yields undefined after each stretch of work. The functions here turn that into
+ * a real pause, so that a long query does not keep the node from answering others.
+ */
 import type { QueryContext } from "@lattice/store";
 import type { RowsOp } from "../gen/lattice/rows/v1/rows.ts";
 import type { StoredRow } from "../state/stored-row.ts";
@@ -13,17 +18,22 @@ export async function* selectRows(
   selection: Selection,
   signal?: AbortSignal,
 ): AsyncIterable<StoredRow> {
-  const ids = new Set<string>();
+  // A search can find a row twice, if a write moves it in the order during a pause.
+  const yieldedIds = new Set<string>();
   for (const row of new Search(context, selection).rows()) {
     if (signal?.aborted === true) return;
     if (row === undefined) await context.pause?.();
-    else if (ids.size < ids.add(row.id).size) yield row;
+    else if (!yieldedIds.has(row.id)) {
+      yieldedIds.add(row.id);
+      yield row;
+    }
   }
 }
 
 export async function countRows(context: Context, selection: Selection): Promise<number> {
   const counting = new Search(context, selection).count();
-  for (let step = counting.next(); ; step = counting.next()) {
+  for (;;) {
+    const step = counting.next();
     if (step.done === true) return step.value;
     await context.pause?.();
   }

@@ -1,4 +1,9 @@
-/** A query that has been checked and parsed. Core; no I/O. */
+/**
+ * Checks and parses the query in a request. The result is a `Selection`, which the search can trust. Core; no I/O.
+ *
+ * A query has its conditions as JSON, such as `{"status":"todo","rank":{"gte":2}}`. A plain value means "equal", and an object
+ * has operators. `$or` is a list of such objects, of which one must match. What they mean is in query.ts.
+ */
 import { didYouMean, LatticeError } from "@lattice/model";
 import type { Query } from "../gen/lattice/rows/v1/rows.ts";
 import { isObject, parseObject } from "../json.ts";
@@ -11,33 +16,38 @@ import type { StoredRow } from "../state/stored-row.ts";
 export interface Selection {
   readonly table: string;
   readonly where: Where;
-  /** Never empty. */
+  /** The fields to sort by. A "-" before a name reverses its order. Never empty. */
   readonly orderBy: readonly string[];
   /** Infinity if there is none. */
   readonly limit: number;
+  /** The values that count for the fields that a row lacks. They come from the app's schema. */
   readonly defaults: ReadonlyMap<string, Json>;
-  /** The ids of the rows that deleted parents hide. */
+  /** The ids of the rows that count as deleted because a parent row is. */
   readonly hidden?: ReadonlySet<string> | undefined;
-  /** Only rows that sort after this one. */
+  /** The last row of the previous page. Only rows that sort after it are selected. */
   readonly after?: FieldReader | undefined;
 }
 
-type Operand = readonly [what: string, isValid: (operand: Json) => boolean];
+/** What an operator takes. */
+interface Operand {
+  /** For errors. */
+  readonly what: string;
+  readonly isValid: (operand: Json) => boolean;
+}
 
-const SCALAR: Operand = ["a text, a number, a boolean or null", isScalar];
-const TEXT: Operand = ["a text", (part) => typeof part === "string"];
-const BOUND: Operand = [
-  "a text or a number",
-  (bound) => typeof bound === "string" || typeof bound === "number",
-];
-const OPERATORS = new Map<string, Operand>([
-  [
-    "in",
-    [
-      `an array of at most ${CHOICE_COUNT_MAX} plain values`,
-      (all) => Array.isArray(all) && all.length <= CHOICE_COUNT_MAX && all.every(isScalar),
-    ],
-  ],
+const SCALAR: Operand = { what: "a text, a number, a boolean or null", isValid: isScalar };
+const TEXT: Operand = { what: "a text", isValid: (text) => typeof text === "string" };
+const BOUND: Operand = {
+  what: "a text or a number",
+  isValid: (bound) => typeof bound === "string" || typeof bound === "number",
+};
+const CHOICES: Operand = {
+  what: `an array of at most ${CHOICE_COUNT_MAX} plain values`,
+  isValid: (all) => Array.isArray(all) && all.length <= CHOICE_COUNT_MAX && all.every(isScalar),
+};
+
+const OPERAND_BY_OPERATOR = new Map<string, Operand>([
+  ["in", CHOICES],
   ["not", SCALAR],
   ["gt", BOUND],
   ["gte", BOUND],
@@ -49,33 +59,41 @@ const OPERATORS = new Map<string, Operand>([
   ["words", TEXT],
 ]);
 
+/** An error quotes at most this much of an unknown operator. */
+const QUOTED_LENGTH_MAX = 20;
+
+/** Every row has these. No real field may have such a name. */
 export const BUILT_IN_FIELDS: readonly string[] = ["id", "$author", "$created", "$updated"];
 
+/** In a request, an empty text, an empty list and a limit of 0 all mean that the part is not given. */
 export function selectionOf(query: Partial<Query> & Pick<Query, "table">): Selection {
   const { table, orderBy = [], limit = 0 } = query;
   checkStoredName(table);
+
   const where = parseObject(query.where ?? "", "where");
   const { $or: alternatives = [] } = where;
-  if (!Array.isArray(alternatives) || !alternatives.every((each: Json) => isObject(each) && !("$or" in each)))
+  if (!Array.isArray(alternatives) || !alternatives.every(isAlternative))
     throw new LatticeError(
       "invalid-argument",
       '"$or" needs an array of conditions without a further "$or", such as [{"status":"todo"},{"rank":1}]',
     );
+
   const conditions = allConditions(where as Where);
-  if (
-    orderBy.length > ORDER_COUNT_MAX ||
-    Math.max(conditions.length, alternatives.length) > CONDITION_COUNT_MAX
-  )
+  const hasTooManyConditions = Math.max(conditions.length, alternatives.length) > CONDITION_COUNT_MAX;
+  if (orderBy.length > ORDER_COUNT_MAX || hasTooManyConditions)
     throw new LatticeError(
       "too-large",
       `a query may sort by ${ORDER_COUNT_MAX} fields, and have conditions for ${CONDITION_COUNT_MAX}`,
     );
+
   for (const name of [...conditions.map(([field]) => field), ...orderBy.map(orderedField)])
     if (!BUILT_IN_FIELDS.includes(name)) checkFieldName(name);
-  for (const [name, condition] of conditions) checkCondition(name, condition as Json);
+  for (const [field, condition] of conditions) checkCondition(field, condition as Json);
+
   const defaults = new Map(Object.entries(parseObject(query.defaults ?? "", "defaults")));
   return {
     table,
+    // A row's `$author` has only the first 32 hex digits of a key, so the query's keys are shortened too.
     where: withAuthors(where as Where, shortAuthor),
     orderBy: orderBy.length > 0 ? orderBy : ["id"],
     limit: limit || Infinity,
@@ -83,10 +101,12 @@ export function selectionOf(query: Partial<Query> & Pick<Query, "table">): Selec
   };
 }
 
+/** Returns the field of an entry in `orderBy`, without the "-" that reverses it. */
 export function orderedField(order: string): string {
   return order.startsWith("-") ? order.slice(1) : order;
 }
 
+/** Returns a row as the query sees it, with its defaults. A stored null is a value, so it gets no default. */
 export function readerOf(row: Pick<StoredRow, "value">, { defaults }: Selection): FieldReader {
   return (name) => {
     const value = row.value(name);
@@ -94,26 +114,34 @@ export function readerOf(row: Pick<StoredRow, "value">, { defaults }: Selection)
   };
 }
 
+function isAlternative(value: Json): boolean {
+  return isObject(value) && !("$or" in value);
+}
+
 function checkCondition(field: string, condition: Json): void {
-  const fail = (problem: string): never => {
-    throw new LatticeError("invalid-argument", `the condition for "${field}" ${problem}`);
-  };
+  const invalid = (problem: string): LatticeError =>
+    new LatticeError("invalid-argument", `the condition for "${field}" ${problem}`);
   if (Array.isArray(condition))
-    fail('is an array: use {"in":[…]} for one of several values, or {"has":…} for an element');
+    throw invalid('is an array: use {"in":[…]} for one of several values, or {"has":…} for an element');
   if (field === "$author" && !namesAuthors(condition))
-    fail('needs a whole key in hex, or {"in":[…]} with several');
+    throw invalid('needs a whole key in hex, or {"in":[…]} with several');
   if (!isObject(condition)) return;
-  for (const [name, operand] of Object.entries(condition)) {
-    const names = [...OPERATORS.keys()];
-    const [what, isValid] =
-      OPERATORS.get(name) ??
-      fail(
-        `has the unknown operator ${JSON.stringify(name.slice(0, 20))}${didYouMean(name.slice(0, 20), names) || `: use ${names.join(", ")}`}`,
-      );
-    if (!isValid(operand)) fail(`needs ${what} for "${name}"`);
+
+  for (const [operator, value] of Object.entries(condition)) {
+    const operand = OPERAND_BY_OPERATOR.get(operator);
+    if (operand === undefined) throw invalid(unknownOperatorProblem(operator));
+    if (!operand.isValid(value)) throw invalid(`needs ${operand.what} for "${operator}"`);
   }
 }
 
+function unknownOperatorProblem(operator: string): string {
+  const quoted = operator.slice(0, QUOTED_LENGTH_MAX);
+  const known = [...OPERAND_BY_OPERATOR.keys()];
+  const advice = didYouMean(quoted, known) || `: use ${known.join(", ")}`;
+  return `has the unknown operator ${JSON.stringify(quoted)}${advice}`;
+}
+
+/** Whether a condition is one author's key, or has only the operator `in` with such keys. */
 function namesAuthors(condition: Json): boolean {
   const keys = isObject(condition) && Object.keys(condition).length === 1 ? condition["in"] : [condition];
   return Array.isArray(keys) && keys.every(isAuthor);

@@ -1,47 +1,58 @@
 /**
- * The slots of a table's rows; see table-index.ts. Core; no I/O.
+ * Gives each row of a table a *slot*: its position in the arrays of the table's index in memory. Core; no I/O.
  *
- * A scan adds the rows in the order of their ids. A binary search finds those, so only later ones need a map.
+ * Slots are never reused. When a row changes or is deleted, its slot *ends*, and a changed row gets a new one. Each end is
+ * numbered, so a search that has paused can still tell which slots were current at its start.
+ *
+ * For speed, most slots are not in a map. The first scan adds the rows in the order of their ids, so a binary search finds those.
  */
+
+const NOT_ENDED = 0;
+
 export class Slots {
-  /** By slot. */
+  /** The id of the row, by slot. */
   readonly ids: string[] = [];
-  /** By slot: `endedCount` when it ended, or 0. */
+  /** By slot: the value of `endedCount` right after it ended, or `NOT_ENDED`. */
   readonly #endedAt: number[] = [];
   #endedCount = 0;
   /** This many of the first slots have rising ids. */
   #sortedCount = 0;
+  /** The latest slot of each row that has one after those. It goes before a sorted slot of the same row, which has ended. */
   readonly #others = new Map<string, number>();
-  /** A further scan asks for one slot after the other. */
+  /** The sorted slot after the one that was found last. The scan for a further field asks for them in order, so this is tried first. */
   #next = 0;
 
   get endedCount(): number {
     return this.#endedCount;
   }
 
-  /** Whether a slot was that of its row when `endedCount` had this value. */
+  /** Whether a slot had not yet ended when `endedCount` had this value. The slot must have existed then. */
   wasCurrent(slot: number, endedCount: number): boolean {
-    return this.#endedAt[slot] === 0 || this.#endedAt[slot]! > endedCount;
+    return this.#endedAt[slot] === NOT_ENDED || this.#endedAt[slot]! > endedCount;
   }
 
   /** Returns the current slot of a row. */
   find(id: string): number | undefined {
-    const slot = (this.#others.size > 0 ? this.#others.get(id) : undefined) ?? this.#findSorted(id);
-    return slot !== undefined && this.#endedAt[slot] === 0 ? slot : undefined;
+    // For speed, the first scan skips the map, which is empty then.
+    const other = this.#others.size > 0 ? this.#others.get(id) : undefined;
+    const slot = other ?? this.#findSorted(id);
+    return slot !== undefined && this.#endedAt[slot] === NOT_ENDED ? slot : undefined;
   }
 
   /** Requires a row without a current slot. */
   add(id: string): number {
     const slot = this.ids.length;
-    if (slot === this.#sortedCount && this.#isAfterSorted(id)) this.#sortedCount += 1;
+    const continuesSorted = slot === this.#sortedCount && this.#isAfterSorted(id);
+    if (continuesSorted) this.#sortedCount += 1;
     else this.#others.set(id, slot);
-    this.#endedAt.push(0);
+    this.#endedAt.push(NOT_ENDED);
     this.ids.push(id);
     return slot;
   }
 
   end(slot: number): void {
-    this.#endedAt[slot] = ++this.#endedCount;
+    this.#endedCount += 1;
+    this.#endedAt[slot] = this.#endedCount;
   }
 
   #findSorted(id: string): number | undefined {

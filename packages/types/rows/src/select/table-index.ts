@@ -1,11 +1,12 @@
 /**
- * The index of one table: a column for each field that queries have lately needed. Core; no I/O.
+ * The index of one table, with which queries filter and sort. It has a *column* for each field that they have lately needed. A
+ * column keeps a *key* for each row: its value in that field, shortened if it is large. Core; no I/O.
  *
- * It is kept in memory, because one scan builds it, and on disk each checkpoint would have to write it again. Writes do not
- * touch it: the next query reads the rows that they have changed.
+ * The index is kept in memory, because one scan builds it, and on disk each checkpoint would have to write it again. Writes do not
+ * update it. The next query learns from the log which rows they have touched, and reads those again.
  *
- * Each row has a *slot*, its place in all columns. A row whose keys change gets a new one, so a search that has paused still
- * sees the keys from its start.
+ * Each row has a *slot*, its position in all columns. If its keys change, that slot *ends* and the row gets a new one. So a search
+ * that has paused still sees the keys from its start.
  */
 import type { Cache, QueryContext, StateReader } from "@lattice/store";
 import type { RowsOp } from "../gen/lattice/rows/v1/rows.ts";
@@ -19,12 +20,13 @@ import { Slots } from "./slots.ts";
 
 export type IndexContext = Pick<QueryContext<RowsOp>, "read" | "cached">;
 
-const REREAD_STEP_COUNT = 64;
-/** With so many more ended slots than rows, the index starts again. */
-const ENDED_COUNT_MAX = 4096;
+const REREAD_ROWS_PER_STEP = 64;
+/** If the outdated slots exceed the current ones by more than this, a new index replaces the old. */
+const OUTDATED_SURPLUS_MAX = 4096;
 /** Decoding this many written rows takes about as long as a small write. */
 const ROWS_PER_WEIGHT = 16;
 
+/** The indexes of a store, by table. */
 const indexes: Cache<RowsOp, Map<string, TableIndex>> = {
   build: () => new Map(),
   update(byTable, { payload }) {
@@ -33,14 +35,16 @@ const indexes: Cache<RowsOp, Map<string, TableIndex>> = {
   weightOf,
 };
 
+/** For how many small writes an op counts. A cache that is too many writes behind is built again instead of being updated. */
 export function weightOf({ payload }: { readonly payload: RowsOp }): number {
   return Math.max(1, payload.rows.length / ROWS_PER_WEIGHT);
 }
 
-/** Ask again after each pause, because only that tells the index of new writes. */
+/** Call it again after each pause, because only this call tells the index of new writes. */
 export function indexOf({ read, cached }: IndexContext, table: string): TableIndex {
   const byTable = cached(indexes);
-  if (byTable.get(table)?.isWasteful !== false) byTable.set(table, new TableIndex(read, table));
+  const index = byTable.get(table);
+  if (index === undefined || index.isMostlyOutdated) byTable.set(table, new TableIndex(read, table));
   return byTable.get(table)!;
 }
 
@@ -48,8 +52,9 @@ export class TableIndex {
   readonly #read: StateReader;
   readonly #table: string;
   readonly slots: Slots = new Slots();
+  /** The ids of the rows that were written, and not yet read again. */
   readonly #touched = new Set<string>();
-  /** The one that was used last comes last. */
+  /** By field and fallback. The one that was used last comes last. */
   readonly #columns = new Map<string, Column>();
 
   constructor(read: StateReader, table: string) {
@@ -57,32 +62,42 @@ export class TableIndex {
     this.#table = table;
   }
 
-  get isWasteful(): boolean {
+  /** Ended slots are never freed, and each touched row may end another. */
+  get isMostlyOutdated(): boolean {
     const { ids, endedCount } = this.slots;
-    return endedCount + this.#touched.size > ids.length - endedCount + ENDED_COUNT_MAX;
+    const currentCount = ids.length - endedCount;
+    return endedCount + this.#touched.size > currentCount + OUTDATED_SURPLUS_MAX;
   }
 
   touch(id: string): void {
     this.#touched.add(id);
   }
 
+  /** A new column is empty until `fillSome` fills it. `fallback` counts for the rows that lack the field, so each has its own. */
   column(field: string, fallback: Json): Column {
     const name = `${field}\0${JSON.stringify(fallback)}`;
     const column =
       this.#columns.get(name) ??
       new Column({ field, fallback, ids: this.slots.ids, unread: rangeUnder(this.#table) });
+
+    // A map keeps the order of insertion. So this moves the column to the end, and drops the one that was used longest ago.
     this.#columns.delete(name);
     this.#columns.set(name, column);
     if (this.#columns.size > INDEX_COUNT_MAX) this.#columns.delete(this.#columns.keys().next().value!);
     return column;
   }
 
-  /** Does some of the work that brings these columns up to date. Returns its cost, which is 0 if there is none left. */
+  /** Does some of the work that brings these columns up to date. Returns an estimate of it, which is 0 only if none was left. */
   fillSome(columns: readonly Column[]): number {
-    if (this.#touched.size > 0) return this.#rereadSome();
+    return this.#touched.size > 0 ? this.#rereadSome() : this.#scanSome(columns);
+  }
+
+  #scanSome(columns: readonly Column[]): number {
     const range = columns.find(({ unread }) => unread)?.unread;
     if (range === undefined) return 0;
+    // Columns that are at the same point share the batch. They have no `gt` yet, or the very same one from their last batch.
     const filled = columns.filter(({ unread }) => unread !== undefined && unread.gt === range.gt);
+
     const batch = scanBatch(this.#read, range);
     for (const row of batch.rows) {
       if (!row.exists) continue;
@@ -91,23 +106,30 @@ export class TableIndex {
       for (const column of filled) column.set(slot, column.keyIn(row));
     }
     for (const column of filled) column.unread = batch.rest;
+
+    // Each column adds half the cost of the scan. The 1 keeps an empty batch from looking like the end of all work.
     return 1 + batch.cost * (1 + filled.length / 2);
   }
 
+  /** It updates all columns and not only those of this query, because a touched row is read only once. */
   #rereadSome(): number {
     const columns = [...this.#columns.values()];
     let cost = 0;
-    for (const id of this.#touched.values().take(REREAD_STEP_COUNT).toArray()) {
+    for (const id of this.#touched.values().take(REREAD_ROWS_PER_STEP).toArray()) {
       const row = new StoredRow(this.#read, { table: this.#table, id });
       const keys = row.exists ? columns.map((column) => column.keyIn(row)) : undefined;
       const slot = this.slots.find(id);
       this.#touched.delete(id);
       cost += row.cost;
-      if (slot !== undefined && keys?.every((key, at) => key === columns[at]!.keys[slot]) === true) continue;
-      if (slot !== undefined) this.slots.end(slot);
+
+      if (slot !== undefined) {
+        const hasSameKeys = keys?.every((key, at) => key === columns[at]!.keys[slot]) === true;
+        if (hasSameKeys) continue;
+        this.slots.end(slot);
+      }
       if (keys === undefined) continue;
-      const next = this.slots.add(id);
-      for (const [at, column] of columns.entries()) column.set(next, keys[at]!);
+      const newSlot = this.slots.add(id);
+      for (const [at, column] of columns.entries()) column.set(newSlot, keys[at]!);
     }
     return cost;
   }

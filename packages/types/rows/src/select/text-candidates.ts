@@ -1,8 +1,14 @@
-/** Finds the candidates of `contains`, `search` and `words`, and keeps the columns of the fields that were searched last. Core; no I/O. */
+/**
+ * Narrows down the rows of a query that searches in texts, with the operator `contains`, `search` or `words`. Core; no I/O.
+ *
+ * For the fields that were searched last, the store keeps a `TextColumn` in memory. It has the texts of all rows, *folded* as the
+ * operator compares them: in lower case, and for `search` and `words` also without accents. This file picks one piece of text that
+ * every matching row must have, and looks for it there. The caller then checks each row against the whole query.
+ */
 import type { Cache } from "@lattice/store";
+import { foldForSearch } from "../fold-for-search.ts";
 import type { RowsOp } from "../gen/lattice/rows/v1/rows.ts";
 import { INDEX_COUNT_MAX, TEXT_COLUMNS_BYTES_MAX } from "../limits.ts";
-import { foldForSearch } from "../fold-for-search.ts";
 import { alternativesIn, holds, requiredConditions, wordsIn } from "../query.ts";
 import { rowCount } from "../state/catalog.ts";
 import type { Selection } from "./selection.ts";
@@ -10,85 +16,111 @@ import { weightOf, type IndexContext } from "./table-index.ts";
 import { TextColumn } from "./text-column.ts";
 import type { Steps, Turn } from "./turn.ts";
 
+/** `words` folds as `search` does, so the two share their columns. */
 const FOLDS = { contains: (text: string): string => text.toLowerCase(), search: foldForSearch };
 
-/** With more candidates than so many and this part of the table, a scan is cheaper than reading each. */
-const FOUND_COUNT_MIN = 64;
-const FOUND_PART_MAX = 1 / 8;
+// With more candidates than this many, plus this part of the table, one scan is cheaper than reading each.
+const CANDIDATE_COUNT_BASE = 64;
+const CANDIDATE_PART_MAX = 1 / 8;
 
-interface Wanted {
+/** A piece of text to look for in a field. */
+interface Needle {
   readonly table: string;
   readonly field: string;
   readonly operator: keyof typeof FOLDS;
-  readonly part: string;
+  /** It is folded, and not empty. */
+  readonly text: string;
 }
 
-/** The one that was used last comes last. */
+/** The columns of a store, by table, field and operator. The one that was used last comes last. */
 const textColumns: Cache<RowsOp, Map<string, TextColumn>> = {
   build: () => new Map(),
   update(columns, { payload }) {
     for (const [name, column] of columns) {
       for (const { table, id } of payload.rows) column.touch(table, id);
-      if (column.isWasteful) columns.delete(name);
+      if (column.needsRebuild) columns.delete(name);
     }
   },
   weightOf,
 };
 
-/** Returns the ids of all rows that meet the conditions, and of some others. Undefined if no column narrows them down. */
+/**
+ * Returns the ids of all rows that meet the conditions, and of some others. Undefined if no column narrows them down. It yields
+ * when it is time for a pause.
+ */
 export function* textCandidates(
   context: IndexContext,
   selection: Selection,
   turn: Turn,
 ): Steps<never, ReadonlySet<string> | undefined> {
-  const required = longestPart(selection);
-  const parts = required
-    ? [required]
-    : alternativesIn(selection.where)?.map((where) => longestPart({ ...selection, where }));
-  if (!parts?.every((part) => part !== undefined)) return undefined;
-  let all: Set<string> | undefined;
-  for (const part of parts) {
-    const found = yield* find(context, part, turn);
+  const needles = needlesOf(selection);
+  if (needles === undefined) return undefined;
+
+  let union: Set<string> | undefined;
+  for (const needle of needles) {
+    const found = yield* find(context, needle, turn);
     if (found === undefined) return undefined;
-    for (const id of all ?? []) found.add(id);
-    all = found;
+    // Adding to the newest set saves a copy when there is only one needle.
+    for (const id of union ?? []) found.add(id);
+    union = found;
   }
-  return all ?? new Set();
+  // An empty `$or` has no needles, and matches no row.
+  return union ?? new Set();
+}
+
+/** Returns needles of which every matching row has at least one. With `$or`, that takes one for each alternative. */
+function needlesOf(selection: Selection): Needle[] | undefined {
+  const required = longestNeedle(selection);
+  if (required !== undefined) return [required];
+  const needles = alternativesIn(selection.where)?.map((where) => longestNeedle({ ...selection, where }));
+  return needles?.every((needle) => needle !== undefined) ? needles : undefined;
+}
+
+/** The longest needle probably finds the fewest rows. */
+function longestNeedle({ table, where, defaults }: Selection): Needle | undefined {
+  let longest: Needle | undefined;
+  for (const [field, condition] of requiredConditions(where)) {
+    if (typeof condition !== "object" || condition === null) continue;
+    // A column has only the rows with a text in the field. So it cannot help if a row without the field would match.
+    if (holds(condition, defaults.get(field) ?? null)) continue;
+
+    for (const operator of ["contains", "search"] as const) {
+      const words = operator === "search" ? wordsIn(condition.words ?? "") : [];
+      for (const text of [FOLDS[operator](condition[operator] ?? ""), ...words])
+        if (text.length > (longest?.text.length ?? 0)) longest = { table, field, operator, text };
+    }
+  }
+  return longest;
 }
 
 function* find(
   { read, cached }: IndexContext,
-  { table, field, operator, part }: Wanted,
+  { table, field, operator, text }: Needle,
   turn: Turn,
 ): Steps<never, Set<string> | undefined> {
   const columns = cached(textColumns);
   const name = `${table}\0${field}\0${operator}`;
   const column = columns.get(name) ?? new TextColumn({ read, table, field, fold: FOLDS[operator] });
+  // A map keeps the order of insertion, so this moves the column to the end.
   columns.delete(name);
   columns.set(name, column);
+
   try {
-    return yield* column.find(part, FOUND_COUNT_MIN + rowCount(read, table) * FOUND_PART_MAX, turn);
+    const countMax = CANDIDATE_COUNT_BASE + rowCount(read, table) * CANDIDATE_PART_MAX;
+    return yield* column.find(text, countMax, turn);
   } finally {
-    trim(columns);
+    // A column grows while it is searched, also if the caller stops early.
+    dropLeastRecentlyUsed(columns);
   }
 }
 
-function longestPart({ table, where, defaults }: Selection): Wanted | undefined {
-  let best: Wanted | undefined;
-  for (const [field, condition] of requiredConditions(where)) {
-    // A column lacks the rows for which the default counts.
-    if (typeof condition !== "object" || holds(condition, defaults.get(field) ?? null)) continue;
-    for (const operator of ["contains", "search"] as const) {
-      const words = operator === "search" ? wordsIn(condition?.words ?? "") : [];
-      for (const part of [FOLDS[operator](condition?.[operator] ?? ""), ...words])
-        if (part.length > (best?.part.length ?? 0)) best = { table, field, operator, part };
-    }
-  }
-  return best;
-}
-
-function trim(columns: Map<string, TextColumn>): void {
+/** Keeps the columns that were used last, as far as they fit into the limits of the store. */
+function dropLeastRecentlyUsed(columns: Map<string, TextColumn>): void {
   let bytes = 0;
-  for (const [at, [name, column]] of [...columns].reverse().entries())
-    if ((bytes += column.bytes) > TEXT_COLUMNS_BYTES_MAX || at >= INDEX_COUNT_MAX) columns.delete(name);
+  let count = 0;
+  for (const [name, column] of [...columns].reverse()) {
+    bytes += column.bytes;
+    count += 1;
+    if (bytes > TEXT_COLUMNS_BYTES_MAX || count > INDEX_COUNT_MAX) columns.delete(name);
+  }
 }

@@ -1,21 +1,29 @@
-/** Counts the work of a search, and tells when it is time for a pause. Core; no I/O. */
+/**
+ * Tells long work, such as a scan of a large table, when to pause so that the node can answer others. Core; no I/O.
+ *
+ * A *turn* is the work between two pauses. A core has no clock, so the work is measured by estimates, called *costs*. Passing one
+ * small entry of the state costs 1. That also makes a query pause at the same points in every run of a simulation.
+ */
 import { TURN_COST_MAX } from "../limits.ts";
 
-/** Long work yields undefined when it is time for a pause. */
+/** Long work as a synchronous generator. It yields its items, and undefined when it is time for a pause. Its caller then waits. */
 export type Steps<Item, Result = void> = Generator<Item | undefined, Result>;
 
-/** Of looking at a row in memory. */
+/** The cost of looking at one row in an index in memory. */
 export const SLOT_COST = 1 / 16;
 
 export class Turn {
   #cost = 0;
 
+  /** Counts work in a place that cannot pause. The next `isOverAfter` includes it. */
   spend(cost: number): void {
     this.#cost += cost;
   }
 
+  /** Counts work, and returns whether the caller should pause now. If so, the next turn begins. */
   isOverAfter(cost: number): boolean {
-    if ((this.#cost += cost) < TURN_COST_MAX) return false;
+    this.#cost += cost;
+    if (this.#cost < TURN_COST_MAX) return false;
     this.#cost = 0;
     return true;
   }
