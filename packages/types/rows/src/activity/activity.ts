@@ -1,4 +1,10 @@
-/** The query `activity`: what the signed writes have done to rows. */
+/**
+ * The query `Activity`, from which an app shows who has done what. It lists the latest writes to some tables, or to one row, from
+ * the signed log, latest first. So no writer can change the list afterwards.
+ *
+ * Each entry says what one write has done to one row. Typing causes many writes, so an author's repeated changes of the same
+ * fields are merged. Such an entry has the values and the time of the last write, and the id of the first.
+ */
 import { bytesKey, type IntentionId } from "@lattice/model";
 import type { Op, QueryContext } from "@lattice/store";
 import {
@@ -16,12 +22,12 @@ import {
 } from "../limits.ts";
 import { checkRowId, checkStoredName } from "../names.ts";
 import { Turn } from "../select/turn.ts";
-import { rowKey, SEEN_FIELD } from "../state/keys.ts";
+import { NO_ELEMENT, rowKey, SEEN_FIELD } from "../state/keys.ts";
 import { timeOf } from "../state/stored-row.ts";
-import { wantedRows, writesBackwards } from "./writes-backwards.ts";
 import { fitsInBytes } from "../utf8.ts";
+import { ANY_ID, wantedRows, writesBackwards } from "./writes-backwards.ts";
 
-/** Of decoding one row of a write; see `TURN_COST_MAX`. */
+/** The work of decoding one row of a write. `Turn` adds it up to know when to pause. */
 const ROW_COST = 16;
 
 export async function activity(
@@ -29,36 +35,45 @@ export async function activity(
   request: ActivityRequest,
 ): Promise<ActivityReply> {
   request.tables.forEach(checkStoredName);
-  if (request.id !== "") checkRowId(request.id);
+  if (request.id !== ANY_ID) checkRowId(request.id);
+  const limit = request.limit || PAGE_COUNT_DEFAULT;
+
   const writes = writesBackwards(context, request);
   const turn = new Turn();
   const entries: ActivityEntry[] = [];
-  /** By row and author. */
-  const earliest = new Map<string, ActivityEntry>();
-  for (let bytes = 0; ;) {
-    const { done, value: op } = writes.next();
-    if (done) return { entries, end: op ? "checkpoint" : "start" };
+  /** For each row and author, the entry that was added last. Only that can absorb the next, earlier write. */
+  const earliestEntries = new Map<string, ActivityEntry>();
+  let bytes = 0;
+  for (;;) {
+    const next = writes.next();
+    if (next.done === true) return { entries, end: next.value };
+    // It is undefined for a write that does not count, which has no rows here.
+    const op = next.value;
+
     for (const row of wantedRows(op, request).reverse()) {
-      // Such a write only prepares an erasure.
+      // A deletion that replaces no write only prepares an erasure. No user has deleted anything.
       if (row.isDeleted && row.supersedes.length === 0) continue;
+
       const entry = entryOf(op!, row);
       const key = rowKey(row) + bytesKey(entry.author);
-      const later = earliest.get(key);
-      if (later !== undefined && continues(later, entry)) {
+      const later = earliestEntries.get(key);
+      if (later !== undefined && canMerge(later, entry)) {
         later.write = entry.write;
         continue;
       }
-      if (entries.length === (request.limit || PAGE_COUNT_DEFAULT) || bytes > REPLY_BYTES_MAX)
-        return { entries, end: "limit" };
+
+      if (entries.length === limit || bytes > REPLY_BYTES_MAX) return { entries, end: "limit" };
       entries.push(entry);
-      earliest.set(key, entry);
+      earliestEntries.set(key, entry);
       bytes += ActivityEntry.toBinary(entry).length;
     }
     if (turn.isOverAfter(ROW_COST * (op?.payload.rows.length || 1))) await context.pause?.();
   }
 }
 
+/** A *cell* is the write of one field, or of one element of a set. The entry names all fields, but has only the small values. */
 function entryOf({ id: write, author }: Op<RowsOp>, row: RowWrite): ActivityEntry {
+  // That set is internal: a delete notes in it which child rows it has seen.
   const written = row.cells.filter(({ field }) => field !== SEEN_FIELD);
   const fields = [...new Set([...written, ...row.texts].map(({ field }) => field))].sort();
   const cells = written
@@ -68,20 +83,21 @@ function entryOf({ id: write, author }: Op<RowsOp>, row: RowWrite): ActivityEntr
   return { write, author, timeMs: timeOf(write), action, table: row.table, id: row.id, fields, cells };
 }
 
-/** Only a restore writes a row without changing a field. */
+/** Only an insertion has a `birth`, and only a restore writes a row without changing a field. */
 function actionOf({ isDeleted, birth }: RowWrite, fields: readonly string[]): string {
   if (isDeleted) return "deleted";
   if (birth !== undefined) return "added";
   return fields.length > 0 ? "changed" : "restored";
 }
 
-/** A later value replaces an earlier one, but each change of a set has its own elements. */
-function continues(later: ActivityEntry, earlier: ActivityEntry): boolean {
-  return (
-    [later, earlier].every(
-      ({ action, cells }) => action === "changed" && cells.every(({ element }) => element === ""),
-    ) &&
-    later.fields.join("\0") === earlier.fields.join("\0") &&
-    timeOf(later.write as IntentionId) - earlier.timeMs < ACTIVITY_PAUSE_MS
-  );
+/** The pause is measured from the earliest write that `later` has absorbed, so continuous typing stays one entry. */
+function canMerge(later: ActivityEntry, earlier: ActivityEntry): boolean {
+  if (!onlyReplacesValues(later) || !onlyReplacesValues(earlier)) return false;
+  const hasSameFields = later.fields.join("\0") === earlier.fields.join("\0");
+  return hasSameFields && timeOf(later.write as IntentionId) - earlier.timeMs < ACTIVITY_PAUSE_MS;
+}
+
+/** A later value replaces an earlier one. But each change of a set has its own elements, which merging would lose. */
+function onlyReplacesValues({ action, cells }: ActivityEntry): boolean {
+  return action === "changed" && cells.every(({ element }) => element === NO_ELEMENT);
 }

@@ -1,8 +1,13 @@
 /**
- * Tells a stream which rows writes have touched since its last step.
+ * Tells a stream which rows writes have touched since its last step. The stream then reads those rows, and sends them as they
+ * are now. A *position* is an opaque point in this node's log.
  *
- * A change is published when it is on disk, but the state already shows later writes. So a step also takes those from the log,
- * or it would show only the rows of theirs that the change has touched too.
+ * The store notifies streams with a `Change` once writes are on disk. Its events name the touched rows. But the state may already
+ * show later writes. A step with only the rows of the change would show a part of such a later write: the rows that both have
+ * touched. So a step always goes up to the present position, and takes the rest from the log.
+ *
+ *   last step        end of the change        now
+ *       ├─── its events ───┼──── the log ──────┤
  */
 import { equalBytes } from "@lattice/model";
 import type { Change, StreamContext } from "@lattice/store";
@@ -10,45 +15,59 @@ import type { RowsOp } from "../gen/lattice/rows/v1/rows.ts";
 import { STEP_ROW_COUNT_MAX, STEP_WRITE_COUNT_MAX } from "../limits.ts";
 import { rowKey, rowNameOf, type RowName } from "../state/keys.ts";
 
+/** Each event is the `rowKey` of a touched row. */
 export type Context = StreamContext<RowsOp, string>;
 
 export class ChangeTracker {
   readonly #context: Context;
+  /** Where the last step has ended. */
   #position: Uint8Array;
-  /** Where the next change begins, as far as that is known. */
-  #published: Uint8Array;
+  /** Where the next `Change` begins. A change has only its end, so this is the end of the one before. */
+  #nextChangeStart: Uint8Array;
 
-  /** To be created right after the call of `changes`. */
+  /**
+   * Create it right after the call of `context.changes`, without an `await`, so that the first change begins here. `since` is the
+   * position of a caller that resumes.
+   */
   constructor(context: Context, since?: Uint8Array) {
     this.#context = context;
-    this.#published = context.position();
-    this.#position = since ?? this.#published;
+    this.#nextChangeStart = context.position();
+    this.#position = since ?? this.#nextChangeStart;
   }
 
   get position(): Uint8Array {
     return this.#position;
   }
 
-  /** Moves to the current position. Returns undefined if too much has changed, or if the past has. */
+  /**
+   * Moves to the present position, and returns the touched rows of these tables. Pass each change of the subscription, in order.
+   * Returns undefined if too much has changed, or if the log no longer knows the last position. The stream then reports a gap.
+   */
   advance(tables: ReadonlySet<string>, change?: Change<string>): RowName[] | undefined {
     const now = this.#context.position();
-    // The events save decoding a write, which may be huge.
-    const next = equalBytes(this.#published, this.#position) ? change : undefined;
-    this.#published = change?.position ?? this.#published;
+    // The events are only for speed: they save decoding a write, which may be huge. They fit only if the change begins where the
+    // last step has ended.
+    const usableChange = equalBytes(this.#nextChangeStart, this.#position) ? change : undefined;
+    if (change !== undefined) this.#nextChangeStart = change.position;
     if (equalBytes(now, this.#position)) return [];
+
     const keys = new Set<string>();
-    for (const key of next?.events ?? []) {
-      if (tables.has(rowNameOf(key).table) && keys.add(key).size > STEP_ROW_COUNT_MAX) return undefined;
+    for (const key of usableChange?.events ?? []) {
+      if (!tables.has(rowNameOf(key).table)) continue;
+      keys.add(key);
+      if (keys.size > STEP_ROW_COUNT_MAX) return undefined;
     }
-    const from = next?.position ?? this.#position;
-    const ops = equalBytes(from, now) ? [] : this.#context.opsSince(from);
+
+    const logStart = usableChange?.position ?? this.#position;
+    const ops = equalBytes(logStart, now) ? [] : this.#context.opsSince(logStart);
     if (ops === undefined) return undefined;
-    let count = 0;
+    let decodedRowCount = 0;
     for (const { payload } of ops) {
       for (const row of payload.rows) if (tables.has(row.table)) keys.add(rowKey(row));
-      count += payload.rows.length;
-      if (keys.size > STEP_ROW_COUNT_MAX || count > STEP_WRITE_COUNT_MAX) return undefined;
+      decodedRowCount += payload.rows.length;
+      if (keys.size > STEP_ROW_COUNT_MAX || decodedRowCount > STEP_WRITE_COUNT_MAX) return undefined;
     }
+
     this.#position = now;
     return Array.from(keys, rowNameOf);
   }

@@ -1,28 +1,36 @@
 /**
- * The stream `Follow`: the results of queries, then steps of changes.
+ * The stream `Follow`, behind an app's live queries. It sends the results of the queries, and then the rows that change.
  *
- * The queries pause, so the state can change under them. The rows that were touched meanwhile come again at the end of the
- * first step. All changed rows of a step are read at once, so each write in it is whole.
+ * Events come in *steps*. Each ends with a position, from which the caller can resume with `since`. If the stream cannot say what
+ * has changed, it sends a *gap* and ends, and the caller loads everything again.
  *
- * With relations, a position ends with the digest of the hidden rows. So a stream can report what was hidden or has returned
- * since, and rows that were saved under other relations lead to a gap.
+ * The queries pause, so the state can change under them. The rows that were touched meanwhile come again at the end of the first
+ * step. All changed rows of a step are read at once, so each write in it is whole.
+ *
+ * A request can name *relations*, through which a deleted parent row hides its child rows. Those count as deleted, although no
+ * write has touched them. So the position then also names the set of hidden rows:
+ *
+ *   position  position in the log ‖ digest of the hidden rows [32], only with relations
+ *
+ * With that, a resumed stream can report what was hidden or has returned since. Rows that were saved under other relations lead
+ * to a gap.
  */
 import { concatBytes, equalBytes, LatticeError } from "@lattice/model";
 import type { Change } from "@lattice/store";
 import type { FollowEvent, FollowRequest } from "../gen/lattice/rows/v1/rows.ts";
 import { QUERY_COUNT_MAX, STEP_BYTES_MAX, STEP_ROW_COUNT_MAX } from "../limits.ts";
 import { checkStoredName } from "../names.ts";
-import { hiddenInOnlyOne, graphOf, isHidden, withHidden } from "../parents/hidden.ts";
+import { graphOf, hiddenInOnlyOne, isHidden, withHidden } from "../parents/hidden.ts";
 import type { Hidden } from "../parents/row-graph.ts";
 import { selectRows } from "../select/select.ts";
 import { selectionOf, type Selection } from "../select/selection.ts";
 import { rowKey, type RowName } from "../state/keys.ts";
 import { rowMessage } from "../state/row-message.ts";
 import { StoredRow } from "../state/stored-row.ts";
-import { EventPacker } from "./event-packer.ts";
 import { ChangeTracker, type Context } from "./change-tracker.ts";
+import { EventPacker } from "./event-packer.ts";
 
-/** A short query never pauses by itself. */
+/** A short query never pauses by itself, so the stream pauses after this many. */
 const QUERIES_PER_TURN = 4;
 const DIGEST_BYTES = 32;
 
@@ -31,75 +39,101 @@ export async function* follow(
   request: FollowRequest,
   signal: AbortSignal,
 ): AsyncIterable<FollowEvent> {
-  const { queries, relations } = request;
+  const { queries, relations, since } = request;
   if (queries.length > QUERY_COUNT_MAX)
     throw new LatticeError("too-large", `one stream may load at most ${QUERY_COUNT_MAX} queries`);
   request.tables.forEach(checkStoredName);
-  const tables = new Set(request.tables);
+  const followedTables = new Set(request.tables);
   const selections = queries.map(selectionOf);
-  const left = new AbortController();
+
+  const isResumed = since.length > 0;
+  const sinceInLog = relations.length === 0 ? since : since.slice(0, -DIGEST_BYTES);
+  const sinceDigest = since.slice(sinceInLog.length);
+
+  const subscription = new AbortController();
   try {
-    const changes = context.changes(AbortSignal.any([signal, left.signal]));
-    const isNew = request.since.length === 0;
-    const since = relations.length === 0 ? request.since : request.since.slice(0, -DIGEST_BYTES);
-    const tracker = new ChangeTracker(context, isNew ? undefined : since);
+    // Subscribing comes before the first read, so that no write is missed.
+    const changes = context.changes(AbortSignal.any([signal, subscription.signal]));
+    const tracker = new ChangeTracker(context, isResumed ? sinceInLog : undefined);
     const packer = new EventPacker();
-    if (!isNew && context.opsSince(since) === undefined) return yield packer.gap();
-    const first = await withHidden(context, relations, (hidden) => hidden);
-    const fits = ({ digest }: Hidden): boolean => equalBytes(digest, request.since.slice(since.length));
-    const earlier = isNew || fits(first) ? first : graphOf(context, relations).recent.find(fits);
-    if (earlier === undefined) return yield packer.gap();
-    // The caller's rows are from these states.
-    let known = [earlier, first];
-    const step = (among: ReadonlySet<string>, change?: Change<string>): Promise<boolean> =>
+    if (isResumed && context.opsSince(sinceInLog) === undefined) return yield packer.gap();
+
+    // A caller that resumes has rows from an earlier set of hidden rows. The node remembers only the last few such sets.
+    const hiddenAtStart = await withHidden(context, relations, (hidden) => hidden);
+    const isCallersSet = ({ digest }: Hidden): boolean => equalBytes(digest, sinceDigest);
+    const hiddenForCaller =
+      !isResumed || isCallersSet(hiddenAtStart)
+        ? hiddenAtStart
+        : graphOf(context, relations).recent.find(isCallersSet);
+    if (hiddenForCaller === undefined) return yield packer.gap();
+
+    // What was hidden when the caller's rows were read: its old ones, and the results below. After a step, there is one set.
+    let knownHidden = [hiddenForCaller, hiddenAtStart];
+
+    /** Packs the rows of these tables that have changed since the last step. Resolves to false if there is a gap. */
+    const packStep = (tables: ReadonlySet<string>, change?: Change<string>): Promise<boolean> =>
       withHidden(context, relations, (hidden) => {
-        const written = tracker.advance(among, change);
+        const written = tracker.advance(tables, change);
         if (written === undefined) return false;
-        const others = known
-          .flatMap((each) => hiddenInOnlyOne(each, hidden))
-          .filter(({ table }) => among.has(table));
-        const touched = [...new Map([...written, ...others].map((name) => [rowKey(name), name])).values()];
-        known = [hidden];
-        if (!packChanges(context, packer, { touched, hidden })) return false;
-        if (change === undefined || touched.length > 0)
-          packer.endStep(concatBytes(tracker.position, hidden.digest));
+        const hiddenOrReturned = knownHidden
+          .flatMap((known) => hiddenInOnlyOne(known, hidden))
+          .filter(({ table }) => tables.has(table));
+        const touched = distinctRows([...written, ...hiddenOrReturned]);
+        knownHidden = [hidden];
+
+        const hasFitted = packChanges(context, packer, { touched, hidden });
+        if (!hasFitted) return false;
+        // The first step is sent even if it is empty.
+        const isFirstStep = change === undefined;
+        if (isFirstStep || touched.length > 0) packer.endStep(concatBytes(tracker.position, hidden.digest));
         return true;
       });
-    const visible = selections.map((each) => ({ ...each, hidden: first.ids.get(each.table) }));
-    yield* load(context, visible, { packer, signal });
+
+    const visible = selections.map((each) => ({ ...each, hidden: hiddenAtStart.ids.get(each.table) }));
+    yield* loadResults(context, visible, { packer, signal });
     if (signal.aborted) return;
-    if (!(await step(new Set([...tables, ...queries.map(({ table }) => table)])))) return yield packer.gap();
+
+    // The first step also corrects the results of queries whose tables the caller does not follow.
+    const loadedTables = new Set([...followedTables, ...queries.map(({ table }) => table)]);
+    const isFirstStepPacked = await packStep(loadedTables);
+    if (!isFirstStepPacked) return yield packer.gap();
     yield* packer.take();
+
     for await (const change of changes) {
-      if (change.kind === "gap" || !(await step(tables, change))) return yield packer.gap();
+      if (change.kind === "gap") return yield packer.gap();
+      const isPacked = await packStep(followedTables, change);
+      if (!isPacked) return yield packer.gap();
       yield* packer.take();
     }
   } finally {
-    left.abort();
+    subscription.abort();
   }
 }
 
-async function* load(
+/** Yields the events that the results fill. The last one stays open in the packer, until the first step ends. */
+async function* loadResults(
   context: Context,
   selections: readonly Selection[],
   { packer, signal }: { readonly packer: EventPacker; readonly signal: AbortSignal },
 ): AsyncIterable<FollowEvent> {
-  for (const [at, selection] of selections.entries()) {
+  for (const [index, selection] of selections.entries()) {
+    // It reads one row beyond the limit, to know whether there are more.
     let count = 0;
     for await (const row of selectRows(context, selection, signal)) {
-      if (++count > selection.limit) break;
-      packer.addResult(at, rowMessage(context.read, row));
+      count += 1;
+      if (count > selection.limit) break;
+      packer.addResult(index, rowMessage(context.read, row));
       for (const event of packer.take()) {
         yield event;
         await context.pause?.();
       }
     }
-    packer.endResult(at, count > selection.limit);
-    if (at % QUERIES_PER_TURN === QUERIES_PER_TURN - 1) await context.pause?.();
+    packer.endResult(index, count > selection.limit);
+    if ((index + 1) % QUERIES_PER_TURN === 0) await context.pause?.();
   }
 }
 
-/** Returns false if the rows are too large for one step. */
+/** Reads all rows without a pause. Returns false if they are too many or too large for that. */
 function packChanges(
   { read }: Context,
   packer: EventPacker,
@@ -110,8 +144,14 @@ function packChanges(
   for (const name of touched) {
     const row = new StoredRow(read, name);
     const message = row.exists && !isHidden(hidden, name) ? rowMessage(read, row) : undefined;
-    if ((bytes += message?.bytes ?? row.weight) > STEP_BYTES_MAX) return false;
+    // A deleted row is not sent, but reading it was work too.
+    bytes += message?.bytes ?? row.weight;
+    if (bytes > STEP_BYTES_MAX) return false;
     packer.addChange(name, message);
   }
   return true;
+}
+
+function distinctRows(names: readonly RowName[]): RowName[] {
+  return [...new Map(names.map((name) => [rowKey(name), name])).values()];
 }

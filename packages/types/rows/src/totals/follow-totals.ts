@@ -1,4 +1,13 @@
-/** The stream `FollowTotals`. As in `Follow`, the rows that writes touch during the first count are read again at its end. */
+/**
+ * The stream `FollowTotals`, which gives an app live counts and sums by group, such as the number of cards in each column.
+ *
+ * It reads all matching rows once, and after that only those that change. The first *step* has all groups, and each later one
+ * those that have changed. A large step takes several events. If too much changes at once, the stream sends a *gap* and ends, and
+ * the caller starts it again.
+ *
+ * The first read pauses, so writes can happen during it. The rows that they touch are read again before the first step is sent.
+ * Rows that a deleted parent row hides count as deleted, if the request names the `relations`.
+ */
 import type { Change } from "@lattice/store";
 import { ChangeTracker, type Context } from "../follow/change-tracker.ts";
 import type { TotalsEvent, TotalsRequest } from "../gen/lattice/rows/v1/rows.ts";
@@ -16,46 +25,63 @@ export async function* followTotals(
   request: TotalsRequest,
   signal: AbortSignal,
 ): AsyncIterable<TotalsEvent> {
+  const { relations } = request;
   const selection = selectionOf(request);
+  // Both fields are optional, and empty if they are not given.
   for (const name of [request.by, request.sum])
     if (name !== "" && !BUILT_IN_FIELDS.includes(name)) checkFieldName(name);
+
   const tables = new Set([selection.table]);
   const tally = new Tally(request);
-  const left = new AbortController();
   const gap = { ...emptyEvent(false), isGap: true };
+  const subscription = new AbortController();
   try {
-    const changes = context.changes(AbortSignal.any([signal, left.signal]));
+    // Subscribing comes before the first read, so that no write is missed.
+    const changes = context.changes(AbortSignal.any([signal, subscription.signal]));
     const tracker = new ChangeTracker(context);
-    let known = await withHidden(context, request.relations, (hidden) => hidden);
+    let knownHidden = await withHidden(context, relations, (hidden) => hidden);
+
+    /** Counts the rows again that have changed since the last call. Resolves to false if there is a gap. */
     const recount = (change?: Change<string>): Promise<boolean> =>
-      withHidden(context, request.relations, (hidden) => {
+      withHidden(context, relations, (hidden) => {
         const written = tracker.advance(tables, change);
-        const others = hiddenInOnlyOne(known, hidden).filter(({ table }) => tables.has(table));
-        if (written === undefined || others.length > STEP_ROW_COUNT_MAX) return false;
-        known = hidden;
-        for (const name of [...written, ...others]) {
+        // A write to a parent hides or shows these rows without touching them.
+        const hiddenOrReturned = hiddenInOnlyOne(knownHidden, hidden).filter(({ table }) =>
+          tables.has(table),
+        );
+        if (written === undefined || hiddenOrReturned.length > STEP_ROW_COUNT_MAX) return false;
+        knownHidden = hidden;
+
+        for (const name of [...written, ...hiddenOrReturned]) {
           const row = new StoredRow(context.read, name);
           const read = readerOf(row, selection);
           const counts = row.exists && !isHidden(hidden, name) && matches(selection.where, read);
-          tally.set(row.id, counts ? read : undefined);
+          if (counts) tally.set(row.id, read);
+          else tally.delete(row.id);
         }
         return true;
       });
-    const visible = { ...selection, hidden: known.ids.get(selection.table) };
+
+    const visible = { ...selection, hidden: knownHidden.ids.get(selection.table) };
     for await (const row of selectRows(context, visible, signal)) tally.set(row.id, readerOf(row, selection));
     if (signal.aborted) return;
-    if (!(await recount())) return yield gap;
-    yield* stepOf(tally, true);
+    const isFirstCountCurrent = await recount();
+    if (!isFirstCountCurrent) return yield gap;
+    yield* eventsOfStep(tally, true);
+
     for await (const change of changes) {
-      if (change.kind === "gap" || !(await recount(change))) return yield gap;
-      yield* stepOf(tally, false);
+      if (change.kind === "gap") return yield gap;
+      const isCurrent = await recount(change);
+      if (!isCurrent) return yield gap;
+      yield* eventsOfStep(tally, false);
     }
   } finally {
-    left.abort();
+    subscription.abort();
   }
 }
 
-function* stepOf(tally: Tally, isFirst: boolean): Iterable<TotalsEvent> {
+/** The first step has an event even if there are no groups. A later one has none if no group has changed. */
+function* eventsOfStep(tally: Tally, isFirst: boolean): Iterable<TotalsEvent> {
   let event = emptyEvent(isFirst);
   let bytes = 0;
   for (const total of tally.takeChanges()) {
@@ -65,9 +91,10 @@ function* stepOf(tally: Tally, isFirst: boolean): Iterable<TotalsEvent> {
       bytes = 0;
     }
     event.totals.push(total);
+    // This is an upper bound, because a code unit takes at most three bytes in UTF-8.
     bytes += ENTRY_WEIGHT + 3 * total.key.length;
   }
-  if (isFirst || bytes > 0) yield event;
+  if (isFirst || event.totals.length > 0) yield event;
 }
 
 function emptyEvent(isFirst: boolean): TotalsEvent {

@@ -1,79 +1,96 @@
-/** Counts and sums by group. It remembers what each row has added, so a change needs no other row. Core; no I/O. */
+/**
+ * Keeps counts and sums by group for the stream `FollowTotals`, while rows come, change and go. Core; no I/O.
+ *
+ * The field `by` gives a row's groups, and the field `sum` its amount. Either is empty if the request does not name it. The tally
+ * remembers what each row has contributed, so a change needs only the new row, and no other.
+ */
 import type { Total, TotalsRequest } from "../gen/lattice/rows/v1/rows.ts";
 import type { FieldReader, Json } from "../query.ts";
 
 interface Group {
+  /** The JSON of the value that its rows have in the field `by`. */
   readonly key: string;
-  /** How many rows have each amount. A running sum would keep the rounding errors of deleted rows, and differ between nodes. */
-  readonly counts: Map<number, number>;
+  /** A running sum would keep the rounding errors of deleted rows, and so differ between nodes. This keeps the amounts instead. */
+  readonly rowCountByAmount: Map<number, number>;
 }
 
-interface Share {
+/** What one row adds: its amount, to each of its groups. */
+interface Contribution {
   readonly groups: readonly Group[];
   readonly amount: number;
 }
 
 export class Tally {
   readonly #fields: Pick<TotalsRequest, "by" | "sum">;
-  readonly #groups = new Map<string, Group>();
-  readonly #shares = new Map<string, Share>();
-  readonly #changed = new Set<Group>();
+  readonly #groupByKey = new Map<string, Group>();
+  readonly #contributionById = new Map<string, Contribution>();
+  readonly #changedGroups = new Set<Group>();
 
   constructor(fields: Pick<TotalsRequest, "by" | "sum">) {
     this.#fields = fields;
   }
 
-  /** Without `read`, the row does not count. */
-  set(id: string, read: FieldReader | undefined): void {
-    const old = this.#shares.get(id);
-    const share = read && this.#shareOf(read);
-    if (old && share && isSame(old, share)) return;
-    if (old) this.#add(old, -1);
-    if (share === undefined) return void this.#shares.delete(id);
-    this.#add(share, 1);
-    this.#shares.set(id, share);
+  /** Counts a row with its present values, in place of any earlier ones. */
+  set(id: string, read: FieldReader): void {
+    const old = this.#contributionById.get(id);
+    const contribution = this.#contributionOf(read);
+    if (old !== undefined && isSame(old, contribution)) return;
+    if (old !== undefined) this.#count(old, -1);
+    this.#count(contribution, 1);
+    this.#contributionById.set(id, contribution);
   }
 
-  /** Yields the groups that have changed since the last call. */
+  /** Stops counting a row, if it was counted. */
+  delete(id: string): void {
+    const old = this.#contributionById.get(id);
+    if (old !== undefined) this.#count(old, -1);
+    this.#contributionById.delete(id);
+  }
+
+  /** Yields the groups that have changed since the last call. One that has lost all its rows comes once, with a count of 0. */
   *takeChanges(): Iterable<Total> {
-    for (const { key, counts } of this.#changed) {
+    for (const { key, rowCountByAmount } of this.#changedGroups) {
       const total = { key, count: 0, sum: 0 };
-      for (const amount of Float64Array.from(counts.keys()).sort()) {
-        total.count += counts.get(amount)!;
-        total.sum += amount * counts.get(amount)!;
+      // Rounding depends on the order of additions, so all nodes add in the same one. A typed array sorts by value.
+      for (const amount of Float64Array.from(rowCountByAmount.keys()).sort()) {
+        const rowCount = rowCountByAmount.get(amount)!;
+        total.count += rowCount;
+        total.sum += amount * rowCount;
       }
-      if (total.count === 0) this.#groups.delete(key);
+      if (total.count === 0) this.#groupByKey.delete(key);
       yield total;
     }
-    this.#changed.clear();
+    this.#changedGroups.clear();
   }
 
-  #shareOf(read: FieldReader): Share {
+  #contributionOf(read: FieldReader): Contribution {
     const { by, sum } = this.#fields;
     const amount = sum === "" ? 0 : read(sum);
-    const groups = keysOf(by === "" ? null : read(by)).map((key) => {
-      if (!this.#groups.has(key)) this.#groups.set(key, { key, counts: new Map() });
-      return this.#groups.get(key)!;
+    const groups = groupKeysOf(by === "" ? null : read(by)).map((key) => {
+      if (!this.#groupByKey.has(key)) this.#groupByKey.set(key, { key, rowCountByAmount: new Map() });
+      return this.#groupByKey.get(key)!;
     });
     return { groups, amount: typeof amount === "number" ? amount : 0 };
   }
 
-  #add({ groups, amount }: Share, sign: 1 | -1): void {
+  /** Adds a contribution, or takes it back. */
+  #count({ groups, amount }: Contribution, sign: 1 | -1): void {
     for (const group of groups) {
-      const count = (group.counts.get(amount) ?? 0) + sign;
-      if (count === 0) group.counts.delete(amount);
-      else group.counts.set(amount, count);
-      this.#changed.add(group);
+      const rowCount = (group.rowCountByAmount.get(amount) ?? 0) + sign;
+      if (rowCount === 0) group.rowCountByAmount.delete(amount);
+      else group.rowCountByAmount.set(amount, rowCount);
+      this.#changedGroups.add(group);
     }
   }
 }
 
-function keysOf(value: Json = null): string[] {
+/** A row is in one group for each distinct element of an array or a set. Without a plain value, it is in the group null. */
+function groupKeysOf(value: Json = null): string[] {
   const keyOf = (each: Json): string => (typeof each === "object" ? "null" : JSON.stringify(each));
   return Array.isArray(value) && value.length > 0 ? [...new Set(value.map(keyOf))] : [keyOf(value)];
 }
 
-function isSame(a: Share, b: Share): boolean {
+function isSame(a: Contribution, b: Contribution): boolean {
   return (
     a.amount === b.amount &&
     a.groups.length === b.groups.length &&
