@@ -1,4 +1,9 @@
-/** The cursor of a list: the id of its last row, and the values that decide its order. Core; no I/O. */
+/**
+ * The cursor with which `List` and `Dump` continue on the next page. Core; no I/O.
+ *
+ * It has the last row of a page as a JSON array in UTF-8: the id, and then its value for each field of the order. For example,
+ * `["a1","todo",3]`. So the next page starts at the right place even if that row has changed or is deleted by then.
+ */
 import { LatticeError, utf8 } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import { isCanonical } from "../json.ts";
@@ -8,26 +13,32 @@ import { orderedField, readerOf, type Selection } from "../select/selection.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { decodeUtf8 } from "../utf8.ts";
 
-/** Of a longer text, the cursor has only the start. The row has the rest, unless it has changed. */
-const LENGTH_MAX = 256;
+/** A cursor has only this many code units of a text, so that it stays small. */
+const TEXT_LENGTH_MAX = 256;
 
 export function encodeCursor(row: StoredRow, selection: Selection): Uint8Array {
   const values = selection.orderBy.map(orderedField).map(readerOf(row, selection));
   return utf8(JSON.stringify([row.id, ...values.map(shortened)]));
 }
 
+/** Returns the last row of the previous page, as far as sorting needs it. The cursor comes from the caller, and may be anything. */
 export function decodeCursor(read: StateReader, selection: Selection, cursor: Uint8Array): FieldReader {
   const text = decodeUtf8(cursor);
-  const [id, ...values] = text[0] === "[" && isCanonical(text) ? (JSON.parse(text) as Json[]) : [];
+  // `isCanonical` also ensures that the JSON is valid, and not nested too deeply.
+  if (text[0] !== "[" || !isCanonical(text)) throw invalidCursor();
+  const [id, ...values] = JSON.parse(text) as Json[];
   if (typeof id !== "string" || idProblem(id) !== undefined || values.length !== selection.orderBy.length)
     throw invalidCursor();
+
+  // The row has the rest of a shortened text, if that still starts the same. A deleted row keeps its values too.
   const row = new StoredRow(read, { table: selection.table, id });
-  const whole = new Map<string, Json>();
+  const valueByField = new Map<string, Json>();
   for (const [at, field] of selection.orderBy.map(orderedField).entries()) {
-    const now = row.existence && row.value(field);
-    whole.set(field, typeof now === "string" && shortened(now) === values[at] ? now : values[at]!);
+    const stored = row.existence === undefined ? undefined : row.value(field);
+    const hasWholeText = typeof stored === "string" && shortened(stored) === values[at];
+    valueByField.set(field, hasWholeText ? stored : values[at]!);
   }
-  return (name) => (name === "id" ? id : whole.get(name));
+  return (name) => (name === "id" ? id : valueByField.get(name));
 }
 
 export function invalidCursor(): LatticeError {
@@ -37,8 +48,9 @@ export function invalidCursor(): LatticeError {
   );
 }
 
-/** Arrays and objects all sort the same. */
+/** Arrays and objects all sort the same, so an empty array takes the place of any. A missing value sorts as null. */
 function shortened(value: Json | undefined): Json {
-  if (typeof value === "string") return value.slice(0, LENGTH_MAX);
-  return typeof value === "object" && value !== null ? [] : (value ?? null);
+  if (value === undefined || value === null) return null;
+  if (typeof value === "string") return value.slice(0, TEXT_LENGTH_MAX);
+  return typeof value === "object" ? [] : value;
 }

@@ -1,4 +1,12 @@
-/** The method `Dump`, for exports. Loading its rows into an empty table gives the same rows. */
+/**
+ * The method `Dump`, with which an export reads a table page by page. Each row is a JSON object in the form that `Load` takes, so
+ * loading them into an empty table gives the same rows:
+ *
+ *   {"id":"a1","title":"Crash","labels":["bug"],"$created":"2026-01-31T12:00:00.000Z","$kinds":{"labels":"set"}}
+ *
+ * That form has no files, only the shown version of a field in conflict, and rich texts without their formatting. The reply counts
+ * these, so that the export can say what it lacks.
+ */
 import { LatticeError } from "@lattice/model";
 import type { QueryContext, StateReader } from "@lattice/store";
 import type { DumpReply, DumpRequest, RowsOp } from "../gen/lattice/rows/v1/rows.ts";
@@ -12,12 +20,20 @@ import { rowMessage } from "../state/row-message.ts";
 import type { StoredRow } from "../state/stored-row.ts";
 import { documentName } from "../text/document-name.ts";
 import { loadEditing } from "../text/load-editing.ts";
+import { byteCount } from "../utf8.ts";
 import { decodeCursor, encodeCursor } from "./cursor.ts";
 import { assertTable } from "./known-names.ts";
 import { shownTextsOf } from "./plain-row.ts";
 import type { Form } from "./table-editor.ts";
-import { byteCount } from "../utf8.ts";
 
+interface PlainText {
+  readonly field: string;
+  readonly text: string;
+  /** Whether its document consists of blocks, such as paragraphs. An import must create the form that the app's editor reads. */
+  readonly hasBlocks: boolean;
+}
+
+/** `next` is empty after the last page. That page can have no rows. */
 export async function dump(
   context: QueryContext<RowsOp>,
   { table, cursor }: DumpRequest,
@@ -26,29 +42,26 @@ export async function dump(
   assertTable(read, table);
   const selection = selectionOf({ table, limit: BATCH_ROW_COUNT_MAX });
   const after = cursor.length === 0 ? undefined : decodeCursor(read, selection, cursor);
+
   const reply: DumpReply = { rows: [], next: NO_BYTES, fileCount: 0, conflictCount: 0, textCount: 0 };
   let bytes = 0;
   for await (const row of selectRows(context, { ...selection, after })) {
     const { fields, files, conflicts } = rowMessage(read, row).message;
     const texts = await textsOf(read, row);
     const json = rowJson(read, row, { values: JSON.parse(fields) as JsonObject, texts });
+    reply.rows.push(json);
     reply.fileCount += files.length;
     reply.conflictCount += conflicts.length;
     reply.textCount += texts.length;
+
     bytes += byteCount(json);
-    if (reply.rows.push(json) === selection.limit || bytes > REPLY_BYTES_MAX)
-      return { ...reply, next: encodeCursor(row, selection) };
+    const isFull = reply.rows.length === selection.limit || bytes > REPLY_BYTES_MAX;
+    if (isFull) return { ...reply, next: encodeCursor(row, selection) };
   }
   return reply;
 }
 
-interface PlainText {
-  readonly field: string;
-  readonly text: string;
-  readonly hasBlocks: boolean;
-}
-
-/** An empty text is the same as none. An export must not shorten a long one. */
+/** An empty text is the same as none, and is left out. An export must not shorten a text, so too large ones are an error. */
 async function textsOf(read: StateReader, row: StoredRow): Promise<PlainText[]> {
   const fields = shownTextsOf(read, row);
   if (fields.length === 0) return [];
@@ -66,16 +79,20 @@ function rowJson(
   row: StoredRow,
   { values, texts }: { values: JsonObject; texts: readonly PlainText[] },
 ): string {
-  const forms = texts.map(({ field, hasBlocks }): [string, Form] => [field, hasBlocks ? "blocks" : "text"]);
+  // `$kinds` says how a field is stored. Without it, an import goes by the other rows of the table. So a plain value needs it
+  // too, if the field is a set or a rich text in any row.
+  const forms = new Map<string, Form>();
+  for (const { field, hasBlocks } of texts) forms.set(field, hasBlocks ? "blocks" : "text");
   for (const field of Object.keys(values)) {
     const kinds = kindsOf(read, row.table, field);
-    if (kinds.has("set") || kinds.has("text")) forms.push([field, row.sets.has(field) ? "set" : "value"]);
+    if (kinds.has("set") || kinds.has("text")) forms.set(field, row.sets.has(field) ? "set" : "value");
   }
+
   return JSON.stringify({
     id: row.id,
     ...values,
     ...Object.fromEntries(texts.map(({ field, text }) => [field, text])),
     $created: new Date(row.createdMs).toISOString(),
-    ...(forms.length > 0 && { $kinds: Object.fromEntries(forms) }),
+    ...(forms.size > 0 && { $kinds: Object.fromEntries(forms) }),
   });
 }

@@ -1,4 +1,12 @@
-/** People mistype names, and a node has no schema. So their methods accept only the names that rows have. Core; no I/O. */
+/**
+ * Catches the typing errors of people who use a table through the command or a node's page. Core; no I/O.
+ *
+ * A node knows no schema, so a mistyped name would create a new table or field, or silently match nothing. These checks therefore
+ * accept only the tables, fields and *kinds* of values that rows already have. A kind is a type of JSON, or "set", "file" or
+ * "text". That last one is a rich text, while a plain text is a "string".
+ *
+ * `mayCreate` does not skip a check. It says that the method has the option `new`, which would, so that the error can advise it.
+ */
 import { advice, didYouMean, LatticeError, reason } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import { checkStoredName } from "../names.ts";
@@ -8,79 +16,101 @@ import { BUILT_IN_FIELDS, orderedField, type Selection } from "../select/selecti
 import { fieldsOf, isKnownTable, kindsOf, rowCount, tableNames } from "../state/catalog.ts";
 import { kindOf } from "../state/content.ts";
 
-const ALLOW = advice("field", "the option new", "new");
+/** Each program words this in its own way, for example as a flag. */
+const OPTION_NEW = advice("field", "the option new", "new");
 
 export function assertTable(read: StateReader, table: string, { mayCreate = false } = {}): void {
   checkStoredName(table);
   if (isKnownTable(read, table)) return;
+
+  // A write rule is part of a table's name, as in `posts@author`. People leave it out, or give another.
   const names = tableNames(read);
-  const ruled = names.find((each) => splitName(each).name === splitName(table).name);
-  const guess = ruled
-    ? `; did you mean "${shownName(ruled)}"?`
+  const withOtherRule = names.find((each) => splitName(each).name === splitName(table).name);
+  const guess = withOtherRule
+    ? `; did you mean "${shownName(withOtherRule)}"?`
     : didYouMean(shownName(table), names.map(shownName));
-  const start = `there is no table "${shownName(table)}"`;
+
+  const problem = `there is no table "${shownName(table)}"`;
   throw new LatticeError(
     "not-found",
-    mayCreate ? reason`${start}${guess || "."} To create it, pass ${ALLOW}` : start + guess,
+    mayCreate ? reason`${problem}${guess || "."} To create it, pass ${OPTION_NEW}` : problem + guess,
     { details: { unknown: "table" } },
   );
 }
 
-export function assertField(read: StateReader, table: string, { field = "", mayCreate = false }): void {
+/** A table without rows has no fields to compare with, so it accepts any. */
+export function assertField(
+  read: StateReader,
+  table: string,
+  { field, mayCreate = false }: { field: string; mayCreate?: boolean },
+): void {
   if (kindsOf(read, table, field).size > 0 || rowCount(read, table) === 0) return;
-  const guess = didYouMean(
-    field,
-    fieldsOf(read, table).map(({ name }) => name),
-  );
-  const start = `"${shownName(table)}" has no field "${field}"`;
+
+  const knownFields = fieldsOf(read, table).map(({ name }) => name);
+  const guess = didYouMean(field, knownFields);
+  const problem = `"${shownName(table)}" has no field "${field}"`;
   throw new LatticeError(
     "invalid-argument",
-    mayCreate ? reason`${start}${guess || "."} To add it, pass ${ALLOW}` : start + guess,
+    mayCreate ? reason`${problem}${guess || "."} To add it, pass ${OPTION_NEW}` : problem + guess,
     { details: { unknown: "field" } },
   );
 }
 
-/** A value of another kind than in the other rows is usually a slip, and fails the app's schema. Any field may be null. */
+/**
+ * Checks the kind of a value against the `kinds` that the field has in the table. Another one is usually a mistake, and fails the
+ * app's schema. Any field may be null.
+ */
 export function assertKind(
   field: string,
   kind: string,
   { kinds, mayCreate = false }: { kinds: readonly string[]; mayCreate?: boolean },
 ): void {
-  const held = kinds.filter((each) => each !== "null");
-  if (kind === "null" || held.length === 0 || held.includes(kind)) return;
-  const remedy = held.includes("string")
-    ? `write a text in double quotes, in a shell as '"12"'`
-    : held.includes("number") && kind === "string"
-      ? "write a plain number without a unit, such as 12.50"
-      : "correct the value";
-  const start = `"${field}" holds ${held.map(pluralOf).join(" and ")}, not ${pluralOf(kind)}`;
-  const isList = !mayCreate && held.some((each) => each === "set" || each === "array");
-  throw new LatticeError(
-    "invalid-argument",
-    mayCreate
-      ? reason`${start}: ${remedy}, or pass ${ALLOW}`
-      : `${start}: ${isList ? 'use the operator "has"' : remedy}`,
-    { details: { unknown: "kind" } },
-  );
+  const heldKinds = kinds.filter((each) => each !== "null");
+  if (kind === "null" || heldKinds.length === 0 || heldKinds.includes(kind)) return;
+
+  const problem = `"${field}" holds ${heldKinds.map(pluralOf).join(" and ")}, not ${pluralOf(kind)}`;
+  const remedy = remedyFor(kind, heldKinds);
+  const details = { unknown: "kind" };
+  if (mayCreate)
+    throw new LatticeError("invalid-argument", reason`${problem}: ${remedy}, or pass ${OPTION_NEW}`, {
+      details,
+    });
+
+  // The value is in a query. Comparing it with a list probably means to ask for an element.
+  const holdsLists = heldKinds.includes("set") || heldKinds.includes("array");
+  const queryRemedy = holdsLists ? 'use the operator "has"' : remedy;
+  throw new LatticeError("invalid-argument", `${problem}: ${queryRemedy}`, { details });
+}
+
+function remedyFor(kind: string, heldKinds: readonly string[]): string {
+  if (heldKinds.includes("string")) return `write a text in double quotes, in a shell as '"12"'`;
+  if (heldKinds.includes("number") && kind === "string")
+    return "write a plain number without a unit, such as 12.50";
+  return "correct the value";
 }
 
 function pluralOf(kind: string): string {
-  return `${kind === "text" ? "rich text" : kind === "string" ? "text" : kind}s`;
+  if (kind === "text") return "rich texts";
+  return kind === "string" ? "texts" : `${kind}s`;
 }
 
+/** Checks the table, the values and the fields of a query. Parsing the query has checked the condition for `$author`. */
 export function assertSelectable(read: StateReader, { table, where, orderBy }: Selection): void {
   assertTable(read, table);
   const conditions = allConditions(where).filter(([field]) => field !== "$author");
+
   for (const [field, condition] of conditions) {
+    // The other fields with "$" are the two times.
     const kinds = field.startsWith("$") ? ["number"] : [...kindsOf(read, table, field).keys()];
-    if (kinds.includes("file") || kinds.includes("text")) continue;
+    if (kinds.some(isInvisibleToQueries)) continue;
     for (const value of comparedValues(condition)) assertKind(field, kindOf(value), { kinds });
   }
+
   for (const field of [...conditions.map(([name]) => name), ...orderBy.map(orderedField)]) {
     if (BUILT_IN_FIELDS.includes(field)) continue;
     assertField(read, table, { field });
     const kinds = [...kindsOf(read, table, field).keys()];
-    if (kinds.length > 0 && kinds.every((kind) => kind === "file" || kind === "text"))
+    if (kinds.length > 0 && kinds.every(isInvisibleToQueries))
       throw new LatticeError(
         "invalid-argument",
         `"${field}" holds files or rich texts, by which rows cannot be filtered or sorted`,
@@ -88,6 +118,11 @@ export function assertSelectable(read: StateReader, { table, where, orderBy }: S
   }
 }
 
+function isInvisibleToQueries(kind: string): boolean {
+  return kind === "file" || kind === "text";
+}
+
+/** The values that a condition compares with the whole field. Operators such as `has` look only at a part of it. */
 function comparedValues(condition: Condition): Scalar[] {
   if (typeof condition !== "object" || condition === null) return [condition];
   const { in: among = [], not, gt, gte, lt, lte } = condition;

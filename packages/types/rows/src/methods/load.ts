@@ -1,56 +1,66 @@
-/** The method `Load`, for imports. It checks all rows, and then plans each batch again just before it writes it. */
+/**
+ * The method `Load`, with which an import inserts or updates many rows of a table. Each is a JSON object. One with the id of an
+ * existing row updates that, and one without an id gets a new one.
+ *
+ * The rows can take several writes, and a write cannot be taken back. So it makes two passes: the first only checks all rows, and
+ * the second writes them. Others can write between two batches, so the second pass plans each batch again just before it writes it.
+ */
 import { counted, LatticeError } from "@lattice/model";
 import type { LoadReply, LoadRequest, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "../limits.ts";
 import { checkStoredName } from "../names.ts";
 import { RowDraft } from "../write/row-draft.ts";
 import { assertAllowed, checkSize, opOf, rowBytes, type Context } from "../write/submit.ts";
-import { freshId, idIn, recordOf, type PlainRecord } from "./commands.ts";
+import { freshId, parseRowInput, storedId, type RowInput } from "./row-input.ts";
 import { TableEditor } from "./table-editor.ts";
 
-type LoadedRecord = PlainRecord & { readonly unset: readonly string[] };
-type NamedRecord = LoadedRecord & { readonly id: string };
+const PARSED_ROWS_PER_TURN = 4 * BATCH_ROW_COUNT_MAX;
+
+/** `unset` has the fields to remove, from the row's `$unset`. */
+type ParsedRow = RowInput & { readonly unset: readonly string[] };
+type NamedRow = ParsedRow & { readonly id: string };
 
 interface Batch {
-  readonly rows: RowWrite[];
+  /** Leaves out the rows that are unchanged. */
+  readonly writes: RowWrite[];
   readonly counts: LoadReply;
 }
 
 export async function load(context: Context, request: LoadRequest): Promise<LoadReply> {
   checkStoredName(request.table);
-  const records = await parse(context, request.rows);
-  const editor = await TableEditor.open(context.read, request, records);
-  const loader = new Loader(context, { table: request.table, editor, records });
-  const checked = await loader.run(async () => await context.pause?.());
-  if (request.dryRun) return checked;
-  return await loader.run(async (rows) => {
-    if (rows.length > 0) await context.submit(opOf(rows));
-    await context.pause?.();
-  });
+  const rows = await parseRows(context, request.rows);
+  const editor = await TableEditor.open(context.read, request, rows);
+  const loader = new Loader(context, { table: request.table, editor, rows });
+
+  const checked = await loader.run("check");
+  return request.dryRun ? checked : await loader.run("write");
 }
 
-/** New ids are sorted, so that the rows keep their order. */
-async function parse(context: Context, rows: readonly string[]): Promise<NamedRecord[]> {
-  const records: LoadedRecord[] = [];
-  const fresh: string[] = [];
-  const places = new Map<string, number>();
-  for (const [at, json] of rows.entries()) {
-    const record = numbered(at, () => {
-      const parsed = withUnset(recordOf(json));
-      if (parsed.id === undefined || !places.has(parsed.id)) return parsed;
-      throw new LatticeError("invalid-argument", `it has the same id as row ${places.get(parsed.id)! + 1}`);
+async function parseRows(context: Context, jsons: readonly string[]): Promise<NamedRow[]> {
+  const rows: ParsedRow[] = [];
+  const freshIds: string[] = [];
+  const indexById = new Map<string, number>();
+  for (const [index, json] of jsons.entries()) {
+    const row = withRowNumber(index, () => {
+      const parsed = withUnset(parseRowInput(json));
+      const earlierIndex = parsed.id === undefined ? undefined : indexById.get(parsed.id);
+      if (earlierIndex === undefined) return parsed;
+      throw new LatticeError("invalid-argument", `it has the same id as row ${earlierIndex + 1}`);
     });
-    if (record.id === undefined) fresh.push(freshId());
-    else places.set(record.id, at);
-    if (records.push(record) % (4 * BATCH_ROW_COUNT_MAX) === 0) await context.pause?.();
+    if (row.id === undefined) freshIds.push(freshId());
+    else indexById.set(row.id, index);
+    rows.push(row);
+    if (rows.length % PARSED_ROWS_PER_TURN === 0) await context.pause?.();
   }
-  fresh.sort().reverse();
-  return records.map((record) => ({ ...record, id: record.id ?? fresh.pop()! }));
+
+  // Ids from the same millisecond are in random order. They are handed out lowest first, so that the rows keep their order.
+  freshIds.sort().reverse();
+  return rows.map((row) => ({ ...row, id: row.id ?? freshIds.pop()! }));
 }
 
-function withUnset({ values: { $unset: unset = [], ...values }, ...record }: PlainRecord): LoadedRecord {
+function withUnset({ values: { $unset: unset = [], ...values }, ...input }: RowInput): ParsedRow {
   if (Array.isArray(unset) && unset.every((name) => typeof name === "string"))
-    return { ...record, values, unset };
+    return { ...input, values, unset };
   throw new LatticeError("invalid-argument", '$unset must be an array of fields, such as ["title"]');
 }
 
@@ -58,55 +68,72 @@ class Loader {
   readonly #context: Context;
   readonly #table: string;
   readonly #editor: TableEditor;
-  readonly #records: readonly NamedRecord[];
-  #isChecked = false;
+  readonly #rows: readonly NamedRow[];
 
   constructor(
     context: Context,
-    { table, editor, records }: { table: string; editor: TableEditor; records: readonly NamedRecord[] },
+    { table, editor, rows }: { table: string; editor: TableEditor; rows: readonly NamedRow[] },
   ) {
     this.#context = context;
     this.#table = table;
     this.#editor = editor;
-    this.#records = records;
+    this.#rows = rows;
   }
 
-  async run(take: (rows: RowWrite[]) => Promise<void>): Promise<LoadReply> {
+  /** Makes one pass over all rows. */
+  async run(pass: "check" | "write"): Promise<LoadReply> {
     const total: LoadReply = { inserted: 0, updated: 0, unchanged: 0 };
-    for (let done = 0; done < this.#records.length; done = total.inserted + total.updated + total.unchanged) {
+    let doneCount = 0;
+    while (doneCount < this.#rows.length) {
       try {
-        const { rows, counts } = this.#batchFrom(done);
-        await take(rows);
-        for (const name of ["inserted", "updated", "unchanged"] as const) total[name] += counts[name];
+        const { writes, counts } = this.#planBatch(doneCount);
+        if (pass === "write" && writes.length > 0) await this.#context.submit(opOf(writes));
+        await this.#context.pause?.();
+        total.inserted += counts.inserted;
+        total.updated += counts.updated;
+        total.unchanged += counts.unchanged;
       } catch (error) {
-        throw this.#isChecked && done > 0 && error instanceof LatticeError ? stopped(done, error) : error;
+        const isPartlyLoaded = pass === "write" && doneCount > 0;
+        throw isPartlyLoaded && error instanceof LatticeError ? stoppedError(doneCount, error) : error;
       }
+      doneCount = total.inserted + total.updated + total.unchanged;
     }
-    this.#isChecked = true;
     return total;
   }
 
-  #batchFrom(start: number): Batch {
-    const batch: Batch = { rows: [], counts: { inserted: 0, updated: 0, unchanged: 0 } };
+  /** Plans as many rows as fit into one write. That is at least one, because `#planRow` refuses a larger row. */
+  #planBatch(start: number): Batch {
+    const writes: RowWrite[] = [];
+    const counts: LoadReply = { inserted: 0, updated: 0, unchanged: 0 };
+    const end = Math.min(this.#rows.length, start + BATCH_ROW_COUNT_MAX);
     let bytes = 0;
-    for (let at = start; at < Math.min(this.#records.length, start + BATCH_ROW_COUNT_MAX); at++) {
-      const write = numbered(at, () => this.#plan(at));
-      if (write !== undefined && (bytes += rowBytes(write)) > WRITE_BYTES_MAX) break;
-      batch.counts[write === undefined ? "unchanged" : write.birth === undefined ? "updated" : "inserted"] +=
-        1;
-      if (write !== undefined) batch.rows.push(write);
+    for (let index = start; index < end; index++) {
+      const write = withRowNumber(index, () => this.#planRow(index));
+      if (write === undefined) {
+        counts.unchanged += 1;
+        continue;
+      }
+      bytes += rowBytes(write);
+      if (bytes > WRITE_BYTES_MAX) break;
+
+      writes.push(write);
+      // Only an insertion has a birth.
+      if (write.birth === undefined) counts.updated += 1;
+      else counts.inserted += 1;
     }
-    return batch;
+    return { writes, counts };
   }
 
-  #plan(at: number): RowWrite | undefined {
-    const { id, createdMs, ...given } = this.#records[at]!;
+  /** Returns undefined if the row has these values already. */
+  #planRow(index: number): RowWrite | undefined {
+    const { id, createdMs, ...given } = this.#rows[index]!;
     const draft = new RowDraft(this.#context.read, {
       table: this.#table,
-      id: idIn(this.#context, this.#table, id),
+      id: storedId(this.#context, this.#table, id),
     });
     if (!draft.exists) draft.insert(createdMs);
     this.#editor.edit(draft, given);
+
     const write = draft.write();
     if (write === undefined) return undefined;
     checkSize([write]);
@@ -115,18 +142,19 @@ class Loader {
   }
 }
 
-/** Says in an error which row it is about. Its detail `row` counts from 1. */
-function numbered<T>(at: number, body: () => T): T {
+/** Runs `body`, and adds to its error which row that is about. The number in the message and in the detail `row` counts from 1. */
+function withRowNumber<T>(index: number, body: () => T): T {
   try {
     return body();
   } catch (cause) {
     if (!(cause instanceof LatticeError)) throw cause;
-    const details = { ...cause.details, row: String(at + 1) };
-    throw new LatticeError(cause.code, `row ${at + 1}: ${cause.message}`, { cause, details });
+    const details = { ...cause.details, row: String(index + 1) };
+    throw new LatticeError(cause.code, `row ${index + 1}: ${cause.message}`, { cause, details });
   }
 }
 
-function stopped(count: number, cause: LatticeError): LatticeError {
+/** Tells the caller how many rows are loaded, and stay so. */
+function stoppedError(count: number, cause: LatticeError): LatticeError {
   const details = { ...cause.details, count: String(count) };
   return new LatticeError(cause.code, `stopped after ${counted(count, "row")}: ${cause.message}`, {
     cause,

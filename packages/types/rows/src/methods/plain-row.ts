@@ -1,4 +1,7 @@
-/** A row for people, with its rich texts as plain text. */
+/**
+ * A row as `List`, `Get` and `Watch` give it to people. Apps open rich texts in an editor, so the usual message of a row lacks
+ * them. People have none, so here each rich text is added to the row's JSON as plain text.
+ */
 import { cutText } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { Row } from "../gen/lattice/rows/v1/rows.ts";
@@ -10,31 +13,40 @@ import { documentName, textFieldsOf } from "../text/document-name.ts";
 import { loadEditing } from "../text/load-editing.ts";
 import { byteCount } from "../utf8.ts";
 
-/** Texts beyond the limit end with "…". */
+/** The quotes around a text in JSON. */
+const QUOTES_BYTES = 2;
+
+/** The texts of a row share one limit, beyond which they end with "…". Yjs is loaded only if the row has any. */
 export async function plainRow(read: StateReader, row: StoredRow): Promise<Sized<Row>> {
   const { message, bytes } = rowMessage(read, row);
-  const fields = shownTextsOf(read, row);
-  if (fields.length === 0) return { message, bytes };
+  const textFields = shownTextsOf(read, row);
+  if (textFields.length === 0) return { message, bytes };
   const { readText } = await loadEditing();
-  const pairs = message.fields === "{}" ? [] : [message.fields.slice(1, -1)];
+
+  // `fields` is the JSON of an object. The texts are appended inside its braces, which saves parsing it.
+  const jsonMembers = message.fields === "{}" ? [] : [message.fields.slice(1, -1)];
   let textBytes = 0;
-  for (const field of fields) {
-    const pair = `${JSON.stringify(field)}:${jsonWithin(readText(read, documentName(row, field)).text, TEXTS_BYTES_MAX - textBytes)}`;
-    textBytes += byteCount(pair);
-    pairs.push(pair);
+  for (const field of textFields) {
+    const { text } = readText(read, documentName(row, field));
+    const member = `${JSON.stringify(field)}:${jsonWithin(text, TEXTS_BYTES_MAX - textBytes)}`;
+    textBytes += byteCount(member);
+    jsonMembers.push(member);
   }
-  return { message: { ...message, fields: `{${pairs.join()}}` }, bytes: bytes + textBytes };
+  return { message: { ...message, fields: `{${jsonMembers.join()}}` }, bytes: bytes + textBytes };
 }
 
-/** A value, a file or a set hides a rich text of the same name. */
+/** Returns the fields in which a row shows a rich text. A value, a file or a set of the same name hides one. */
 export function shownTextsOf(read: StateReader, row: StoredRow): string[] {
-  return textFieldsOf(read, row).filter(
-    (field) => !row.sets.has(field) && (row.fields.get(field)?.content ?? REMOVED) === REMOVED,
-  );
+  return textFieldsOf(read, row).filter((field) => {
+    const content = row.fields.get(field)?.content ?? REMOVED;
+    return content === REMOVED && !row.sets.has(field);
+  });
 }
 
+/** Returns a text as JSON, shortened to about `bytesMax`. Each letter counts with its escapes. */
 function jsonWithin(text: string, bytesMax: number): string {
   const json = JSON.stringify(text);
   if (byteCount(json) <= bytesMax) return json;
-  return JSON.stringify(cutText(text, bytesMax, (letter) => byteCount(JSON.stringify(letter)) - 2));
+  const bytesInJson = (letter: string): number => byteCount(JSON.stringify(letter)) - QUOTES_BYTES;
+  return JSON.stringify(cutText(text, bytesMax, bytesInJson));
 }

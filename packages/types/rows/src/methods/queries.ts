@@ -1,7 +1,14 @@
-/** The methods with which people read. */
+/**
+ * The methods with which people read tables, through the command or a node's page, and the two with which apps count rows.
+ *
+ * A node knows no schema. So the methods for people refuse tables and fields that no row has, which are probably mistyped.
+ *
+ * A list comes in pages. `next` is the cursor for the following page, and is empty after the last. `partial` says that a page has
+ * ended before its limit, because of its size or the work.
+ */
 import { readRegister } from "@lattice/kvstore/internal";
 import { compareBytes, LatticeError } from "@lattice/model";
-import type { QueryContext } from "@lattice/store";
+import type { QueryContext, StateRange } from "@lattice/store";
 import type * as v1 from "../gen/lattice/rows/v1/rows.ts";
 import {
   CONFLICTS_BYTES_MAX,
@@ -19,39 +26,48 @@ import { selectionOf } from "../select/selection.ts";
 import { fieldsOf, rowCount, tableNames } from "../state/catalog.ts";
 import { readCells } from "../state/cells.ts";
 import { fileOf, isFile } from "../state/content.ts";
-import { rangeUnder, FIELD, NO_BYTES } from "../state/keys.ts";
+import { FIELD, NO_BYTES, rangeUnder } from "../state/keys.ts";
 import { conflictOf } from "../state/row-message.ts";
 import { StoredRow } from "../state/stored-row.ts";
+import { decodeUtf8 } from "../utf8.ts";
 import { RowDraft } from "../write/row-draft.ts";
 import { decodeCursor, encodeCursor, invalidCursor } from "./cursor.ts";
 import { assertField, assertSelectable, assertTable } from "./known-names.ts";
 import { plainRow } from "./plain-row.ts";
-import { typedTableName, storedTableName } from "./table-names.ts";
-import { decodeUtf8 } from "../utf8.ts";
+import { storedTableName, typedTableName } from "./table-names.ts";
 
 type Context = QueryContext<v1.RowsOp>;
 
-const KEY_BYTES_MAX = 1024;
-/** Reading a rich text parses it, which the search does not count. */
-const ROWS_PER_TURN = 50;
-/** Imports keep the order of columns in this table. It is listed only on request. */
+/** Imports keep the order of columns in this table. It is listed only for a prefix that matches it. */
 const COLUMN_ORDERS = "$columns";
+/** After this size, the further tables of a reply come without their fields. */
+const TABLE_FIELDS_BYTES_MAX = 2 * REPLY_BYTES_MAX;
 
-/** Beyond the size of a reply, the tables come without their fields. */
+/** The search pauses by itself, but does not count the work of parsing rich texts. So a list also pauses after this many rows. */
+const ROWS_PER_TURN = 50;
+/** The size of a row includes `ENTRY_WEIGHT` for each field. Most of that is for naming its write, which a list leaves out. */
+const UNLISTED_ENTRY_WEIGHT = ENTRY_WEIGHT - 20;
+
+/** The cursor of conflicts is a key of the state, and no such key is longer. */
+const KEY_BYTES_MAX = 1024;
+/** `conflicts` does not pause, so a page ends after this much work. */
+const CONFLICTS_COST_MAX = 4 * TURN_COST_MAX;
+
 export function tables({ read }: Context, { prefix }: v1.TablesRequest): v1.TablesReply {
+  // People write a table's rule after "@", but the stored name has another character there. So the search ends before it.
+  const storedPrefix = prefix.split("@")[0]!;
+  const candidates = storedPrefix.length > NAME_BYTES_MAX ? [] : tableNames(read, storedPrefix);
+
+  const listed: v1.Table[] = [];
   let bytes = 0;
-  const start = prefix.split("@")[0]!;
-  const all = start.length > NAME_BYTES_MAX ? [] : tableNames(read, start);
-  const names = all.filter(
-    (table) => typedTableName(read, table).startsWith(prefix) && (table !== COLUMN_ORDERS || prefix !== ""),
-  );
-  return {
-    tables: names.map((name) => {
-      const own = bytes > 2 * REPLY_BYTES_MAX ? [] : fieldsOf(read, name);
-      bytes += own.length * ENTRY_WEIGHT;
-      return { name: typedTableName(read, name), count: rowCount(read, name), fields: own };
-    }),
-  };
+  for (const table of candidates) {
+    const name = typedTableName(read, table);
+    if (!name.startsWith(prefix) || (table === COLUMN_ORDERS && prefix === "")) continue;
+    const ownFields = bytes > TABLE_FIELDS_BYTES_MAX ? [] : fieldsOf(read, table);
+    bytes += ownFields.length * ENTRY_WEIGHT;
+    listed.push({ name, count: rowCount(read, table), fields: ownFields });
+  }
+  return { tables: listed };
 }
 
 export function fields({ read }: Context, { table, prefix }: v1.FieldsRequest): v1.FieldsReply {
@@ -61,20 +77,27 @@ export function fields({ read }: Context, { table, prefix }: v1.FieldsRequest): 
 
 export async function list(context: Context, request: v1.ListRequest): Promise<v1.ListReply> {
   const { read } = context;
-  const selection = selectionOf({ ...request, limit: pageCount(request.limit) });
+  const selection = selectionOf({ ...request, limit: pageSize(request.limit) });
   assertSelectable(read, selection);
   const after = request.cursor.length === 0 ? undefined : decodeCursor(read, selection, request.cursor);
+
   const rows: v1.Row[] = [];
   let last: StoredRow | undefined;
   let bytes = 0;
+  // The search goes on beyond the limit. So a page gets a cursor only if a further row exists.
   for await (const row of selectRows(context, { ...selection, after })) {
-    const plain = rows.length === selection.limit ? undefined : await plainRow(read, row);
-    // Most of the weight of a small row is for writes, which a list does not have.
-    bytes += (plain?.bytes ?? 0) - row.entryCount * (ENTRY_WEIGHT - 20);
-    if (plain === undefined || (last !== undefined && bytes > REPLY_BYTES_MAX))
-      return { rows, next: encodeCursor(last!, selection), partial: plain !== undefined };
-    if (rows.push({ ...plain.message, writes: [], tips: [] }) % ROWS_PER_TURN === 0) await context.pause?.();
+    if (rows.length === selection.limit)
+      return { rows, next: encodeCursor(last!, selection), partial: false };
+
+    const plain = await plainRow(read, row);
+    bytes += plain.bytes - row.entryCount * UNLISTED_ENTRY_WEIGHT;
+    // The first row of a page may have any size.
+    if (last !== undefined && bytes > REPLY_BYTES_MAX)
+      return { rows, next: encodeCursor(last, selection), partial: true };
+
+    rows.push({ ...plain.message, writes: [], tips: [] });
     last = row;
+    if (rows.length % ROWS_PER_TURN === 0) await context.pause?.();
   }
   return { rows, next: NO_BYTES, partial: false };
 }
@@ -83,71 +106,94 @@ export async function get({ read }: Context, request: v1.GetRequest): Promise<v1
   assertTable(read, request.table);
   checkRowId(request.id);
   const row = new StoredRow(read, request);
-  return row.exists ? { row: (await plainRow(read, row)).message } : {};
+  if (!row.exists) return {};
+  const { message } = await plainRow(read, row);
+  return { row: message };
 }
 
+/** Returns the reference to the file in a field. The caller gets the content with that. */
 export function download({ read }: Context, { table, id, field }: v1.DownloadRequest): v1.DownloadReply {
   assertTable(read, table);
   checkFieldName(field);
+  // Nothing is written. The draft only gives the same errors for a missing row as the commands do.
   const draft = new RowDraft(read, { table, id });
   draft.assertExists();
   assertField(read, table, { field });
-  if (isFile(draft.content(field))) return { file: fileOf(field, draft.content(field)) };
+
+  const content = draft.content(field);
+  if (isFile(content)) return { file: fileOf(field, content) };
   throw new LatticeError("not-found", `${draft.label} has no file in "${field}"`);
 }
 
-/** Apps give `defaults`. They know their schema, and count tables and fields that have no rows yet. */
+/** Only apps give `defaults`. They use stored names, know their schema, and may count tables and fields that have no rows yet. */
 export async function count(context: Context, request: v1.CountRequest): Promise<v1.CountReply> {
-  const isOfPeople = request.defaults === "";
-  const selection = selectionOf(
-    isOfPeople ? { ...request, table: storedTableName(context.read, request.table) } : request,
-  );
-  if (isOfPeople) assertSelectable(context.read, selection);
+  const isFromPerson = request.defaults === "";
+  const table = isFromPerson ? storedTableName(context.read, request.table) : request.table;
+  const selection = selectionOf({ ...request, table });
+  if (isFromPerson) assertSelectable(context.read, selection);
   return { count: await countRows(context, selection) };
 }
 
+/** For apps. It leaves out the rows that a deleted parent row hides. */
 export async function countRelated(context: Context, request: v1.TotalsRequest): Promise<v1.CountReply> {
   const selection = await withoutHidden(context, selectionOf(request), request.relations);
   return { count: await countRows(context, selection) };
 }
 
-/** The index has every register with several heads, also those whose heads are equal and those of deleted rows. */
+/**
+ * Lists the fields that have different concurrent values, in one table or, without a name, in all.
+ *
+ * It walks an index of all cells with concurrent writes. The key of a field there is `table 0 id 0 "f" field`, with `0` for a zero
+ * byte. Many entries are not conflicts for a reader: other kinds of cells, equal values, deleted rows, and fields that a set hides.
+ */
 export function conflicts(
   { read }: Context,
-  { table, limit, cursor }: v1.ConflictsRequest,
+  { table: wantedTable, limit, cursor }: v1.ConflictsRequest,
 ): v1.ConflictsReply {
-  if (table !== "") assertTable(read, table);
-  const { gte, lt } = table === "" ? { gte: NO_BYTES, lt: Uint8Array.of(0xff) } : rangeUnder(table);
-  const isResumed = cursor.length > 0;
-  if (
-    isResumed &&
-    (cursor.length > KEY_BYTES_MAX || compareBytes(cursor, gte) < 0 || compareBytes(cursor, lt) >= 0)
-  )
-    throw invalidCursor();
+  if (wantedTable !== "") assertTable(read, wantedTable);
+  const range = rangeOfConflicts(wantedTable, cursor);
   const registers = readCells(read);
+
   const found: v1.RowConflict[] = [];
   let bytes = 0;
   let cost = 0;
   let row: StoredRow | undefined;
-  for (const [key] of registers.conflicts.range({
-    lt,
-    ...(isResumed ? { gte: cursor } : gte.length > 0 && { gte }),
-  })) {
-    const isFull = found.length === pageCount(limit);
-    if (isFull || bytes > REPLY_BYTES_MAX || ++cost > 4 * TURN_COST_MAX)
+  for (const [key] of registers.conflicts.range(range)) {
+    cost += 1;
+    const isFull = found.length === pageSize(limit);
+    if (isFull || bytes > REPLY_BYTES_MAX || cost > CONFLICTS_COST_MAX)
       return { conflicts: found, next: key, partial: !isFull, conflicted: found.length > 0 };
-    const [name = "", id = "", cell = ""] = decodeUtf8(key).split("\0");
+
+    const [table = "", id = "", cell = ""] = decodeUtf8(key).split("\0");
     if (cell[0] !== FIELD || readRegister(registers, key)?.conflicted !== true) continue;
-    if (row?.table !== name || row.id !== id) cost += (row = new StoredRow(read, { table: name, id })).cost;
+
+    // The keys of a row are neighbours, so each row is read once.
+    if (row?.table !== table || row.id !== id) {
+      row = new StoredRow(read, { table, id });
+      cost += row.cost;
+    }
     const field = cell.slice(1);
     if (!row.exists || row.sets.has(field)) continue;
+
     const conflict = conflictOf(read, row, { field, bytesMax: CONFLICTS_BYTES_MAX });
     bytes += conflict.bytes;
-    found.push({ table: typedTableName(read, name), id, ...conflict.message });
+    found.push({ table: typedTableName(read, table), id, ...conflict.message });
   }
   return { conflicts: found, next: NO_BYTES, partial: false, conflicted: found.length > 0 };
 }
 
-function pageCount(limit: number): number {
+/** The cursor is the first key of the page. It comes from the caller, so it must be within the table. */
+function rangeOfConflicts(table: string, cursor: Uint8Array): StateRange {
+  // Keys are UTF-8, which has no byte 0xff.
+  const { gte, lt } = table === "" ? { gte: NO_BYTES, lt: Uint8Array.of(0xff) } : rangeUnder(table);
+  if (cursor.length === 0) return table === "" ? { lt } : { lt, gte };
+
+  const isWithinTable = compareBytes(cursor, gte) >= 0 && compareBytes(cursor, lt) < 0;
+  if (cursor.length > KEY_BYTES_MAX || !isWithinTable) throw invalidCursor();
+  return { lt, gte: cursor };
+}
+
+/** A limit of 0 means that the request has none. */
+function pageSize(limit: number): number {
   return Math.min(limit || PAGE_COUNT_DEFAULT, PAGE_COUNT_MAX);
 }

@@ -1,4 +1,12 @@
-/** Gives rows the fields that people type. The other rows of the table tell which fields are sets and rich texts. */
+/**
+ * Puts the fields that people type or import into the draft of a row, in the way that the table's app expects.
+ *
+ * JSON does not say whether an array is meant as a set, or a text as a rich text, and a node knows no schema. So a request can
+ * give the *form* of a field in `$kinds`. Otherwise the *kinds* that the field has in the other rows decide, such as "string",
+ * "set", or "text" for a rich text.
+ *
+ * Unless the request has `new`, it also refuses tables, fields and kinds that no row has, because those are probably mistyped.
+ */
 import { LatticeError } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import { PART_BYTES_MAX } from "@lattice/yjs/internal";
@@ -12,31 +20,37 @@ import { contentsOf, elementOf, type GivenFields } from "../write/contents.ts";
 import type { RowDraft } from "../write/row-draft.ts";
 import { assertField, assertKind, assertTable } from "./known-names.ts";
 
-/** How a value is kept: as it is, as a set, or as a rich text in one of its two forms. */
+/** How a value is stored: as it is, as a set, or as a rich text, which consists of letters ("text") or of blocks. */
 export const FORMS = ["value", "set", "text", "blocks"] as const;
 
 export type Form = (typeof FORMS)[number];
 
-interface Formed {
-  /** For other fields, the table decides. */
+/** The number of rows for each kind that a field has. */
+type Kinds = ReadonlyMap<string, number>;
+
+interface WithForms {
+  /** The forms that the request gives. For other fields, the table decides. */
   readonly forms: ReadonlyMap<string, Form>;
 }
 
 interface Target {
   readonly table: string;
-  /** Whether the table and its fields may be new. */
+  /** Whether the table, its fields and their kinds may be new. */
   readonly new: boolean;
 }
 
 export class TableEditor {
   readonly #read: StateReader;
   readonly #target: Target;
+  /** The code that needs Yjs. Undefined if neither the store nor the request had a rich text at the start. */
   readonly #editing: typeof Editing | undefined;
-  readonly #kinds = new Map<string, ReadonlyMap<string, number>>();
+  /** Each field is looked up once, so the rows that an import writes do not change how its later ones are read. */
+  readonly #kindsByField = new Map<string, Kinds>();
 
-  static async open(read: StateReader, target: Target, records: readonly Formed[]): Promise<TableEditor> {
+  /** `edit` cannot wait, so this loads Yjs first if any of the rows may need it. */
+  static async open(read: StateReader, target: Target, rows: readonly WithForms[]): Promise<TableEditor> {
     if (!target.new) assertTable(read, target.table, { mayCreate: true });
-    const needsYjs = hasTexts(read) || records.some(({ forms }) => [...forms.values()].some(isText));
+    const needsYjs = hasTexts(read) || rows.some(({ forms }) => [...forms.values()].some(isRichText));
     return new TableEditor(read, target, needsYjs ? await loadEditing() : undefined);
   }
 
@@ -46,40 +60,45 @@ export class TableEditor {
     this.#editing = editing;
   }
 
-  edit(draft: RowDraft, given: GivenFields & Formed): void {
+  edit(draft: RowDraft, given: GivenFields & WithForms): void {
+    // A content is the JSON of a value, a file, or `REMOVED`. Only in the first case is there a `value`.
     for (const [field, content] of contentsOf(given)) {
       const kinds = this.#kindsOf(field);
       const value = isValue(content) ? given.values[field] : undefined;
-      const isFree = draft.content(field) === REMOVED;
       const form = given.forms.get(field);
-      const isSet = form === undefined ? kinds.has("set") : form === "set";
-      const isRich = form === undefined ? kinds.has("text") && isFree : isText(form);
-      if (Array.isArray(value) && isSet) {
+
+      // A row that has a plain value in a field of rich texts keeps that form.
+      const hasNoValue = draft.content(field) === REMOVED;
+      const takesSet = form === undefined ? kinds.has("set") : form === "set";
+      const takesRichText = form === undefined ? kinds.has("text") && hasNoValue : isRichText(form);
+
+      if (takesSet && Array.isArray(value)) {
         this.#assertKind(field, "set", kinds);
         replaceElements(draft, field, value);
-      } else if (isRich && (typeof value === "string" || content === REMOVED)) {
+      } else if (takesRichText && (typeof value === "string" || content === REMOVED)) {
+        // A rich text cannot be removed, so a removal empties it.
         this.#assertKind(field, "text", kinds);
-        this.#replaceText(draft, field, { text: (value as string | undefined) ?? "", form });
+        this.#replaceText(draft, field, { text: typeof value === "string" ? value : "", form });
       } else {
-        if (value !== undefined && value !== null && form !== "value")
-          assertFits(field, form === undefined ? kinds : new Map([[isText(form) ? "text" : form, 1]]));
+        if (value !== undefined && value !== null) assertTakesPlainValue(field, form, kinds);
         if (content !== REMOVED) this.#assertKind(field, value === undefined ? "file" : kindOf(value), kinds);
         draft.set(field, content);
       }
     }
   }
 
-  #assertKind(field: string, kind: string, kinds: ReadonlyMap<string, number>): void {
+  #assertKind(field: string, kind: string, kinds: Kinds): void {
     if (!this.#target.new) assertKind(field, kind, { kinds: [...kinds.keys()], mayCreate: true });
   }
 
-  #kindsOf(field: string): ReadonlyMap<string, number> {
-    const { table, new: isNew } = this.#target;
-    if (!this.#kinds.has(field)) {
-      if (!isNew) assertField(this.#read, table, { field, mayCreate: true });
-      this.#kinds.set(field, kindsOf(this.#read, table, field));
+  /** Also checks that the field is known. */
+  #kindsOf(field: string): Kinds {
+    const { table, new: mayBeNew } = this.#target;
+    if (!this.#kindsByField.has(field)) {
+      if (!mayBeNew) assertField(this.#read, table, { field, mayCreate: true });
+      this.#kindsByField.set(field, kindsOf(this.#read, table, field));
     }
-    return this.#kinds.get(field)!;
+    return this.#kindsByField.get(field)!;
   }
 
   #replaceText(
@@ -87,23 +106,23 @@ export class TableEditor {
     field: string,
     { text, form }: { text: string; form: Form | undefined },
   ): void {
+    // Somebody has written the store's first rich text since `open`.
     if (this.#editing === undefined)
       throw new LatticeError("conflict", `"${field}" has just become a rich text: try again`);
+
+    // The generation tells the texts of a new row from those of a deleted one with the same id.
     const { table, id } = draft.stored;
     const { generation } = draft;
-    const sample = Iterator.from(documentsOf(this.#read, table, field)).find((each) => {
-      const row = new StoredRow(this.#read, generationOf(each));
-      return row.exists && row.generation === generationOf(each).generation;
-    });
-    const name = documentName({ table, id, generation }, field);
     const update = this.#editing.plainTextUpdate(this.#read, {
-      name,
+      name: documentName({ table, id, generation }, field),
       text,
-      sample,
-      hasBlocks: form && form === "blocks",
+      sample: this.#sampleDocument(table, field),
+      hasBlocks: form === undefined ? undefined : form === "blocks",
     });
+    // A value or a set of the same name would hide the text.
     draft.set(field, REMOVED);
     if (update === undefined) return;
+
     if (update.length > PART_BYTES_MAX)
       throw new LatticeError(
         "too-large",
@@ -111,23 +130,34 @@ export class TableEditor {
       );
     draft.addText({ field, generation, update });
   }
+
+  /** Finds a rich text that an existing row has in this field. It shows whether the app's editor uses letters or blocks. */
+  #sampleDocument(table: string, field: string): string | undefined {
+    for (const name of documentsOf(this.#read, table, field)) {
+      const owner = generationOf(name);
+      const row = new StoredRow(this.#read, owner);
+      if (row.exists && row.generation === owner.generation) return name;
+    }
+    return undefined;
+  }
 }
 
-function isText(form: Form): boolean {
+function isRichText(form: Form): boolean {
   return form === "text" || form === "blocks";
 }
 
+/** `set` empties the set. The draft writes only differences, so the elements that it had already cost nothing. */
 function replaceElements(draft: RowDraft, field: string, values: readonly Json[]): void {
   const elements = values.map((value) => elementOf(field, value));
   draft.set(field, REMOVED);
   for (const element of elements) draft.add(field, element);
 }
 
-/** A plain value would hide the set or the text from the app. */
-function assertFits(field: string, kinds: ReadonlyMap<string, number>): void {
-  if (kinds.size > 1) return;
-  if (kinds.has("set"))
+/** A plain value would take the place of a set or a rich text, which the app expects. A field of mixed kinds takes anything. */
+function assertTakesPlainValue(field: string, form: Form | undefined, kinds: Kinds): void {
+  if (form === undefined && kinds.size > 1) return;
+  if (form === undefined ? kinds.has("set") : form === "set")
     throw new LatticeError("invalid-argument", `"${field}" is a set: give an array, such as ["a","b"]`);
-  if (kinds.has("text"))
+  if (form === undefined ? kinds.has("text") : isRichText(form))
     throw new LatticeError("invalid-argument", `"${field}" is a rich text: give a text in quotes`);
 }

@@ -1,34 +1,28 @@
-/** The names by which people call tables. They write a rule as in `posts@author`. Core; no I/O. */
+/**
+ * Translates between the stored name of a table and the one that people type and see. Core; no I/O.
+ *
+ * A table's write rule is stored after its name and the character U+001F, which nobody can type. People write "@" instead. But
+ * any writer can create a table without a rule whose name has that "@". It must not pass for the protected one, or an admin might
+ * write into it. So it gets a further ending:
+ *
+ *   stored               typed
+ *   posts                posts
+ *   posts U+001F author  posts@author
+ *   posts@author         posts@author@writers
+ *
+ * A store with schema 1 has no rules, so all its tables keep the names that release 0.3 knows.
+ */
 import type { StateReader } from "@lattice/store";
 import { shownName, storedName, type WriteRule } from "../rules.ts";
 import { isKnownTable } from "../state/catalog.ts";
-import { rangeUnder, CELLS, isRecordKey } from "../state/keys.ts";
+import { CELLS, isRecordKey, rangeUnder } from "../state/keys.ts";
 
 const WITH_RULE = /^(.+)@(author|admins)$/;
-/** A table without a rule can be called `posts@author` too. It gets this end, so that it cannot pass for one with a rule. */
-const WITHOUT_RULE = "@writers";
+const NO_RULE_SUFFIX = "@writers";
+/** A name of this length is invalid anyway. It is not looked up, because it may be too long for a key. */
+const LOOKUP_LENGTH_LIMIT = 100;
 
-export function storedTableName(read: StateReader, name: string): string {
-  const plain = name.slice(0, -WITHOUT_RULE.length);
-  if (name.endsWith(WITHOUT_RULE) && ruledTable(plain) !== undefined && !isKnownTable(read, name))
-    return plain;
-  const ruled = ruledTable(name);
-  return ruled === undefined || isOfSchema1(read, name) ? name : ruled;
-}
-
-export function typedTableName(read: StateReader, table: string): string {
-  return ruledTable(table) === undefined || isOfSchema1(read, table)
-    ? shownName(table)
-    : table + WITHOUT_RULE;
-}
-
-/** Such a store has no rules, so its tables keep the names that release 0.3 knows. */
-function isOfSchema1(read: StateReader, table: string): boolean {
-  const [first] = read.table(CELLS).range({ ...rangeUnder(table), limit: 1 });
-  return first !== undefined && !isRecordKey(first[0]);
-}
-
-/** Lets a method take the name that people use. */
+/** Lets a method take the name that people type. */
 export function withTypedTableName<
   Context extends { readonly read: StateReader },
   Request extends { table: string },
@@ -39,8 +33,33 @@ export function withTypedTableName<
     method(context, { ...request, table: storedTableName(context.read, request.table) }, ...rest);
 }
 
-function ruledTable(name: string): string | undefined {
-  // A longer one is invalid, and too long for a key.
-  const [, plain, rule] = (name.length < 100 && WITH_RULE.exec(name)) || [];
-  return plain && storedName(plain, rule as WriteRule);
+export function storedTableName(read: StateReader, typed: string): string {
+  if (typed.endsWith(NO_RULE_SUFFIX)) {
+    const withoutSuffix = typed.slice(0, -NO_RULE_SUFFIX.length);
+    // A table whose stored name really has the suffix goes first.
+    if (asTableWithRule(withoutSuffix) !== undefined && !isKnownTable(read, typed)) return withoutSuffix;
+  }
+  const withRule = asTableWithRule(typed);
+  return withRule === undefined || isTableOfSchema1(read, typed) ? typed : withRule;
+}
+
+export function typedTableName(read: StateReader, stored: string): string {
+  const onlyLooksProtected = asTableWithRule(stored) !== undefined && !isTableOfSchema1(read, stored);
+  return onlyLooksProtected ? stored + NO_RULE_SUFFIX : shownName(stored);
+}
+
+/** If a name ends with "@" and a rule, returns the stored name of the table that really has that rule. */
+function asTableWithRule(name: string): string | undefined {
+  const match = name.length < LOOKUP_LENGTH_LIMIT ? WITH_RULE.exec(name) : null;
+  if (match === null) return undefined;
+  const [, plainName, rule] = match;
+  return storedName(plainName!, rule as WriteRule);
+}
+
+/** A query is not told the schema. But from schema 2 on, the first entry of each row is a *record*, which schema 1 lacks. */
+function isTableOfSchema1(read: StateReader, table: string): boolean {
+  const [first] = read.table(CELLS).range({ ...rangeUnder(table), limit: 1 });
+  if (first === undefined) return false;
+  const [key] = first;
+  return !isRecordKey(key);
 }

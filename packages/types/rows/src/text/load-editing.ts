@@ -1,15 +1,20 @@
-/** Loads Yjs on first use. Most pages and nodes never need it, and `apply` does not. */
+/**
+ * Loads the code for rich texts, and with it the library Yjs, on first use. Most pages and nodes never need it: storing and
+ * syncing the updates of a text takes no Yjs, and only reading or editing one does.
+ */
 import type * as Editing from "./editing.ts";
 
+/** Other files take the type from here, so that none imports editing.ts. */
 export type { Editing };
 
 let loaded: typeof Editing | undefined;
 
 export async function loadEditing(): Promise<typeof Editing> {
-  return (loaded ??= await import("./editing.ts"));
+  loaded ??= await import("./editing.ts");
+  return loaded;
 }
 
-/** Undefined before `loadEditing` has resolved. */
+/** For code that cannot or should not `await`. Undefined before `loadEditing` has resolved. */
 export function loadedEditing(): typeof Editing | undefined {
   return loaded;
 }

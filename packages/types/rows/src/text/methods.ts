@@ -1,4 +1,10 @@
-/** The methods for editors. They run those of `lattice:yjs`, with a context that translates the ops. */
+/**
+ * The methods with which an editor works on a rich text in a row: `PushText`, `FollowText` and `SetCursor`.
+ *
+ * A rich text is a document of `lattice:yjs`, so they run that type's methods, with a context that translates between the two
+ * types. The name of the document has the row's *generation*, which rises when a new row takes the id of a deleted one. So each
+ * call looks up the present name.
+ */
 import { LatticeError } from "@lattice/model";
 import type { Cache, Change, Gap, Op, QueryContext, StateReader, StreamContext } from "@lattice/store";
 import type { DocumentOp } from "@lattice/yjs/internal";
@@ -17,23 +23,38 @@ import { RowDraft } from "../write/row-draft.ts";
 import { opOf, type Context } from "../write/submit.ts";
 import { documentName, documentOpOf, textFieldsOf, textWriteOf } from "./document-name.ts";
 
-type Place = RowName & { readonly field: string };
+type TextField = RowName & { readonly field: string };
+
+interface CurrentDocument {
+  readonly name: string;
+  readonly rowExists: boolean;
+}
+
+/** The document that one round of `followText` watches, and what the writes to its row have shown since. */
+interface Watched {
+  readonly name: string;
+  /** Whether the row has existed with this document. If so, the editor may have its text. */
+  hasExisted: boolean;
+  /** Whether the row now exists with another document. */
+  isOutdated: boolean;
+}
 
 export async function pushText(context: Context, request: PushTextRequest): Promise<object> {
   const { read, author, role } = context;
-  const draft = draftOf(read, request);
+  const draft = checkedDraft(read, request);
   draft.assertExists();
   const fields = textFieldsOf(read, draft.stored);
   if (fields.length === TEXT_COUNT_MAX && !fields.includes(request.field))
     throw new LatticeError("too-large", `${draft.label} may have at most ${TEXT_COUNT_MAX} rich texts`);
-  // Each op needs a new draft, so that it supersedes the one before.
+
+  // A push can submit several ops. Each is also a write to the row, and needs a new draft, so that it replaces the one before.
   const submit = (op: DocumentOp) => {
     const next = new RowDraft(read, request);
     next.addText(textWriteOf(op));
     return context.submit(opOf([next.write()!]));
   };
   await push(
-    { ...forDocuments(context), author, role, submit },
+    { ...documentContext(context), author, role, submit },
     documentName(draft.stored, request.field),
     request.update,
   );
@@ -41,45 +62,35 @@ export async function pushText(context: Context, request: PushTextRequest): Prom
 }
 
 export function setCursor({ read, presence }: QueryContext<RowsOp>, request: SetCursorRequest): object {
-  setAwareness(presence, { ...request, name: currentText(read, request).name });
+  setAwareness(presence, { ...request, name: currentDocument(read, request).name });
   return {};
 }
 
 /**
- * An editor may come before the row, and then waits with an empty text. It stays through a deletion, which may be undone. But
- * it must not go on with a new row of the same id, because it would send the old text to it.
+ * An editor may come before the row, and then waits with an empty text. It stays through a deletion, which may be undone. If the
+ * row turns out to have another document, there are two cases:
+ *
+ *   - The editor has only waited, for example on a deleted row that is then restored. The stream starts again with that document.
+ *   - A new row has replaced the editor's. The stream fails, because the editor would send the old text to the new row.
  */
 export async function* followText(
   context: StreamContext<RowsOp, string>,
   request: FollowTextRequest,
   signal: AbortSignal,
 ): AsyncIterable<TextEvent> {
-  const key = rowKey(request);
-  for (let isOutdated = true; isOutdated;) {
-    isOutdated = false;
-    let text = currentText(context.read, request);
-    const { name } = text;
-    async function* translated(
-      changes: AsyncIterable<Change<string> | Gap>,
-    ): AsyncIterable<Change<string> | Gap> {
-      for await (const change of changes) {
-        if (change.kind === "change" && !change.events.includes(key)) continue;
-        const now = currentText(context.read, request);
-        isOutdated = now.exists && now.name !== name;
-        if (isOutdated) return;
-        if (now.exists) text = now;
-        yield change.kind === "gap" ? change : { ...change, events: [name] };
-      }
-    }
-    const changes = (until: AbortSignal) => translated(context.changes(until));
-    const inner = {
-      ...forDocuments(context),
+  for (;;) {
+    const { name, rowExists } = currentDocument(context.read, request);
+    const watched: Watched = { name, hasExisted: rowExists, isOutdated: false };
+    const watchContext = {
+      ...documentContext(context),
       position: context.position,
       opsSince: () => undefined,
-      changes,
+      changes: (until: AbortSignal) => documentChanges(context.changes(until), { context, request, watched }),
     };
-    yield* watch(inner, { ...request, name }, signal);
-    if (isOutdated && text.exists)
+    yield* watch(watchContext, { ...request, name }, signal);
+
+    if (!watched.isOutdated) return;
+    if (watched.hasExisted)
       throw new LatticeError(
         "not-found",
         `a new row has replaced the row "${request.id}" of "${request.table}": open its text again`,
@@ -87,32 +98,57 @@ export async function* followText(
   }
 }
 
-/** If the row does not exist, the text is the one that an insertion would start. */
-function currentText(read: StateReader, place: Place): { readonly name: string; readonly exists: boolean } {
-  const { stored, isDeleted } = draftOf(read, place);
+/**
+ * Translates the store's changes, whose events name rows, to those of `lattice:yjs`, whose events name documents. It keeps
+ * `watched` current, and ends when that is outdated, which also ends the watch.
+ */
+async function* documentChanges(
+  changes: AsyncIterable<Change<string> | Gap>,
+  { context, request, watched }: { context: QueryContext<RowsOp>; request: TextField; watched: Watched },
+): AsyncIterable<Change<string> | Gap> {
+  const key = rowKey(request);
+  for await (const change of changes) {
+    if (change.kind === "change" && !change.events.includes(key)) continue;
+
+    const now = currentDocument(context.read, request);
+    watched.isOutdated = now.rowExists && now.name !== watched.name;
+    if (watched.isOutdated) return;
+    if (now.rowExists) watched.hasExisted = true;
+    yield change.kind === "gap" ? change : { ...change, events: [watched.name] };
+  }
+}
+
+/** If the row does not exist, the document is the one that an insertion would start. */
+function currentDocument(read: StateReader, text: TextField): CurrentDocument {
+  const { stored, isDeleted } = checkedDraft(read, text);
+  // A generation has 32 bits, and wraps around.
   const generation = (stored.generation + Number(isDeleted)) >>> 0;
-  return { name: documentName({ ...place, generation }, place.field), exists: stored.exists };
+  return { name: documentName({ ...text, generation }, text.field), rowExists: stored.exists };
 }
 
-function draftOf(read: StateReader, place: Place): RowDraft {
-  checkFieldName(place.field);
-  return new RowDraft(read, place);
+/** The draft itself checks the table and the id. */
+function checkedDraft(read: StateReader, text: TextField): RowDraft {
+  checkFieldName(text.field);
+  return new RowDraft(read, text);
 }
 
-function forDocuments({ read, presence, cached }: QueryContext<RowsOp>): QueryContext<DocumentOp> {
-  return { read, presence, op: () => undefined, cached: (cache) => cached(forRows(cache)) };
+/** Both types share the state and the presence. The log has no ops of `lattice:yjs`, so this context finds none. */
+function documentContext({ read, presence, cached }: QueryContext<RowsOp>): QueryContext<DocumentOp> {
+  return { read, presence, op: () => undefined, cached: (cache) => cached(cacheForRows(cache)) };
 }
 
-const caches = new WeakMap<object, Cache<RowsOp, unknown>>();
+/** A store finds a cached value by the identity of its `Cache`, so each may be translated only once. */
+const translatedCaches = new WeakMap<object, Cache<RowsOp, unknown>>();
 
-function forRows<Value>(cache: Cache<DocumentOp, Value>): Cache<RowsOp, Value> {
-  if (!caches.has(cache)) {
+/** Returns a cache that passes the edits of rich texts in each op on to a cache of `lattice:yjs`. */
+function cacheForRows<Value>(cache: Cache<DocumentOp, Value>): Cache<RowsOp, Value> {
+  if (!translatedCaches.has(cache)) {
     const update = (value: unknown, op: Op<RowsOp>): void => {
       for (const row of op.payload.rows)
         for (const text of row.texts)
           cache.update!(value as Value, { ...op, payload: documentOpOf(row, text) });
     };
-    caches.set(cache, { build: cache.build, ...(cache.update && { update }) });
+    translatedCaches.set(cache, { build: cache.build, ...(cache.update && { update }) });
   }
-  return caches.get(cache) as Cache<RowsOp, Value>;
+  return translatedCaches.get(cache) as Cache<RowsOp, Value>;
 }

@@ -1,92 +1,131 @@
-/** A rich text as people read and write it: the `Y.Text` "text", or the `Y.XmlFragment` "default" with a line for each block. */
+/**
+ * Reads and replaces a rich text as plain text, for the command, exports and imports, which have no editor.
+ *
+ * A rich text is a Yjs document in one of two forms, depending on the app's editor:
+ *
+ *   letters  the `Y.Text` named "text"
+ *   blocks   the `Y.XmlFragment` named "default", whose paragraphs and other blocks become lines
+ *
+ * A replacement changes only the part between the start and the end that stay equal. So those keep their formatting, and
+ * concurrent edits in them survive.
+ */
 import type { StateReader } from "@lattice/store";
 import { readDocument } from "@lattice/yjs/internal/editing";
 import * as Y from "yjs";
 
+// The names of the two roots.
 export const TEXT = "text";
 export const FRAGMENT = "default";
 
 export interface Replacement {
+  /** The name of the document. */
   readonly name: string;
   readonly text: string;
-  /** Another document of the same field. It shows which of the two forms the app uses. */
+  /** The document that some row has in the same field. It shows which of the two forms the app uses. */
   readonly sample: string | undefined;
-  /** The form of a new document, if the caller knows it. */
+  /** The form of a new document, if the caller knows it. It wins over the sample. */
   readonly hasBlocks?: boolean | undefined;
 }
 
 export function readText(read: StateReader, name: string): { text: string; hasBlocks: boolean } {
   const { doc } = readDocument(read, name).parsed;
-  return { text: textIn(doc), hasBlocks: doc.share.has(FRAGMENT) };
+  return { text: textOfDocument(doc), hasBlocks: doc.share.has(FRAGMENT) };
 }
 
-/** Returns the update that gives the document this text, or undefined if it has it. It keeps the parts that are equal. */
+/** Returns the update that gives the document this text, or undefined if it has it. It changes only a copy in memory. */
 export function plainTextUpdate(read: StateReader, request: Replacement): Uint8Array | undefined {
   const { name, text, sample } = request;
   const { doc } = readDocument(read, name).parsed;
-  if (textIn(doc) === text) return undefined;
-  const model = doc.share.size > 0 || sample === undefined ? doc : readDocument(read, sample).parsed.doc;
+  if (textOfDocument(doc) === text) return undefined;
+
+  // `share` has the roots of a document. One that has any keeps its form.
+  const isNew = doc.share.size === 0;
+  const model = isNew && sample !== undefined ? readDocument(read, sample).parsed.doc : doc;
+  const chosenBlocks = isNew ? request.hasBlocks : undefined;
+  const hasBlocks = chosenBlocks ?? model.share.has(FRAGMENT);
+
+  return updateFrom(doc, () => {
+    if (hasBlocks) replaceBlocks(doc.getXmlFragment(FRAGMENT), text);
+    else replaceLetters(doc.getText(TEXT), text);
+  });
+}
+
+/** Runs `edit`, and returns what it has changed in the document as one update. Undefined if it has changed nothing. */
+export function updateFrom(doc: Y.Doc, edit: () => void): Uint8Array | undefined {
   const updates: Uint8Array[] = [];
-  doc.on("update", (update: Uint8Array) => void updates.push(update));
-  const isChosen = doc.share.size === 0 && request.hasBlocks !== undefined;
-  if (isChosen ? request.hasBlocks : model.share.has(FRAGMENT))
-    replaceBlocks(doc.getXmlFragment(FRAGMENT), text);
-  else replaceLetters(doc.getText(TEXT), text);
+  doc.on("update", (update: Uint8Array) => {
+    updates.push(update);
+  });
+  edit();
   return updates.length === 0 ? undefined : Y.mergeUpdates(updates);
 }
 
-function textIn({ share }: Y.Doc): string {
+function textOfDocument({ share }: Y.Doc): string {
   const root = share.get(FRAGMENT) ?? share.get(TEXT);
   return root === undefined ? "" : textOf(root);
 }
 
-/** Walks the items, because updates do not say which type a root has, and any member can put anything into it. */
+/** Walks Yjs's own list of items, because updates do not say which type a root has, and any member can put anything into it. */
 function textOf(type: Pick<Y.AbstractType<unknown>, "_start">): string {
   let text = "";
-  let blockCount = 0;
+  let hasBlock = false;
   for (let item = type._start; item !== null; item = item.right) {
     const { deleted, content } = item;
     if (deleted) continue;
     if (content instanceof Y.ContentString) text += content.str;
     if (!(content instanceof Y.ContentType)) continue;
-    if (content.type instanceof Y.XmlElement && (blockCount++ > 0 || text !== "")) text += "\n";
+
+    if (content.type instanceof Y.XmlElement) {
+      // A block starts a new line after anything, even after an empty block.
+      if (hasBlock || text !== "") text += "\n";
+      hasBlock = true;
+    }
     text += textOf(content.type);
   }
   return text;
 }
 
 function replaceLetters(shared: Y.Text, text: string): void {
-  const old = shared.toJSON();
-  // An embed has a position but no letter.
-  const before = old.length === shared.length ? Array.from(old) : [];
+  const oldText = shared.toJSON();
+  // An embed, such as an image, has a position but no letter. Offsets in the plain text would then be wrong, so nothing is kept.
+  const hasEmbeds = oldText.length !== shared.length;
+  // Comparing code points keeps the cuts from splitting an emoji. Yjs counts code units, so the kept parts are joined again.
+  const before = hasEmbeds ? [] : Array.from(oldText);
   const after = Array.from(text);
-  const [start, end] = commonEnds(before, after);
-  const kept = after.slice(0, start).join("");
-  const keptEnd = after.slice(after.length - end).join("");
-  shared.delete(kept.length, shared.length - kept.length - keptEnd.length);
-  shared.insert(kept.length, text.slice(kept.length, text.length - keptEnd.length));
+  const { startCount, endCount } = commonEnds(before, after);
+  const startLength = after.slice(0, startCount).join("").length;
+  const endLength = after.slice(after.length - endCount).join("").length;
+
+  shared.delete(startLength, shared.length - startLength - endLength);
+  shared.insert(startLength, text.slice(startLength, text.length - endLength));
 }
 
+/** Keeps the blocks at both ends whose lines are all equal. Each line between them becomes a paragraph. */
 function replaceBlocks(fragment: Y.XmlFragment, text: string): void {
   const lines = text === "" ? [] : text.split("\n");
-  // A block such as a list has several lines.
-  const blocks = fragment
+  // A block such as a list has several lines. Anything that is not an element gets undefined, which equals no line.
+  const linesByBlock = fragment
     .toArray()
     .map((block) => (block instanceof Y.XmlElement ? textOf(block).split("\n") : [undefined]));
-  const [startMax, endMax] = commonEnds(blocks.flat(), lines);
-  const start = wholeBlocks(blocks, startMax);
-  const end = wholeBlocks(blocks.toReversed(), endMax);
-  fragment.delete(start.length, fragment.length - start.length - end.length);
-  fragment.insert(
-    start.length,
-    lines.slice(start.flat().length, lines.length - end.flat().length).map(paragraphOf),
-  );
+  const { startCount, endCount } = commonEnds(linesByBlock.flat(), lines);
+  const keptAtStart = blocksWithin(linesByBlock, startCount);
+  const keptAtEnd = blocksWithin(linesByBlock.toReversed(), endCount);
+
+  const newLines = lines.slice(keptAtStart.flat().length, lines.length - keptAtEnd.flat().length);
+  fragment.delete(keptAtStart.length, fragment.length - keptAtStart.length - keptAtEnd.length);
+  fragment.insert(keptAtStart.length, newLines.map(paragraphOf));
 }
 
-/** The first blocks, up to this many lines. */
-function wholeBlocks(blocks: readonly unknown[][], lineCount: number): unknown[][] {
-  let left = lineCount;
-  return blocks.filter(({ length }) => (left -= length) >= 0);
+/** Returns the first blocks that together have at most this many lines. */
+function blocksWithin(linesByBlock: readonly unknown[][], lineCountMax: number): unknown[][] {
+  const blocks: unknown[][] = [];
+  let lineCount = 0;
+  for (const lines of linesByBlock) {
+    lineCount += lines.length;
+    if (lineCount > lineCountMax) break;
+    blocks.push(lines);
+  }
+  return blocks;
 }
 
 function paragraphOf(line: string): Y.XmlElement {
@@ -95,12 +134,15 @@ function paragraphOf(line: string): Y.XmlElement {
   return paragraph;
 }
 
-/** Counts the equal items at the start, and then those at the end. */
-export function commonEnds(a: readonly unknown[], b: readonly unknown[]): [start: number, end: number] {
+/** Counts the equal items at the start of two lists, and then those at their end. The two parts do not overlap. */
+export function commonEnds(
+  a: readonly unknown[],
+  b: readonly unknown[],
+): { startCount: number; endCount: number } {
   const length = Math.min(a.length, b.length);
-  let start = 0;
-  let end = 0;
-  while (start < length && a[start] === b[start]) start++;
-  while (start + end < length && a.at(-1 - end) === b.at(-1 - end)) end++;
-  return [start, end];
+  let startCount = 0;
+  while (startCount < length && a[startCount] === b[startCount]) startCount++;
+  let endCount = 0;
+  while (startCount + endCount < length && a.at(-1 - endCount) === b.at(-1 - endCount)) endCount++;
+  return { startCount, endCount };
 }

@@ -1,75 +1,96 @@
-/** Gives a rich text the content of another one, such as its own past, with its formatting. */
+/**
+ * Gives a rich text the content of another one, with its formatting. `store restore` uses it to bring back a text of the past.
+ *
+ * A Yjs document cannot go back in time. So this makes a new edit: it keeps the start and the end that both texts share, deletes
+ * what lies between them, and inserts a copy of the wanted part. A document has its content in a `Y.Text`, or as blocks in a
+ * `Y.XmlFragment`, depending on the app's editor.
+ */
 import type { StateReader } from "@lattice/store";
 import { readDocument } from "@lattice/yjs/internal/editing";
 import * as Y from "yjs";
-import { commonEnds, FRAGMENT, TEXT } from "./plain-text.ts";
+import { commonEnds, FRAGMENT, TEXT, updateFrom } from "./plain-text.ts";
 
-interface Place {
+/** A document in some state of the store. */
+interface DocumentSource {
   readonly read: StateReader;
   readonly name: string;
 }
 
 type Block = Y.XmlElement | Y.XmlText;
 
-/** A letter or an embed, with its formatting. */
+/** An item of a Yjs delta: some letters or one embed, such as an image, with their formatting. */
 interface Piece {
   readonly insert: unknown;
   readonly attributes?: object;
 }
 
-/** Returns the update, or undefined if the two are equal. It keeps the start and the end that they share. */
-export function restoringUpdate(present: Place, wanted: Place): Uint8Array | undefined {
-  const [doc, model] = [present, wanted].map(({ read, name }) => readDocument(read, name).parsed.doc) as [
-    Y.Doc,
-    Y.Doc,
-  ];
-  const updates: Uint8Array[] = [];
-  doc.on("update", (update: Uint8Array) => void updates.push(update));
-  if (doc.share.has(TEXT) || model.share.has(TEXT)) copyLetters(doc.getText(TEXT), model.getText(TEXT));
-  if (doc.share.has(FRAGMENT) || model.share.has(FRAGMENT))
-    copyBlocks(doc.getXmlFragment(FRAGMENT), model.getXmlFragment(FRAGMENT));
-  return updates.length === 0 ? undefined : Y.mergeUpdates(updates);
+/** Returns the update for the present document, or undefined if the two are equal. It changes only a copy in memory. */
+export function restoringUpdate(present: DocumentSource, wanted: DocumentSource): Uint8Array | undefined {
+  const { doc } = readDocument(present.read, present.name).parsed;
+  const { doc: model } = readDocument(wanted.read, wanted.name).parsed;
+  const hasRoot = (name: string): boolean => doc.share.has(name) || model.share.has(name);
+  return updateFrom(doc, () => {
+    if (hasRoot(TEXT)) copyLetters(doc.getText(TEXT), model.getText(TEXT));
+    if (hasRoot(FRAGMENT)) copyBlocks(doc.getXmlFragment(FRAGMENT), model.getXmlFragment(FRAGMENT));
+  });
 }
 
 function copyLetters(text: Y.Text, model: Y.Text): void {
-  const before = piecesOf(text);
-  const after = piecesOf(model);
-  const [start, end] = commonEnds(before.map(jsonOf), after.map(jsonOf));
-  const lengthOf = (pieces: readonly Piece[]): number =>
-    pieces.reduce((sum, { insert }) => sum + (typeof insert === "string" ? insert.length : 1), 0);
-  const added: Piece[] = [];
-  for (const { insert, attributes = {} } of after.slice(start, after.length - end)) {
-    const last = added.at(-1);
-    if (
-      typeof insert === "string" &&
-      typeof last?.insert === "string" &&
-      jsonOf(last.attributes) === jsonOf(attributes)
-    )
-      added[added.length - 1] = { insert: last.insert + insert, attributes };
-    else added.push({ insert: insert instanceof Y.AbstractType ? insert.clone() : insert, attributes });
-  }
-  const retain = lengthOf(before.slice(0, start));
-  text.delete(retain, lengthOf(before.slice(start, before.length - end)));
-  if (added.length > 0) text.applyDelta([{ retain }, ...added]);
+  const before = singlePiecesOf(text);
+  const after = singlePiecesOf(model);
+  // As JSON, two pieces are equal only if their formatting is too.
+  const { startCount, endCount } = commonEnds(before.map(jsonOf), after.map(jsonOf));
+  const added = copiesOf(after.slice(startCount, after.length - endCount));
+
+  const startLength = lengthOf(before.slice(0, startCount));
+  text.delete(startLength, lengthOf(before.slice(startCount, before.length - endCount)));
+  if (added.length > 0) text.applyDelta([{ retain: startLength }, ...added]);
 }
 
-function copyBlocks(fragment: Y.XmlFragment, model: Y.XmlFragment): void {
-  const before = fragment.toArray();
-  const after = model.toArray();
-  const [start, end] = commonEnds(before.map(jsonOf), after.map(jsonOf));
-  fragment.delete(start, before.length - start - end);
-  const added = after.slice(start, after.length - end).filter((block) => block instanceof Y.AbstractType);
-  if (added.length > 0)
-    fragment.insert(
-      start,
-      added.map((block) => block.clone() as Block),
-    );
-}
-
-function piecesOf(text: Y.Text): Piece[] {
+/** Returns a piece for each code point and each embed, so that two texts can be compared letter by letter. */
+function singlePiecesOf(text: Y.Text): Piece[] {
   return (text.toDelta() as Piece[]).flatMap((piece) =>
     typeof piece.insert === "string" ? Array.from(piece.insert, (insert) => ({ ...piece, insert })) : piece,
   );
+}
+
+/** Prepares pieces for another document. It joins neighbouring letters with the same formatting again. */
+function copiesOf(pieces: readonly Piece[]): Piece[] {
+  const copies: Piece[] = [];
+  for (const { insert, attributes = {} } of pieces) {
+    const last = copies.at(-1);
+    const continuesLast =
+      typeof insert === "string" &&
+      typeof last?.insert === "string" &&
+      jsonOf(last.attributes) === jsonOf(attributes);
+    if (continuesLast) {
+      copies[copies.length - 1] = { insert: last.insert + insert, attributes };
+    } else {
+      // A shared type can be in only one document.
+      copies.push({ insert: insert instanceof Y.AbstractType ? insert.clone() : insert, attributes });
+    }
+  }
+  return copies;
+}
+
+/** Yjs counts code units, and 1 for each embed. */
+function lengthOf(pieces: readonly Piece[]): number {
+  return pieces.reduce((sum, { insert }) => sum + (typeof insert === "string" ? insert.length : 1), 0);
+}
+
+/** A block that differs anywhere is replaced as a whole. */
+function copyBlocks(fragment: Y.XmlFragment, model: Y.XmlFragment): void {
+  const before = fragment.toArray();
+  const after = model.toArray();
+  const { startCount, endCount } = commonEnds(before.map(jsonOf), after.map(jsonOf));
+  fragment.delete(startCount, before.length - startCount - endCount);
+
+  // Any member can put anything into a fragment, and only shared types can be cloned.
+  const added = after
+    .slice(startCount, after.length - endCount)
+    .filter((block) => block instanceof Y.AbstractType)
+    .map((block) => block.clone() as Block);
+  if (added.length > 0) fragment.insert(startCount, added);
 }
 
 function jsonOf(value: unknown): string {
