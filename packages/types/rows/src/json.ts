@@ -1,48 +1,65 @@
-/** Reads JSON that nobody has checked. Core; no I/O. */
+/**
+ * Checks and parses JSON that comes from a request or from another member. Core; no I/O.
+ *
+ * Tables store each value as *canonical* JSON, which is what `JSON.stringify` writes. So equal values have equal texts, and nodes
+ * can compare them without parsing. Every node must give the same verdict on a text, whatever its engine.
+ */
 import { LatticeError } from "@lattice/model";
 import { VALUE_DEPTH_MAX } from "./limits.ts";
 import type { Json } from "./query.ts";
 
 export type JsonObject = Readonly<Record<string, Json>>;
 
-/** Most values: texts that need no escapes, small whole numbers and booleans. */
-const PLAIN = /^(?:"[ !#-[\]-\ud7ff]*"|0|[1-9]\d{0,14}|true|false)$/;
-/** An engine may run out of stack if a pattern repeats very often. */
-const PLAIN_UNIT_COUNT_MAX = 1024;
+/**
+ * For speed, this accepts most values without parsing them. It matches:
+ *
+ *   - a text without control characters, quotes, backslashes, or code units from the surrogates on
+ *   - a whole number that is not negative, of up to 15 digits
+ *   - a boolean
+ */
+const SIMPLE_VALUE = /^(?:"[ !#-[\]-\ud7ff]*"|0|[1-9]\d{0,14}|true|false)$/;
+/** The pattern is not tried on longer texts, because an engine may run out of stack if it repeats very often. */
+const SIMPLE_UNIT_COUNT_MAX = 1024;
 
-/** Whether `JSON.stringify` would write this text, so that equal values have equal texts. Malformed JSON gives false. */
+/** Whether `JSON.stringify` would write this text. Malformed or too deeply nested JSON gives false. */
 export function isCanonical(text: string): boolean {
-  if (text.length <= PLAIN_UNIT_COUNT_MAX && PLAIN.test(text)) return true;
+  if (text.length <= SIMPLE_UNIT_COUNT_MAX && SIMPLE_VALUE.test(text)) return true;
   if ((text[0] === "[" || text[0] === "{") && depthOf(text) > VALUE_DEPTH_MAX) return false;
   try {
+    // A text that starts with white space has escaped the check of its depth, so it must not reach the parser.
     return text[0]! > " " && JSON.stringify(JSON.parse(text)) === text;
   } catch {
+    // The text is not JSON.
     return false;
   }
 }
 
-/** An empty text is an empty object. `what` names the text in errors. */
+/** Parses an object of values, such as the fields of a row. An empty text is an empty object. `what` names the text in errors. */
 export function parseObject(text: string, what: string): JsonObject {
   if (text === "") return {};
+  // The limit is for each value, so the object around them adds one level.
   const value = parseJson(text, what, VALUE_DEPTH_MAX + 1);
   if (isObject(value)) return value;
   throw new LatticeError("invalid-argument", `${what} must be a JSON object, such as {"title":"Hello"}`);
 }
 
 export function parseJson(text: string, what: string, depthMax: number = VALUE_DEPTH_MAX): Json {
-  const isFlat = !text.includes("[", 1) && !text.includes("{", 1);
-  if (text.length > 2 * depthMax && !isFlat && depthOf(text) > depthMax)
+  // For speed, the depth is counted only if it can be too great. Each level takes two brackets.
+  const hasInnerBrackets = text.includes("[", 1) || text.includes("{", 1);
+  const mayBeTooDeep = hasInnerBrackets && text.length > 2 * depthMax;
+  if (mayBeTooDeep && depthOf(text) > depthMax)
     throw new LatticeError(
       "too-large",
       `a value in ${what} is nested more than ${VALUE_DEPTH_MAX} levels deep`,
     );
+
   let value: Json;
   try {
     value = JSON.parse(text) as Json;
   } catch (cause) {
     throw new LatticeError("invalid-argument", `${what} must be valid JSON`, { cause });
   }
-  if (isFinite(value)) return value;
+  if (hasOnlyFiniteNumbers(value)) return value;
   throw new LatticeError("invalid-argument", `a number in ${what} is too large: write it as a text`);
 }
 
@@ -50,22 +67,30 @@ export function isObject(value: Json): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-function isFinite(value: Json): boolean {
+/** A number such as 1e999 is parsed as Infinity, which would then be stored as null. */
+function hasOnlyFiniteNumbers(value: Json): boolean {
   if (typeof value === "number") return Number.isFinite(value);
-  return typeof value !== "object" || value === null || Object.values(value).every(isFinite);
+  return typeof value !== "object" || value === null || Object.values(value).every(hasOnlyFiniteNumbers);
 }
 
-/** Does not parse, because the depth at which a parser fails differs between machines. */
+/** Counts the levels of brackets. It does not parse, because the depth at which a parser fails differs between machines. */
 function depthOf(text: string): number {
   let depth = 0;
   let deepest = 0;
-  let isInText = false;
+  let isInQuotes = false;
   for (let at = 0; at < text.length; at++) {
     const letter = text[at];
-    if (letter === '"') isInText = !isInText;
-    else if (isInText) at += Number(letter === "\\");
-    else if (letter === "[" || letter === "{") deepest = Math.max(deepest, ++depth);
-    else if (letter === "]" || letter === "}") depth -= 1;
+    if (letter === '"') {
+      isInQuotes = !isInQuotes;
+    } else if (isInQuotes) {
+      // The letter after a backslash is escaped, and may be a quote.
+      if (letter === "\\") at += 1;
+    } else if (letter === "[" || letter === "{") {
+      depth += 1;
+      deepest = Math.max(deepest, depth);
+    } else if (letter === "]" || letter === "}") {
+      depth -= 1;
+    }
   }
   return deepest;
 }

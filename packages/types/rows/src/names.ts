@@ -1,24 +1,36 @@
-/** What tables, fields and rows may be called. Core; no I/O. */
+/**
+ * Decides what tables, fields and rows may be called. Core; no I/O.
+ *
+ * Each `…Problem` says why a name is invalid, or returns undefined. `apply` uses those to refuse an op, so every release must
+ * accept the same names. Each `check…` throws the problem, for requests.
+ */
 import { LatticeError } from "@lattice/model";
 import { ID_BYTES_MAX, NAME_BYTES_MAX } from "./limits.ts";
 import { splitName } from "./rules.ts";
 import { byteCount, fitsInBytes } from "./utf8.ts";
 
+/**
+ * Control characters, because keys use them as separators. Lone surrogates, because UTF-8 cannot encode them. And the byte order
+ * mark, because some decoders drop it at the start of a text.
+ */
+const FORBIDDEN_LETTER = /[\p{Cc}\p{Cs}\uFEFF]/u;
+
 export function checkTableName(name: string): void {
-  check(tableProblem(name));
+  throwIfAny(tableProblem(name));
 }
 
-/** Also accepts the stored name of a table with a rule. */
+/** Like `checkTableName`, but also accepts a name that ends with a write rule, in the form in which such a table is stored. */
 export function checkStoredName(table: string): void {
+  // A caller without types may pass anything, which must get the usual error.
   checkTableName(typeof table === "string" ? splitName(table).name : table);
 }
 
 export function checkFieldName(name: string): void {
-  check(fieldProblem(name));
+  throwIfAny(fieldProblem(name));
 }
 
 export function checkRowId(id: string): void {
-  check(idProblem(id));
+  throwIfAny(idProblem(id));
 }
 
 export function tableProblem(name: string): string | undefined {
@@ -28,10 +40,12 @@ export function tableProblem(name: string): string | undefined {
 export function fieldProblem(name: string): string | undefined {
   const problem = textProblem("the name of a field", name, NAME_BYTES_MAX);
   if (problem !== undefined) return problem;
+  // Rows become objects, which have the row's `id`, and in which `__proto__` would set the prototype.
   if (name === "id" || name === "__proto__") return `a field cannot be called "${name}": choose another name`;
-  return name[0] === "$" || name[0] === "-"
-    ? `the name of the field "${name}" starts with "${name[0]}": choose another name`
-    : undefined;
+  // In queries, "$" starts a built-in name such as `$created`, and "-" reverses an order.
+  if (name[0] === "$" || name[0] === "-")
+    return `the name of the field "${name}" starts with "${name[0]}": choose another name`;
+  return undefined;
 }
 
 export function idProblem(id: string): string | undefined {
@@ -42,12 +56,11 @@ function textProblem(what: string, text: string, bytesMax: number): string | und
   if (typeof text !== "string" || text === "") return `${what} must be a text that is not empty`;
   if (!fitsInBytes(text, bytesMax))
     return `${what} has ${byteCount(text)} bytes; at most ${bytesMax} are allowed`;
-  // Some decoders drop a byte order mark at the start of a text.
-  return /[\p{Cc}\p{Cs}\uFEFF]/u.test(text)
-    ? `${what} must be valid Unicode without control characters, which ${JSON.stringify(text)} is not`
-    : undefined;
+  if (FORBIDDEN_LETTER.test(text))
+    return `${what} must be valid Unicode without control characters, which ${JSON.stringify(text)} is not`;
+  return undefined;
 }
 
-function check(problem: string | undefined): void {
+function throwIfAny(problem: string | undefined): void {
   if (problem !== undefined) throw new LatticeError("invalid-argument", problem);
 }

@@ -1,4 +1,9 @@
-/** The presence of apps. Their keys have a prefix, so they differ from those of cursors, which are hex digits. */
+/**
+ * The methods with which an app shows who is online and where: `SetPresence` and `FollowPresence`.
+ *
+ * *Presence* is a store's short-lived values, which members pass on but do not write to the log. Each *client* of an app, such as
+ * a tab, has one value of JSON. The cursors in rich texts are presence too. Their keys are hex digits, so apps use a prefix.
+ */
 import { LatticeError, utf8 } from "@lattice/model";
 import type { Presence, QueryContext } from "@lattice/store";
 import { holdPresence } from "@lattice/yjs/internal";
@@ -14,9 +19,11 @@ import { byteCount, decodeUtf8 } from "./utf8.ts";
 
 type Context = Pick<QueryContext<unknown>, "presence">;
 
-const PREFIX = "app/";
+const KEY_PREFIX = "app/";
 
+/** An empty `state` ends the client's value. */
 export function setPresence({ presence }: Context, { client, state }: SetPresenceRequest): object {
+  // Readers accept only canonical JSON, which is what `JSON.stringify` writes.
   const value = state === "" ? undefined : utf8(JSON.stringify(parseJson(state, "the presence")));
   if (value !== undefined && value.length > PRESENCE_BYTES_MAX)
     throw new LatticeError(
@@ -27,23 +34,27 @@ export function setPresence({ presence }: Context, { client, state }: SetPresenc
   return {};
 }
 
+/** Sends the values of all clients, and again whenever they change. If the caller names its `client`, that value ends with its last stream. */
 export async function* followPresence(
   { presence }: Context,
   { client }: FollowPresenceRequest,
   signal: AbortSignal,
 ): AsyncIterable<PresenceList> {
   const release = client === "" ? undefined : holdPresence(presence, keyOf(client));
-  const left = new AbortController();
+  const subscription = new AbortController();
   try {
-    const changes = presence.changes(AbortSignal.any([signal, left.signal]));
-    let told = listOf(presence);
-    yield told;
+    const changes = presence.changes(AbortSignal.any([signal, subscription.signal]));
+    let lastSent = listOf(presence);
+    yield lastSent;
     for await (const _change of changes) {
+      // A change of a cursor, for example, leaves the list as it is.
       const list = listOf(presence);
-      if (!PresenceList.equals(list, told)) yield (told = list);
+      if (PresenceList.equals(list, lastSent)) continue;
+      lastSent = list;
+      yield list;
     }
   } finally {
-    left.abort();
+    subscription.abort();
     release?.();
   }
 }
@@ -52,15 +63,17 @@ function listOf(presence: Presence): PresenceList {
   const clients: Present[] = [];
   let bytes = 0;
   for (const { author, key, value } of presence.list()) {
-    if (!key.startsWith(PREFIX)) continue;
+    if (!key.startsWith(KEY_PREFIX)) continue;
     const state = decodeUtf8(value);
-    if ((bytes += ENTRY_WEIGHT + byteCount(state)) > PRESENCE_LIST_BYTES_MAX) break;
-    if (isCanonical(state)) clients.push({ author, client: key.slice(PREFIX.length), state });
+    bytes += ENTRY_WEIGHT + byteCount(state);
+    if (bytes > PRESENCE_LIST_BYTES_MAX) break;
+    // Another member can send any bytes.
+    if (isCanonical(state)) clients.push({ author, client: key.slice(KEY_PREFIX.length), state });
   }
   return { clients };
 }
 
 function keyOf(client: string): string {
-  if (client !== "" && byteCount(client) <= CLIENT_BYTES_MAX) return PREFIX + client;
+  if (client !== "" && byteCount(client) <= CLIENT_BYTES_MAX) return KEY_PREFIX + client;
   throw new LatticeError("invalid-argument", `the id of a client must have 1 to ${CLIENT_BYTES_MAX} bytes`);
 }

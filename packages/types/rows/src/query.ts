@@ -1,13 +1,19 @@
 /**
- * What a query means. Core; no I/O. Nodes select rows with these rules, and apps use them to place their own writes before a
- * node has answered.
+ * What a query means: which rows match it, and in which order they come. Core; no I/O.
+ *
+ * Nodes select rows with these rules. Apps run the same code to place their own writes in a live list before a node has answered,
+ * so the two agree. A query's conditions look like this:
+ *
+ *   { status: "todo", rank: { gte: 2 }, $or: [{ owner: "ann" }, { labels: { has: "bug" } }] }
+ *
+ * Every export of this file is public. The functions expect conditions that have been checked.
  */
 import { foldForSearch } from "./fold-for-search.ts";
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 export type Scalar = null | boolean | number | string;
 
-/** All that are given must hold. A range takes only values of the type of its bound. */
+/** All operators that are given must hold. A range takes only values of the type of its bound. */
 export interface Operators {
   readonly in?: readonly Scalar[];
   readonly not?: Scalar;
@@ -19,7 +25,7 @@ export interface Operators {
   readonly has?: Scalar;
   /** A part of a text, in upper or lower case. */
   readonly contains?: string;
-  /** The same, with or without accents: "cafe" finds "Café". */
+  /** Like `contains`, and with or without accents: "cafe" finds "Café". */
   readonly search?: string;
   /** Like `search` for each word, in any order. Without a word, it holds for any value. */
   readonly words?: string;
@@ -28,10 +34,16 @@ export interface Operators {
 /** A scalar means "equal". A missing field equals null. */
 export type Condition = Scalar | Operators;
 
-/** Besides its fields, a row has `id`, `$author`, `$created` and `$updated`. For `$or`, see `alternativesIn`. */
+/**
+ * A condition for each field. Besides its fields, a row has `id`, `$author`, `$created` and `$updated`. The key `$or` has a list
+ * instead of a condition, which this type does not express; see `alternativesIn`.
+ */
 export type Where = Readonly<Record<string, Condition>>;
 
-/** Returns the value of a field, of `id`, of `$author` as `authorOf` gives it, or of `$created` or `$updated` in milliseconds. */
+/**
+ * A row as a query sees it. It returns the value of a field, the `id`, the first 32 hex digits of the `$author`, or the time
+ * `$created` or `$updated` in milliseconds.
+ */
 export type FieldReader = (name: string) => Json | undefined;
 
 export function matches(where: Where, read: FieldReader): boolean {
@@ -39,33 +51,35 @@ export function matches(where: Where, read: FieldReader): boolean {
   return alternativesIn(where)?.some((each) => matches(each, read)) ?? true;
 }
 
-/** `$or` is a list, of which one must match. They have no `$or` of their own. */
+/** Returns the list under `$or`, of which one must match. Its items have no `$or` of their own. */
 export function alternativesIn(where: Where): readonly Where[] | undefined {
   return where["$or"] as readonly Where[] | undefined;
 }
 
-/** Those that every matching row meets. */
+/** Returns the conditions outside `$or`, which every matching row meets. */
 export function requiredConditions(where: Where): [name: string, condition: Condition][] {
   return Object.entries(where).filter(([name]) => name !== "$or");
 }
 
+/** Returns the conditions both outside and inside `$or`. */
 export function allConditions(where: Where): [name: string, condition: Condition][] {
   return [where, ...(alternativesIn(where) ?? [])].flatMap(requiredConditions);
 }
 
-/** Replaces the authors that the conditions name. */
+/** Returns a copy in which each author that a condition names is replaced, for example a person by the keys of their devices. */
 export function withAuthors(where: Where, replace: (author: string) => string | string[]): Where {
+  const replaced = { ...where };
   const author = where["$author"] as string | { in: string[] } | undefined;
+  if (author !== undefined) {
+    const authors = typeof author === "string" ? [author] : author.in;
+    replaced["$author"] = { in: authors.flatMap(replace) };
+  }
   const alternatives = alternativesIn(where);
-  return {
-    ...where,
-    ...(author !== undefined && {
-      $author: { in: (typeof author === "string" ? [author] : author.in).flatMap(replace) },
-    }),
-    ...(alternatives && { $or: alternatives.map((each) => withAuthors(each, replace)) as Condition }),
-  };
+  if (alternatives) replaced["$or"] = alternatives.map((each) => withAuthors(each, replace)) as Condition;
+  return replaced;
 }
 
+/** Whether a value meets a condition. */
 export function holds(condition: Condition, value: Json): boolean {
   if (typeof condition !== "object" || condition === null) return value === condition;
   const { in: among, not, gt, gte, lt, lte, has, contains, search, words } = condition;
@@ -90,20 +104,23 @@ function hasWords(value: Json, words: string): boolean {
   return wordsIn(words).every((word) => text.includes(word));
 }
 
+/** Returns the words that the operator `words` looks for, in lower case and without accents. */
 export function wordsIn(text: string): string[] {
   return foldForSearch(text).match(/\S+/g) ?? [];
 }
 
+/** Returns NaN for a value of another type, so that every comparison with the result is false. */
 function compareToBound(value: Json, bound: number | string): number {
   return typeof value === typeof bound ? compareValues(value, bound) : NaN;
 }
 
-/** A "-" before a name reverses its order. The id decides last, in the direction of the first name. */
+/** Negative if `a` comes first. A "-" before a name reverses its order. The id decides last, in the direction of the first name. */
 export function compareRows(orderBy: readonly string[], a: FieldReader, b: FieldReader): number {
   for (const each of orderBy) {
-    const name = each.startsWith("-") ? each.slice(1) : each;
+    const isReversed = each.startsWith("-");
+    const name = isReversed ? each.slice(1) : each;
     const order = compareValues(a(name) ?? null, b(name) ?? null);
-    if (order !== 0) return name === each ? order : -order;
+    if (order !== 0) return isReversed ? -order : order;
   }
   const order = compareValues(a("id")!, b("id")!);
   return orderBy[0]?.startsWith("-") === true ? -order : order;
@@ -111,10 +128,12 @@ export function compareRows(orderBy: readonly string[], a: FieldReader, b: Field
 
 /** Null, then booleans, numbers and texts. Arrays and objects come last, and are all equal. Texts sort by UTF-16 code units. */
 export function compareValues(a: Json, b: Json): number {
-  if (typeof a !== typeof b || typeof a === "object") return rankOf(a) - rankOf(b);
-  return a < (b as typeof a) ? -1 : a > (b as typeof a) ? 1 : 0;
+  // The type "object" includes null.
+  if (typeof a !== typeof b || typeof a === "object") return rankOfType(a) - rankOfType(b);
+  if (a < (b as typeof a)) return -1;
+  return a > (b as typeof a) ? 1 : 0;
 }
 
-function rankOf(value: Json): number {
+function rankOfType(value: Json): number {
   return value === null ? 0 : ["boolean", "number", "string", "object"].indexOf(typeof value) + 1;
 }

@@ -1,8 +1,10 @@
 /**
- * Writes the rows that exist as new ops, for `store copy`.
+ * Writes the rows that exist as new ops, for a copy of the store that has no history and no deleted data. `store copy` and
+ * `team.copy` fill an empty store. When private tables move to another account, they are merged into a `target` that has rows.
  *
- * Each version of a field goes into another op and supersedes nothing, so a conflict stays a conflict. The shown version comes
- * last, so it is shown again.
+ * A field keeps all concurrent writes as its versions, and shows the latest. To keep such a conflict, each version goes into
+ * another op and replaces no write. The versions that can share an op form a *layer*. The shown version is in the last one, so it
+ * is the latest write again. A *cell* is the write of one field, or of one element of a set.
  */
 import { assert, compareBytes } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
@@ -11,20 +13,26 @@ import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "./limits.ts";
 import { hiddenIn, isHidden } from "./parents/hidden.ts";
 import { shownName } from "./rules.ts";
 import { contentFields, fileOf, isFile, PRESENT, REMOVED } from "./state/content.ts";
-import { rowKey, SEEN_FIELD } from "./state/keys.ts";
+import { NO_ELEMENT, rowKey, SEEN_FIELD } from "./state/keys.ts";
 import { allRows } from "./state/scan.ts";
 import { StoredRow, versionsOf } from "./state/stored-row.ts";
 import { documentName, textFieldsOf, textWriteOf } from "./text/document-name.ts";
 import { loadedEditing } from "./text/load-editing.ts";
 import { cellBytes, opOf, rowBytes } from "./write/submit.ts";
 
+/** Tells the user what the copy does not preserve. */
 type Warn = (text: string) => void;
 
-interface Side {
+/** A row, with the state from which it was read. */
+interface RowInState {
   readonly read: StateReader;
   readonly row: StoredRow;
 }
 
+/** A part of a row ends once it is larger than this, which leaves room in its op for the last cell. */
+const PART_BYTES = WRITE_BYTES_MAX / 2;
+
+/** `relations` is the JSON of an app's refs to parent rows. The rows that deleted parents hide are then left out. */
 export function* recreate(
   read: StateReader,
   warn: Warn,
@@ -32,117 +40,146 @@ export function* recreate(
   relations = "[]",
 ): Iterable<RowsOp> {
   const hidden = hiddenIn(read, relations);
-  let rows: RowWrite[] = [];
+  let batch: RowWrite[] = [];
   let bytes = 0;
   for (const row of allRows(read)) {
     if (!row.exists || isHidden(hidden, row)) continue;
-    // An edit that has outlived a delete leaves its marks behind.
-    row.sets.delete(SEEN_FIELD);
-    if (row.isCropped)
-      warn(
-        `the row "${row.id}" of "${shownName(row.table)}" is over its limits, so the copy has only the part that it shows`,
-      );
-    const known = target && new StoredRow(target, row);
-    for (const write of known?.existence
-      ? mergesOf({ read, row }, { read: target!, row: known }, warn)
-      : writesOf(read, row, warn)) {
-      const isRepeated = rows.length > 0 && rowKey(rows.at(-1)!) === rowKey(write);
-      if (isRepeated || rows.length === BATCH_ROW_COUNT_MAX || bytes + rowBytes(write) > WRITE_BYTES_MAX) {
-        yield opOf(rows);
-        rows = [];
+
+    for (const write of writesFor({ read, row }, target, warn)) {
+      // An op may name each row only once. The writes of a row come one after the other.
+      const repeatsRow = batch.length > 0 && rowKey(batch.at(-1)!) === rowKey(write);
+      const writeBytes = rowBytes(write);
+      if (repeatsRow || batch.length === BATCH_ROW_COUNT_MAX || bytes + writeBytes > WRITE_BYTES_MAX) {
+        yield opOf(batch);
+        batch = [];
         bytes = 0;
       }
-      rows.push(write);
-      bytes += rowBytes(write);
+      batch.push(write);
+      bytes += writeBytes;
     }
   }
-  if (rows.length > 0) yield opOf(rows);
+  if (batch.length > 0) yield opOf(batch);
 }
 
-/** For a row that the target has had. Values that differ become a conflict, which shows the later one. Sets and texts are united. */
-function* mergesOf(from: Side, to: Side, warn: Warn): Iterable<RowWrite> {
-  if (!to.row.exists) return;
-  const layers: [CellWrite[], CellWrite[]] = [[], []];
-  for (const [field, { content, register }] of from.row.fields) {
-    const other = to.row.fields.get(field);
-    if (
-      content === REMOVED ||
-      versionsOf(to.read, to.row, field).some((each) => isSame(each.content, content))
-    )
-      continue;
-    layers[0].push(cellOf(field, content));
-    if (other && compareBytes(other.register.shown.id, register.shown.id) > 0)
-      layers[1].push(cellOf(field, other.content));
+function writesFor(source: RowInState, target: StateReader | undefined, warn: Warn): Iterable<RowWrite> {
+  const { row } = source;
+  // A delete notes in this set which child rows it has seen. It stays behind if a concurrent edit has kept the row alive.
+  row.sets.delete(SEEN_FIELD);
+  if (row.isCropped)
+    warn(
+      `the row "${row.id}" of "${shownName(row.table)}" is over its limits, so the copy has only the part that it shows`,
+    );
+
+  if (target !== undefined) {
+    const targetRow = new StoredRow(target, row);
+    const wasWritten = targetRow.existence !== undefined;
+    if (wasWritten) return mergingWrites(source, { read: target, row: targetRow }, warn);
   }
-  for (const [field, elements] of from.row.sets)
-    for (const element of elements.filter((each) => to.row.sets.get(field)?.includes(each) !== true))
-      layers[0].push({ field, element, value: PRESENT, supersedes: [] });
-  for (const cells of layers.filter(({ length }) => length > 0).flatMap(split))
-    yield { ...emptyWrite(to.row), cells };
-  // A snapshot would replace what the target has.
-  for (const { snapshot: _, ...text } of textsOf(from, warn))
+  return insertingWrites(source, warn);
+}
+
+/** The copy has no deleted rows. So each row starts at generation 0, the count of insertions over a deleted row of its id. */
+function* insertingWrites(source: RowInState, warn: Warn): Iterable<RowWrite> {
+  const { row } = source;
+  const empty = emptyWrite(row);
+  const [firstPart, ...otherParts] = layersOf(source).toReversed().flatMap(splitBySize);
+  yield { ...empty, birth: { generation: 0, createdMs: row.createdMs, supersedes: [] }, cells: firstPart! };
+  for (const cells of otherParts) yield { ...empty, cells };
+  for (const text of textsOf(source, warn)) yield { ...empty, texts: [{ ...text, generation: 0 }] };
+}
+
+/** The first layer has what the row shows, the second has the second version of each field in conflict, and so on. */
+function layersOf({ read, row }: RowInState): CellWrite[][] {
+  const layers: CellWrite[][] = [[]];
+  for (const [field, shown] of row.fields) {
+    if (shown.content === REMOVED) continue;
+    const versions = shown.register.conflicted ? versionsOf(read, row, field) : [shown];
+    for (const [at, { content }] of versions.entries()) {
+      layers[at] ??= [];
+      layers[at].push(fieldCell(field, content));
+    }
+  }
+  for (const [field, elements] of row.sets)
+    for (const element of elements) layers[0]!.push(elementCell(field, element));
+  return layers;
+}
+
+/**
+ * Merges a row into one that the target has, and leaves that alone if it is deleted. Sets and rich texts are united. Values that
+ * differ become a conflict, which shows the one that was written later.
+ */
+function* mergingWrites(from: RowInState, to: RowInState, warn: Warn): Iterable<RowWrite> {
+  if (!to.row.exists) return;
+
+  const added: CellWrite[] = [];
+  // The added values get new times, and so would be shown. If the target's value was the later one, it is written once more.
+  const shownAgain: CellWrite[] = [];
+  for (const [field, { content, register }] of from.row.fields) {
+    if (content === REMOVED) continue;
+    const isInTarget = versionsOf(to.read, to.row, field).some((each) =>
+      isSameContent(each.content, content),
+    );
+    if (isInTarget) continue;
+    added.push(fieldCell(field, content));
+
+    // The id of a write starts with its time.
+    const ofTarget = to.row.fields.get(field);
+    if (ofTarget && compareBytes(ofTarget.register.shown.id, register.shown.id) > 0)
+      shownAgain.push(fieldCell(field, ofTarget.content));
+  }
+  for (const [field, elements] of from.row.sets) {
+    const ofTarget = to.row.sets.get(field) ?? [];
+    for (const element of elements) if (!ofTarget.includes(element)) added.push(elementCell(field, element));
+  }
+
+  const layers = [added, shownAgain].filter((layer) => layer.length > 0);
+  for (const cells of layers.flatMap(splitBySize)) yield { ...emptyWrite(to.row), cells };
+
+  // As a snapshot, a text would replace what the target has. So it is written as a plain update.
+  for (const { snapshot: _snapshot, ...text } of textsOf(from, warn))
     yield { ...emptyWrite(to.row), texts: [{ ...text, generation: to.row.generation }] };
 }
 
-/** A file has another hash in each encrypted store. */
-function isSame(one: string, other: string): boolean {
+/** A file has another hash in each encrypted store, so files are compared by size and name. */
+function isSameContent(one: string, other: string): boolean {
   if (!isFile(one) || !isFile(other)) return one === other;
   const a = fileOf("", one);
   const b = fileOf("", other);
   return a.size === b.size && a.name === b.name;
 }
 
-function* writesOf(read: StateReader, row: StoredRow, warn: Warn): Iterable<RowWrite> {
-  const empty = emptyWrite(row);
-  const [first, ...others] = layersOf(read, row).toReversed().flatMap(split);
-  yield { ...empty, birth: { generation: 0, createdMs: row.createdMs, supersedes: [] }, cells: first! };
-  for (const cells of others) yield { ...empty, cells };
-  for (const text of textsOf({ read, row }, warn)) yield { ...empty, texts: [{ ...text, generation: 0 }] };
-}
-
-function emptyWrite({ table, id }: StoredRow): RowWrite {
-  return { table, id, isDeleted: false, supersedes: [], cells: [], texts: [] };
-}
-
-function cellOf(field: string, content: string): CellWrite {
-  return { field, element: "", ...contentFields(field, content), supersedes: [] };
-}
-
-function* textsOf({ read, row }: Side, warn: Warn): Iterable<TextWrite> {
+function* textsOf({ read, row }: RowInState, warn: Warn): Iterable<TextWrite> {
   for (const field of textFieldsOf(read, row)) {
+    // `recreate` cannot wait, so the type's hook `beforeRecreate` has loaded Yjs.
     const editing = loadedEditing();
     assert(editing !== undefined, "beforeRecreate has run");
     for (const op of editing.recreateDocument(read, documentName(row, field), warn)) yield textWriteOf(op);
   }
 }
 
-/** The first layer has what the row shows, the second has the second version of each field in conflict, and so on. */
-function layersOf(read: StateReader, row: StoredRow): CellWrite[][] {
-  const layers: CellWrite[][] = [[]];
-  for (const [field, shown] of row.fields) {
-    if (shown.content === REMOVED) continue;
-    for (const [at, { content }] of (shown.register.conflicted
-      ? versionsOf(read, row, field)
-      : [shown]
-    ).entries())
-      (layers[at] ??= []).push(cellOf(field, content));
-  }
-  for (const [field, elements] of row.sets)
-    for (const element of elements) layers[0]!.push({ field, element, value: PRESENT, supersedes: [] });
-  return layers;
-}
-
-/** Concurrent writes can make a row larger than an op. */
-function split(cells: readonly CellWrite[]): CellWrite[][] {
+/** Concurrent writes can make a row larger than an op. It always returns at least one part. */
+function splitBySize(cells: readonly CellWrite[]): CellWrite[][] {
   const parts: CellWrite[][] = [[]];
   let bytes = 0;
   for (const cell of cells) {
-    if (bytes > WRITE_BYTES_MAX / 2) {
+    if (bytes > PART_BYTES) {
+      parts.push([]);
       bytes = 0;
-      parts[parts.length] = [];
     }
     parts.at(-1)!.push(cell);
     bytes += cellBytes(cell);
   }
   return parts;
+}
+
+function emptyWrite({ table, id }: StoredRow): RowWrite {
+  return { table, id, isDeleted: false, supersedes: [], cells: [], texts: [] };
+}
+
+function fieldCell(field: string, content: string): CellWrite {
+  return { field, element: NO_ELEMENT, ...contentFields(field, content), supersedes: [] };
+}
+
+function elementCell(field: string, element: string): CellWrite {
+  return { field, element, value: PRESENT, supersedes: [] };
 }

@@ -1,5 +1,11 @@
-/** Ids for new rows. Core; no I/O. */
+/**
+ * Makes the id of a new row. Devices insert rows offline, so an id is mostly random. It starts with the time, so that a table in
+ * the order of its ids is roughly in the order of insertion. Core; no I/O.
+ *
+ *   id  milliseconds, 9 digits ‖ random, 13 digits
+ */
 
+/** Crockford's base 32, in lower case. The digits rise in ASCII, so ids sort as their numbers do. */
 const DIGITS = "0123456789abcdefghjkmnpqrstvwxyz";
 const TIME_DIGIT_COUNT = 9;
 const RANDOM_DIGIT_COUNT = 13;
@@ -7,8 +13,11 @@ const RANDOM_DIGIT_COUNT = 13;
 /** Returns 22 letters and digits that sort by time. `random` needs 13 bytes or more. */
 export function newRowId(nowMs: number, random: Uint8Array): string {
   let id = "";
-  for (let rest = Math.floor(nowMs); id.length < TIME_DIGIT_COUNT; rest = Math.floor(rest / DIGITS.length))
+  let rest = Math.floor(nowMs);
+  while (id.length < TIME_DIGIT_COUNT) {
     id = DIGITS[rest % DIGITS.length] + id;
+    rest = Math.floor(rest / DIGITS.length);
+  }
   for (let at = 0; at < RANDOM_DIGIT_COUNT; at++) id += DIGITS[random[at]! % DIGITS.length];
   return id;
 }

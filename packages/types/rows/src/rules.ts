@@ -1,8 +1,11 @@
 /**
- * Who may write the rows of a table. Core; no I/O.
+ * The *write rules* of tables, which say who may write a row. Every node enforces them, and apps check them early. Core; no I/O.
  *
- * The rule is part of the table's name, and the author part of a row's id. So a verdict needs no state, and nobody can change
- * it by dating a write back.
+ * The rule is part of the table's stored name, and a row's author part of its id. So a verdict needs no state, and nobody can
+ * change it by dating a write back. Both forms are a released format:
+ *
+ *   table  name U+001F rule                        people see `posts@author`
+ *   id     32 hex digits of a person's id "-" name  only under the rule `author`
  */
 import { toHex } from "@lattice/model";
 import type { Authority } from "@lattice/store";
@@ -12,19 +15,20 @@ export const WRITE_RULES = ["author", "admins"] as const;
 /** `author`: the person that a row's id names, and admins. `admins`: only admins. */
 export type WriteRule = (typeof WRITE_RULES)[number];
 
-/** Schema 1 refuses control characters in names, so no older table has it. */
-const MARK = "\x1f";
-/** 128 bits. */
+/** Schema 1 refuses control characters in names, so no table from before the rules can seem to have one. */
+const RULE_SEPARATOR = "\x1f";
+/** These are 128 bits of an id or a key. */
 const AUTHOR_DIGIT_COUNT = 32;
-const AUTHOR = /^[0-9a-f]{32}(?=-)/;
+const AUTHOR_IN_ID = /^[0-9a-f]{32}(?=-)/;
 
 /** The name under which a table is stored. */
 export function storedName(name: string, rule: WriteRule | undefined): string {
-  return rule === undefined ? name : name + MARK + rule;
+  return rule === undefined ? name : name + RULE_SEPARATOR + rule;
 }
 
+/** The reverse of `storedName`. An unknown rule stays part of the name, which its control character then makes invalid. */
 export function splitName(table: string): { readonly name: string; readonly rule: WriteRule | undefined } {
-  const at = table.indexOf(MARK);
+  const at = table.indexOf(RULE_SEPARATOR);
   const rule = at < 0 ? undefined : WRITE_RULES.find((each) => each === table.slice(at + 1));
   return { name: rule === undefined ? table : table.slice(0, at), rule };
 }
@@ -33,9 +37,9 @@ export function hasRule({ table }: { readonly table: string }): boolean {
   return splitName(table).rule !== undefined;
 }
 
-/** Such as `posts@author`. */
+/** Returns a stored name as people see it, such as `posts@author`. */
 export function shownName(table: string): string {
-  return table.replace(MARK, "@");
+  return table.replace(RULE_SEPARATOR, "@");
 }
 
 /** Returns the id of a row that belongs to a person, whose own id is in hex. */
@@ -43,9 +47,9 @@ export function authorsId(person: string, name: string): string {
   return `${shortAuthor(person)}-${name}`;
 }
 
-/** The start of the id of the person that the id of a row names. */
+/** Returns the first 32 hex digits of the person that a row's id names. Undefined if it names nobody. */
 export function authorIn(id: string): string | undefined {
-  return AUTHOR.exec(id)?.[0];
+  return AUTHOR_IN_ID.exec(id)?.[0];
 }
 
 /** What queries see as `$author`: the person that the id names under the rule `author`, and otherwise the signer of the insertion. */
@@ -53,24 +57,29 @@ export function authorOf(
   { table, id }: { readonly table: string; readonly id: string },
   signer: Uint8Array,
 ): string {
-  return (splitName(table).rule === "author" && authorIn(id)) || shortAuthor(toHex(signer));
+  const named = splitName(table).rule === "author" ? authorIn(id) : undefined;
+  return named ?? shortAuthor(toHex(signer));
 }
 
+/** Whether a value can name an author in a query: a key or a person's id in hex, whole or shortened. */
 export function isAuthor(hex: unknown): boolean {
   return typeof hex === "string" && /^[0-9a-f]{32,64}$/.test(hex);
 }
 
-/** Takes the key of a device or the id of a person, in hex. */
+/** Shortens the key of a device or the id of a person, in hex, to the form that ids and `$author` have. */
 export function shortAuthor(hex: string): string {
   return hex.slice(0, AUTHOR_DIGIT_COUNT);
 }
 
+/** Whether the table's rule lets an author write a row. `people` has the ids of the people that the writing device belongs to. */
 export function mayWriteRow(
   { table, id }: { readonly table: string; readonly id: string },
   { role, people }: Authority,
 ): boolean {
   const { rule } = splitName(table);
+  // Rules restrict only writers. The roles above may write any row, and a reader's write never gets here.
   if (rule === undefined || role !== "writer") return true;
+  // With an empty name, `authorsId` gives the start of all ids of that person.
   return rule === "author" && people.some((person) => id.startsWith(authorsId(toHex(person), "")));
 }
 

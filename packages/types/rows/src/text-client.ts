@@ -1,8 +1,14 @@
-/** Connects the provider of `@lattice/yjs` to a rich text in a row. */
+/**
+ * The entry `@lattice/rows/text`, which connects an editor to a rich text in a row.
+ *
+ * The provider of `@lattice/yjs` syncs a Yjs document through three methods of a store of documents, which name it by a text.
+ * Tables have the same three under other names, and name it by table, id and field. This adapts the one to the other.
+ */
 import type { Methods } from "@lattice/store";
 import type { DocumentsClient } from "@lattice/yjs/provider";
 import type { RowsClient } from "./gen/lattice/rows/v1/rows.client.ts";
 
+/** The field of a row that has the rich text. */
 export interface TextPlace {
   readonly table: string;
   readonly id: string;
@@ -16,13 +22,13 @@ export function textClient(
   methods: Pick<Methods<RowsClient>, "pushText" | "followText" | "setCursor">,
   { table, id, field }: TextPlace,
 ): TextClient {
-  const at = <Request extends { name?: string }>(request: Request | undefined) => {
+  const withPlace = <Request extends { name?: string }>(request: Request | undefined) => {
     const { name: _name, ...rest } = request ?? {};
     return { ...rest, table, id, field };
   };
   return {
-    push: (request, options) => methods.pushText(at(request), options),
-    watch: (request, options) => methods.followText(at(request), options),
-    setAwareness: (request, options) => methods.setCursor(at(request), options),
+    push: (request, options) => methods.pushText(withPlace(request), options),
+    watch: (request, options) => methods.followText(withPlace(request), options),
+    setAwareness: (request, options) => methods.setCursor(withPlace(request), options),
   };
 }
