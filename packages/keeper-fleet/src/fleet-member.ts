@@ -1,6 +1,12 @@
-/** The parts that make one process a member of the fleet, and the `Fleet` that its keeper sees. Service. */
+/**
+ * Builds and connects the parts that make one process a member of a *fleet*: a keeper that runs on several machines, where
+ * one process at a time *owns* each team. Service.
+ *
+ * It also implements `Fleet`. The ordinary `Keeper` of this process knows only the teams that it owns, and uses that port
+ * for all work that may concern others, such as the operator's commands. `KeeperProcess` runs the parts' regular tasks.
+ */
 import type { AccountFigures, TeamRecord, Terms } from "@lattice/keeper";
-import type { Fleet, ProcessParts } from "@lattice/keeper/internal";
+import type { CallName, CallRequest, CallResult, Fleet, ProcessParts } from "@lattice/keeper/internal";
 import type { Transport } from "@lattice/net";
 import { errorLog } from "@lattice/node/internal/keeper";
 import pLimit from "p-limit";
@@ -8,12 +14,12 @@ import type { StoredTeamOptions } from "./cache/stored-team.ts";
 import { advancePulse } from "./engines/pulse.ts";
 import { hostsOf, recordsOf } from "./engines/records.ts";
 import { changeTerms } from "./engines/terms.ts";
-import { LOADS_AT_ONCE_MAX } from "./limits.ts";
+import { FULL_LOAD, LOADS_AT_ONCE_MAX } from "./limits.ts";
 import type { Outages } from "./outages.ts";
 import { Housekeeping } from "./owners/housekeeping.ts";
 import { Lease } from "./owners/lease.ts";
-import { SharedAccounts } from "./owners/shared-accounts.ts";
 import { OwnedTeams } from "./owners/owned-teams.ts";
+import { SharedAccounts } from "./owners/shared-accounts.ts";
 import type { Links } from "./routing/links.ts";
 import { Owners } from "./routing/owners.ts";
 import { Peers } from "./routing/peers.ts";
@@ -21,83 +27,114 @@ import { Router } from "./routing/router.ts";
 import { serveLinks } from "./routing/serve-links.ts";
 
 export interface MemberPorts extends Omit<StoredTeamOptions, "queues" | "onLoss"> {
+  /** Clients connect to this. */
   readonly transport: Transport;
+  /** The other processes connect to this. */
   readonly links: Links;
 }
 
 export class FleetMember implements Fleet {
   readonly parts: MemberPorts & ProcessParts;
+  /** Shows the other processes that this one lives, and lists them. */
   readonly lease: Lease;
-  readonly ownedTeams: OwnedTeams;
+  /** Learns the limits of each customer, and what its teams on other processes use. */
   readonly sharedAccounts: SharedAccounts;
+  readonly ownedTeams: OwnedTeams;
+  /** Sends requests to the other processes. */
   readonly peers: Peers;
+  /** Connects each channel of a client with the owner of its team. */
   readonly router: Router;
   readonly housekeeping: Housekeeping;
-  readonly call: Fleet["call"];
+  readonly #owners: Owners;
+  readonly #outages: Outages;
 
   constructor(options: MemberPorts & ProcessParts, outages: Outages) {
-    const { teams, links, log } = options;
-    const load = (): number =>
-      teams.diskRoomBytes > 0 && outages.countOf("bucket") === 0 && !teams.signal.aborted ? teams.load : 1;
-    const onLapse = (): void => {
-      log?.("warn", "this process has lost its lease, and gives up its teams", {
-        teams: ownedTeams.all().length,
-      });
-      ownedTeams.endAll("the lease has lapsed");
-    };
+    this.parts = options;
+    this.#outages = outages;
+    const load = (): number => this.#load();
+
     const lease = new Lease({
       ...options,
-      address: links.address,
+      address: options.links.address,
       load,
-      onLapse,
-      onRenewal: (error) => outages.note("database", error),
+      onLapse: () => this.#giveUpTeams(),
+      onRenewed: () => outages.noteSuccess("database"),
+      onFailure: (error) => outages.noteFailure("database", error),
     });
     const accounts = new SharedAccounts({ ...options, lease });
     const ownedTeams = new OwnedTeams({
       ...options,
       lease,
       accounts,
-      onLoss: (id) =>
-        void teams
-          .inTurn(id, () => teams.repair(id, { withFiles: false }))
-          .catch(errorLog(log)("repair a team")),
+      onLoss: (id) => this.#repairSoon(id),
       queues: { loads: pLimit(LOADS_AT_ONCE_MAX), snapshots: pLimit(1) },
     });
-    const shared = { ...options, lease, accounts, ownedTeams, peers: new Peers({ ...options, lease }) };
-    const owners = new Owners({ ...shared, load });
-    this.parts = options;
+    const peers = new Peers({ ...options, lease });
     this.lease = lease;
-    this.ownedTeams = ownedTeams;
     this.sharedAccounts = accounts;
-    this.peers = shared.peers;
-    this.router = new Router({ ...shared, owners });
+    this.ownedTeams = ownedTeams;
+    this.peers = peers;
+
+    const shared = { ...options, lease, accounts, ownedTeams, peers };
+    this.#owners = new Owners({ ...shared, load });
+    this.router = new Router({ ...shared, owners: this.#owners });
     this.housekeeping = new Housekeeping({ ...shared, load, outages });
-    this.call = (name, request) => owners.call(name, request);
-    serveLinks({ ...shared, owners, router: this.router });
+    serveLinks({ ...shared, owners: this.#owners, router: this.router });
   }
 
+  /** Runs a call on the process that owns the team `request.id`. */
+  call<Name extends CallName>(name: Name, request: CallRequest<Name>): Promise<CallResult<Name>> {
+    return this.#owners.call(name, request);
+  }
+
+  /** Yields the teams that this process should maintain now. */
   dueTeams(): AsyncIterable<string> {
     return this.housekeeping.dueTeams();
   }
 
   teams(account?: string): AsyncIterable<TeamRecord> {
-    return account === undefined ? recordsOf(this.parts.database) : recordsOf(this.parts.database, account);
+    return recordsOf(this.parts.database, account);
   }
 
   accounts(name?: string): Promise<AccountFigures[]> {
     return this.sharedAccounts.figures(name);
   }
 
+  /** Returns the teams that pay for a *guest*, which is the account of one of their people. */
   hostsOf(guest: string): Promise<TeamRecord[]> {
     return hostsOf(this.parts.database, guest);
   }
 
-  /** A process that does not hear of it now reads it at its next tick. */
+  /**
+   * Changes the operator's decisions about a customer, and tells all processes. One that misses the message reads the
+   * change within `TICK_MS`.
+   */
   async changeTerms(account: string, change: (terms: Terms) => Terms): Promise<void> {
     await changeTerms(this.parts, account, change);
-    // Now any restore that undoes it is noticed.
+    // The pulse is a counter in the database and the bucket. Once it is raised, a restore that undoes the change is noticed.
     await advancePulse(this.parts, this.parts.clock.now());
     await Promise.all([this.sharedAccounts.learn([account]), this.peers.greet([account])]);
     this.parts.teams.noteLimits();
+  }
+
+  /** The share of this process's room for teams that is in use. One that cannot serve counts as full, so that others take new teams. */
+  #load(): number {
+    const { teams } = this.parts;
+    const canServe =
+      teams.diskRoomBytes > 0 && this.#outages.failureCountOf("bucket") === 0 && !teams.signal.aborted;
+    return canServe ? teams.load : FULL_LOAD;
+  }
+
+  #giveUpTeams(): void {
+    this.parts.log?.("warn", "this process has lost its lease, and gives up its teams", {
+      teams: this.ownedTeams.allHeld().length,
+    });
+    this.ownedTeams.endAll("the lease has lapsed");
+  }
+
+  /** The database or the bucket has lost a part of this team's logs. */
+  #repairSoon(id: string): void {
+    const { teams, log } = this.parts;
+    teams.inTurn(id, () => teams.repair(id, { withFiles: false })).catch(errorLog(log)("repair a team"));
   }
 }

@@ -1,3 +1,8 @@
+/**
+ * Runs one keeper as a *fleet* of processes on several machines, with its data in PostgreSQL and an S3 bucket (the
+ * *engines*). `prepareEngines` checks or sets up those, and each machine then runs a `KeeperProcess`. `importDirectory`
+ * and `exportDirectory` move teams from and to a keeper with one process.
+ */
 export type { Bucket, Database, Engines } from "./engines/engines.ts";
 export { Postgres } from "./engines/postgres.ts";
 export { findKeeper, otherKeys, prepareEngines, type KnownKeeper } from "./engines/prepare-engines.ts";

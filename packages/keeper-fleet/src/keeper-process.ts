@@ -1,30 +1,42 @@
-/** One process of a keeper on several machines: an ordinary `Keeper`, with another disk, behind a router. Service. */
+/**
+ * One process of a *fleet*: a keeper that runs on several machines, with its data in PostgreSQL and a bucket. Service.
+ *
+ * It wraps an ordinary `Keeper`, which sees only the teams that this process *owns*. That keeper gets three ports from here:
+ *  - a disk, which is a cache of the owned teams and commits their writes to PostgreSQL;
+ *  - a transport, behind which a router passes the channels of other teams to their owners;
+ *  - a `FleetMember`, which takes and releases teams, and holds the *lease* that shows others that this process lives.
+ * This class starts and stops all that, and runs the regular tasks.
+ */
 import { rm } from "node:fs/promises";
 import { Keeper, type KeeperFigures, type KeeperOptions, type Restored } from "@lattice/keeper";
-import { LatticeError, nextAbort, toHex, withTimeout, type Log } from "@lattice/model";
+import { nextAbort, toHex, withTimeout, type Log } from "@lattice/model";
 import type { Transport } from "@lattice/net";
 import { errorLog } from "@lattice/node/internal/keeper";
 import { cacheRoomBytes } from "./cache/cache-room.ts";
+import { EngineMonitor } from "./engine-monitor.ts";
 import { collectGarbage, findOrphans } from "./engines/objects.ts";
-import { durabilityWarnings } from "./engines/prepare-engines.ts";
-import { advancePulse, MARK_KEY, readOverview, type Overview } from "./engines/pulse.ts";
 import { FleetMember, type MemberPorts } from "./fleet-member.ts";
-import { COLLECTION_MS, HANDOVER_MS, PULSE_MS, MAINTENANCE_MS, TICK_MS } from "./limits.ts";
+import { COLLECTION_MS, HANDOVER_MS, MAINTENANCE_MS, PULSE_MS, TICK_MS } from "./limits.ts";
 import { Outages } from "./outages.ts";
 import { fleetDisk } from "./owners/fleet-disk.ts";
+import type { OwnedTeam } from "./owners/owned-team.ts";
 
 export type KeeperProcessOptions = Omit<KeeperOptions, "disk" | "fleet" | "transportOf"> & MemberPorts;
 
 export interface FleetFigures {
-  /** Whether it should get connections. */
+  /** Whether a proxy should send connections to this process. */
   readonly isReady: boolean;
-  /** What is wrong with an engine or another process, and what to do. */
+  /** What is wrong with the database, the bucket or another process, and what to do. */
   readonly outage: string | undefined;
+  /** This process, and the others that have a lease. */
   readonly processCount: number;
+  /** The teams that this process owns now. */
   readonly ownedCount: number;
+  /** The channels of clients that it now passes to other processes. */
   readonly forwardedCount: number;
-  /** These two count from the start. */
+  /** The teams that it has taken since its start. */
   readonly takenCount: number;
+  /** The teams that it has given up after a fault since its start. */
   readonly lostCount: number;
 }
 
@@ -32,51 +44,52 @@ export class KeeperProcess {
   readonly keeper: Keeper;
   readonly #options: KeeperProcessOptions;
   readonly #outages: Outages;
-  readonly #timers = new Map<string, () => void>();
+  readonly #engines: EngineMonitor;
+  readonly #cancelTimerByTask = new Map<string, () => void>();
+  /** The constructor of `Keeper` sets it, because the member needs parts of that keeper. */
   #member!: FleetMember;
-  #overview: Overview | undefined;
-  #hasStandby = false;
   #freeBytes = Infinity;
+  /** Set once `close` has been called. */
   #closed: Promise<void> | undefined;
 
-  /** The engines must be prepared. It closes the transport and the links when it closes. */
+  /** `prepareEngines` must have run. The process closes the transport and the links when it closes. */
   constructor(options: KeeperProcessOptions) {
-    const { log } = options;
     this.#options = options;
-    this.#outages = new Outages(log);
-    // Once a team has lost its fence, all its work fails for that one reason.
-    const logOfTeams: Log = (level, text, fields) =>
-      log?.(
-        this.#member.ownedTeams.get(String(fields?.["team"]))?.hasEnded === true && level === "warn"
-          ? "debug"
-          : level,
-        text,
-        fields,
-      );
+    this.#outages = new Outages(options.log);
+    this.#engines = new EngineMonitor({
+      ...options,
+      outages: this.#outages,
+      // The caches still have the writes that the database has lost, so no member would send them again.
+      onRestore: () => this.#member.ownedTeams.endAll("the database was restored"),
+    });
+
+    const diskParts = () => ({ ownedTeams: this.#member.ownedTeams, registry: this.#member.parts.registry });
     this.keeper = new Keeper({
       ...options,
-      log: logOfTeams,
-      disk: fleetDisk(
-        () => ({ ownedTeams: this.#member.ownedTeams, registry: this.#member.parts.registry }),
-        this,
-      ),
+      log: this.#keeperLog(),
+      disk: fleetDisk(diskParts, this),
       transport: this.#transportOf(undefined),
-      transportOf: (id) => this.#transportOf(id),
-      fleet: (parts) => (this.#member = new FleetMember({ ...options, ...parts }, this.#outages)),
+      transportOf: (id) => this.#transportOf(this.#member.ownedTeams.get(id)),
+      fleet: (parts) => {
+        this.#member = new FleetMember({ ...options, ...parts }, this.#outages);
+        return this.#member;
+      },
     });
   }
 
+  /** The last time that the fleet's data went back, if it ever has. */
   get restored(): Restored | undefined {
-    return this.#overview?.restored ?? undefined;
+    return this.#engines.restored;
   }
 
+  /** The room for caches, as of the last look at the disk. */
   freeBytes(): number {
     return this.#freeBytes;
   }
 
-  /** The numbers of teams, accounts and bytes are those of all processes. */
+  /** The numbers of teams, accounts and bytes are those of the whole fleet. The rest is about this process. */
   figures(): KeeperFigures {
-    return { ...this.keeper.figures(), ...this.#overview?.totals };
+    return { ...this.keeper.figures(), ...this.#engines.totals };
   }
 
   fleetFigures(): FleetFigures {
@@ -84,35 +97,36 @@ export class KeeperProcess {
     return {
       ...ownedTeams.counts,
       isReady: lease.id !== undefined && this.#closed === undefined,
-      outage: this.#outages.first,
+      outage: this.#outages.oldestText,
       processCount: lease.others.length + 1,
-      ownedCount: ownedTeams.all().length,
+      ownedCount: ownedTeams.allHeld().length,
       forwardedCount: router.forwardedCount,
     };
   }
 
-  /** It serves once this has resolved. */
+  /** The process serves clients once this has resolved. */
   async start(): Promise<void> {
-    const { directory } = this.#options;
-    await rm(directory, { recursive: true, force: true });
-    await this.#repeat("look at the disk", TICK_MS, async () => {
-      this.#freeBytes = await cacheRoomBytes(directory);
-      this.#member.housekeeping.release();
-    });
-    await this.#repeat("check the engines", TICK_MS, () => this.#pulse());
-    await this.#member.lease.keep();
+    // The caches of an earlier run may be outdated, and were never synced to disk.
+    await rm(this.#options.directory, { recursive: true, force: true });
+
+    // The lease announces this process's load, which depends on these two checks.
+    await this.#repeat("look at the disk", TICK_MS, () => this.#checkRoom());
+    await this.#repeat("check the engines", TICK_MS, () => this.#engines.check());
+    await this.#member.lease.keepRenewing();
+
     void this.#repeat("share the quotas", TICK_MS, () => this.#shareQuotas());
-    void this.#repeat("greet the other processes", PULSE_MS, () => this.#greet());
-    void this.#repeat("check the standby", PULSE_MS, () => this.#checkStandby());
+    void this.#repeat("greet the other processes", PULSE_MS, () => this.#checkPeers());
+    void this.#repeat("check the standby", PULSE_MS, () => this.#engines.checkDurability());
     void this.#repeat("delete unused objects", COLLECTION_MS, () => this.collect());
   }
 
+  /** Deletes the unused objects whose time is up, and the leases that have long expired. */
   async collect(): Promise<void> {
     const { database, clock } = this.#options;
     await collectGarbage(this.#options, clock.now());
     await findOrphans(this.#options, clock.now());
     await database.query("delete from lattice.processes where expires < now() - interval '1 hour'");
-    // A process may have had a wrong clock.
+    // A process with a wrong clock may have dated a team's last maintenance in the future, which would put off the next.
     await database.query("update lattice.teams set tended_ms = 0 where tended_ms > $1", [
       clock.now() + MAINTENANCE_MS,
     ]);
@@ -120,23 +134,48 @@ export class KeeperProcess {
 
   /** Can be called twice. */
   close(): Promise<void> {
-    return (this.#closed ??= this.#close());
+    this.#closed ??= this.#close();
+    return this.#closed;
   }
 
-  /** All that is confirmed is in the engines already, so the clients need not wait until each team has closed. */
+  /**
+   * All confirmed writes are in the database already. So teams get only a moment to close in good order, and then the
+   * lease ends, which lets other processes take them at once.
+   */
   async #close(): Promise<void> {
     const { clock, transport, links } = this.#options;
     const { lease, ownedTeams } = this.#member;
-    for (const cancel of this.#timers.values()) cancel();
-    const leaving = transport.close();
-    const closing = this.keeper.close();
-    await withTimeout({ clock, timeoutMs: HANDOVER_MS }, (over) => Promise.race([closing, nextAbort(over)]));
-    const ending = lease.end();
+    for (const cancel of this.#cancelTimerByTask.values()) cancel();
+
+    const disconnecting = transport.close();
+    const closingTeams = this.keeper.close();
+    await withTimeout({ clock, timeoutMs: HANDOVER_MS }, (timeout) =>
+      Promise.race([closingTeams, nextAbort(timeout)]),
+    );
+
+    // The lease ends first, because a team that ends without a lease needs no statement of its own to be released.
+    const endingLease = lease.end();
     ownedTeams.endAll("the process stops");
-    await ending;
-    await Promise.all([leaving, closing, links.close(), ownedTeams.idle()]);
+    await endingLease;
+    await Promise.all([disconnecting, closingTeams, links.close(), ownedTeams.idle()]);
   }
 
+  /** Runs `work` now, and again after each pause until the process closes. Resolves after the first run, and only logs errors. */
+  async #repeat(task: string, pauseMs: number, work: () => Promise<void>): Promise<void> {
+    const { clock, log } = this.#options;
+    await work().catch(errorLog(log)(task));
+    if (this.#closed !== undefined) return;
+
+    const cancel = clock.after(pauseMs, () => void this.#repeat(task, pauseMs, work));
+    this.#cancelTimerByTask.set(task, cancel);
+  }
+
+  async #checkRoom(): Promise<void> {
+    this.#freeBytes = await cacheRoomBytes(this.#options.directory);
+    this.#member.housekeeping.releaseTeams();
+  }
+
+  /** The teams of one customer share a quota, but may have different owners. So each owner saves its sizes, and reads the rest. */
   async #shareQuotas(): Promise<void> {
     const { housekeeping, sharedAccounts, parts } = this.#member;
     await housekeeping.reportSizes();
@@ -144,80 +183,57 @@ export class KeeperProcess {
     parts.teams.noteLimits();
   }
 
-  async #pulse(): Promise<void> {
-    const { database, bucket, clock, log } = this.#options;
-    const before = this.restored;
-    this.#overview = await readOverview(database);
-    if (this.restored !== undefined && this.restored.atMs !== before?.atMs) {
-      log?.("info", "the database was restored, and lacks later writes until members send them", {
-        from: new Date(this.restored.fromMs).toISOString(),
-      });
-      // The caches still have those writes, so no member would send them.
-      this.#member.ownedTeams.endAll("the database was restored");
-    }
-    try {
-      // The key or the route of this process may have failed, while others keep the pulse going.
-      const isDue =
-        Math.abs(clock.now() - this.#overview.pulseMs) >= PULSE_MS || this.#outages.countOf("bucket") > 0;
-      const cancel = clock.after(PULSE_MS, () =>
-        this.#outages.note("bucket", `${bucket.name} does not answer: check its server`),
-      );
-      await (isDue ? advancePulse(this.#options, clock.now()) : bucket.get(MARK_KEY)).finally(cancel);
-      this.#outages.note("bucket");
-    } catch (error) {
-      if (LatticeError.from(error).details["engine"] !== "bucket") throw error;
-      this.#outages.note("bucket", error);
-    }
-  }
-
-  /** A failover often leaves the database without one. The start has its own warning. */
-  async #checkStandby(): Promise<void> {
-    const [text] = await durabilityWarnings(this.#options.database);
-    if (this.#hasStandby && text !== undefined) this.#options.log?.("warn", "warning", { text });
-    this.#hasStandby = text === undefined;
-  }
-
-  async #greet(): Promise<void> {
+  /** Finds two mistakes in a setup: a process that others cannot reach, and one that gives clients a different address. */
+  async #checkPeers(): Promise<void> {
     const { peers } = this.#member;
-    const own = this.#options.transport.addresses();
-    const stranger = (await peers.greet()).find(
-      (theirs) => theirs.length > 0 && !theirs.some((each) => own.includes(each)),
+    const ownAddresses = this.#options.transport.addresses();
+    const announcements = await peers.greet();
+    const differing = announcements.find(
+      (addresses) => addresses.length > 0 && !addresses.some((address) => ownAddresses.includes(address)),
     );
     const { unreachable } = peers;
-    const problems = [
-      unreachable &&
+
+    if (unreachable !== undefined)
+      this.#outages.noteFailure(
+        "processes",
         `the process at ${unreachable.address} does not answer: give each process a peer address that the others can reach`,
-      stranger &&
-        `another process announces ${stranger[0]}, so teams depend on single processes: let all announce the same address`,
-    ];
-    this.#outages.note("processes", problems.find(Boolean));
-  }
-
-  /** Resolves after the first time. */
-  async #repeat(task: string, pauseMs: number, work: () => Promise<void>): Promise<void> {
-    const { clock, log } = this.#options;
-    await work().catch(errorLog(log)(task));
-    if (this.#closed === undefined)
-      this.#timers.set(
-        task,
-        clock.after(pauseMs, () => void this.#repeat(task, pauseMs, work)),
       );
+    else if (differing !== undefined)
+      this.#outages.noteFailure(
+        "processes",
+        `another process announces ${differing[0]}, so teams depend on single processes: let all announce the same address`,
+      );
+    else this.#outages.noteSuccess("processes");
   }
 
-  /** The clients, as the keeper or one of its teams sees them. */
-  #transportOf(id: string | undefined): Transport {
+  /** Once this process has lost a team, all its work on that team fails for that one reason. So those warnings become debug lines. */
+  #keeperLog(): Log {
+    const { log } = this.#options;
+    return (level, text, fields) => {
+      if (log === undefined) return;
+      const isAboutLostTeam = this.#member.ownedTeams.get(String(fields?.["team"]))?.hasEnded === true;
+      log(isAboutLostTeam && level === "warn" ? "debug" : level, text, fields);
+    };
+  }
+
+  /**
+   * Returns the transport as one owned team sees it, or without `owned` as the keeper itself does. A team opens its channels
+   * through the router, because the client may be connected to another process.
+   */
+  #transportOf(owned: OwnedTeam | undefined): Transport {
     const { transport } = this.#options;
-    const owned = id && this.#member.ownedTeams.get(id);
-    const addresses = transport.addresses();
+    const earlierAddresses = transport.addresses();
     return {
       self: transport.self,
-      addresses: () => (this.#closed ? addresses : transport.addresses()),
+      // When the process stops, the real transport closes before the teams do.
+      addresses: () => (this.#closed === undefined ? transport.addresses() : earlierAddresses),
       handle: (protocol, accept) => this.#member.router.handle(protocol, accept),
       open: (peer, protocol, how) =>
-        owned
-          ? this.#member.router.open(owned, { peer: toHex(peer), protocol }, how)
-          : transport.open(peer, protocol, how),
+        owned === undefined
+          ? transport.open(peer, protocol, how)
+          : this.#member.router.open(owned, { peer: toHex(peer), protocol }, how),
       disconnect: (peer) => transport.disconnect(peer),
+      // Only `#close` closes the real transport.
       close: async () => {},
       [Symbol.asyncDispose]: async () => {},
     };

@@ -1,57 +1,81 @@
-/** Limits and intervals of a keeper on several machines (keeper-fleet.md). */
+/**
+ * The limits and intervals of a *fleet*: a keeper that runs as several processes, on PostgreSQL and an S3 bucket.
+ *
+ * One process at a time *owns* a team, and runs it on a local *cache*. It commits the team's writes to PostgreSQL as
+ * *frames*, and from time to time merges those into a *snapshot* in the bucket. Each process shows that it lives by
+ * renewing its *lease*. Processes talk to each other over *links*. docs/internals/keeper-fleet.md has the design.
+ */
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 
-/** After this silence of a process, others may take its teams. */
+// Leases and links
+
+/** If a process has not renewed its lease for this long, others may take its teams. */
 export const LEASE_MS = 10_000;
+/** The pause between two renewals of a lease. */
 export const RENEWAL_MS = 1_000;
-/** Between each two processes. */
-export const PING_MS = 2_500;
 /** A renewal that takes longer is repeated on another connection. */
 export const RENEWAL_WAIT_MS = 3_000;
-/** How long a channel or a call waits for an owner, and the first pause between its attempts. */
+/** The interval of the pings on each connection between two processes. */
+export const PING_MS = 2_500;
+/** How long a client's channel or a call waits for an owner. It exceeds a lease, so that it outlasts a dead owner. */
 export const OWNER_WAIT_MS: number = LEASE_MS + 5_000;
+/** The base of the doubling pauses between attempts to reach an owner or the bucket. */
 export const RETRY_MS = 50;
 /** How long a process that stops may close its teams in good order, before it releases them as they are. */
 export const HANDOVER_MS = 300;
 /** How long the other half of a closed channel may take to end. */
 export const LINGER_MS = 10_000;
+/** How many searches for a relay may ask all other processes at once. Strangers can cause such searches. */
+export const RELAY_SEARCHES_MAX = 8;
+
+// Regular work
 
 /** The interval at which a process shares its quotas, reads the operator's decisions, and releases idle teams. */
 export const TICK_MS = 5_000;
-/** A team reports its size when that has changed by this share of the quota. */
+/** An open team saves its size for the other processes when that has changed by this share of the quota. */
 export const QUOTA_TOLERANCE = 0.001;
-/** The interval at which one of the processes notes in both engines that time has passed. */
+/** The interval at which a process raises the *pulse*, a counter in PostgreSQL and the bucket that reveals a restore. */
 export const PULSE_MS = 10_000;
+/** Each team is maintained this often, even if no member comes: a process drops, checks or compacts it as needed. */
+export const MAINTENANCE_MS: number = DAY_MS;
+/** An object stays in the bucket this long after its last use, so that a restored database finds it. */
+export const RETENTION_MS: number = 7 * DAY_MS;
+/** The interval at which a process deletes the objects whose time is up. */
+export const COLLECTION_MS: number = HOUR_MS;
 
-/** A closed team keeps its owner and its cache for so long, unless the process is full or its disk has less room than this. */
+// Room for teams
+
+/** A process's *load* is the share of its room for open teams that is in use. From this load on, it is full. */
+export const FULL_LOAD = 1;
+/** A closed team keeps its owner and its cache this long after its last client came. */
 export const CACHE_KEEP_MS: number = HOUR_MS;
+/** A process releases closed teams at once if it is full, or if its disk has less room than this. */
 export const CACHE_ROOM_BYTES: number = 1 << 30;
-/** A cache is up to so many times as large as its rows. */
+/** A cache is up to this many times as large as the team's snapshot and frames. */
 export const CACHE_FACTOR = 3;
-/** More would delay the commits of teams that are open. */
+/** How many teams a process loads at once. More would delay the commits of teams that are open. */
 export const LOADS_AT_ONCE_MAX = 8;
-/** Each asks all processes, and strangers can cause them. */
-export const RELAY_SEARCHES_MAX = 8;
 
-/** A team gets a new snapshot when its frames are larger than the last one, and than this. */
+// Snapshots
+
+/** A team gets a new snapshot when its frames are larger than both its last snapshot and this size. */
 export const FRAMES_BYTES_MIN: number = 1 << 20;
-/** Its daily upkeep makes one if they have this share of the last one. */
+/** The daily maintenance makes a new snapshot sooner: when the frames exceed this share of the last snapshot. */
 export const FRAMES_SHARE_MIN: number = 1 / 16;
 /** The size of a part of a snapshot, and of the frames that are read at once. */
 export const PART_BYTES: number = 1 << 20;
+/** The pause after a snapshot has failed. */
 export const SNAPSHOT_RETRY_MS = MINUTE_MS;
 
-/** Each team is tended this often, even if no member comes. */
-export const MAINTENANCE_MS: number = DAY_MS;
-/** An object stays so long after its last use, so that a restored database finds it. */
-export const RETENTION_MS: number = 7 * DAY_MS;
-export const COLLECTION_MS: number = HOUR_MS;
+// PostgreSQL and the bucket
 
-/** For each process, beside that of its lease. */
+/** The connections of each process to PostgreSQL. Its lease has one more. */
 export const CONNECTIONS_MAX = 4;
-/** A login costs as much as many commits. */
+/** An unused connection stays open this long, because a login costs as much as many commits. */
 export const IDLE_CONNECTION_MS = 120_000;
 export const QUERY_WAIT_MS = 30_000;
+/** The timeout of each attempt at a request to the bucket. */
 export const BUCKET_WAIT_MS = 20_000;
 export const BUCKET_ATTEMPTS_MAX = 3;
+/** How many objects an import, an export or a collection uploads, downloads or deletes at once. */
 export const TRANSFERS_AT_ONCE_MAX = 8;

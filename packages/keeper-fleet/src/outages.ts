@@ -1,32 +1,46 @@
-/** Logs when something that a process depends on fails, and when it works again. */
+/**
+ * Tracks which of the things that a process of a fleet depends on are failing: the database, the bucket, or the other
+ * processes. Regular checks report each result here. The log gets one line when an outage begins and one when it ends,
+ * and the health check shows the oldest outage that lasts.
+ */
 import { LatticeError, type Log } from "@lattice/model";
 
 type Part = "database" | "bucket" | "processes";
 
+interface Outage {
+  /** The message of the latest failure. */
+  readonly text: string;
+  readonly failureCount: number;
+}
+
 export class Outages {
   readonly #log: Log | undefined;
-  readonly #outages = new Map<Part, { text: string; count: number }>();
+  /** The oldest outage comes first. */
+  readonly #outageByPart = new Map<Part, Outage>();
 
   constructor(log: Log | undefined) {
     this.#log = log;
   }
 
-  /** What is wrong, and what to do. */
-  get first(): string | undefined {
-    return this.#outages.values().next().value?.text;
+  /** Says what is wrong in the oldest outage, and what to do. Undefined if all works. */
+  get oldestText(): string | undefined {
+    return this.#outageByPart.values().next().value?.text;
   }
 
-  /** How many attempts in a row have failed. */
-  countOf(part: Part): number {
-    return this.#outages.get(part)?.count ?? 0;
+  /** How many checks of this part have failed in a row. */
+  failureCountOf(part: Part): number {
+    return this.#outageByPart.get(part)?.failureCount ?? 0;
   }
 
-  /** Without `error`, the part works. */
-  note(part: Part, error?: unknown): void {
-    if (error === undefined)
-      return void (this.#outages.delete(part) && this.#log?.("info", "an outage has ended", { part }));
-    const text = LatticeError.from(error).message;
-    if (!this.#outages.has(part)) this.#log?.("warn", "an outage has begun", { part, text });
-    this.#outages.set(part, { text, count: this.countOf(part) + 1 });
+  noteSuccess(part: Part): void {
+    const wasFailing = this.#outageByPart.delete(part);
+    if (wasFailing) this.#log?.("info", "an outage has ended", { part });
+  }
+
+  /** `problem` is an error, or the text of one. */
+  noteFailure(part: Part, problem: unknown): void {
+    const text = LatticeError.from(problem).message;
+    if (!this.#outageByPart.has(part)) this.#log?.("warn", "an outage has begun", { part, text });
+    this.#outageByPart.set(part, { text, failureCount: this.failureCountOf(part) + 1 });
   }
 }

@@ -1,69 +1,88 @@
-/** The chunks of one store, in the bucket. They have no cache. */
+/**
+ * Where a fleet keeps the files of one store. Each blob is an object in the bucket, and is never cached on the local disk.
+ *
+ * The table `objects` maps a blob's name to the random key of its upload. All changes of that table go through the team's
+ * `Fence`, which refuses them once another process owns the team. In their SQL, `held` is the team's locked row, `$1` the
+ * team, and `$3` the first value.
+ *
+ * Removing a blob only sets its `delete_ms`. The object stays until then, so that a restored database still finds it.
+ */
 import type { BlobStorage } from "@lattice/files";
 import { raceSignal, type Clock } from "@lattice/model";
 import type { Engines } from "../engines/engines.ts";
-import { LOCK_TEAM, type Fence } from "../engines/fence.ts";
+import type { Fence } from "../engines/fence.ts";
 import { listUploadsSql, upload, type StoredObject } from "../engines/objects.ts";
 import { RETENTION_MS } from "../limits.ts";
 
-const FREE = "update lattice.objects set delete_ms = $4 from held where delete_ms is null";
+/** Each use adds a condition that selects the objects. `$4` is the time of their deletion. */
+const SCHEDULE_DELETION = "update lattice.objects set delete_ms = $4 from held where delete_ms is null";
+
+type Ports = Engines & { readonly clock: Clock };
 
 export class BucketBlobs implements BlobStorage {
   readonly #store: string;
   readonly #fence: Fence;
-  readonly #ports: Engines & { readonly clock: Clock };
-  readonly #keys = new Map<string, string>();
+  readonly #ports: Ports;
+  readonly #keyByName = new Map<string, string>();
 
-  constructor(store: string, fence: Fence, ports: Engines & { readonly clock: Clock }) {
+  constructor(store: string, fence: Fence, ports: Ports) {
     this.#store = store;
     this.#fence = fence;
     this.#ports = ports;
   }
 
+  /** Lost blobs are left out, so that the store counts them as missing and members send them again. */
   async open(): Promise<Map<string, number>> {
-    const chunks = await this.#read<StoredObject>(
+    const blobs = await this.#queryStore<StoredObject>(
       "select key, name, bytes from lattice.objects where team = $1 and folder = $2 and delete_ms is null and is_lost is not true",
     );
-    for (const { name, key } of chunks) this.#keys.set(name, key);
-    return new Map(chunks.map(({ name, bytes }) => [name, bytes]));
+    for (const { name, key } of blobs) this.#keyByName.set(name, key);
+    return new Map(blobs.map(({ name, bytes }) => [name, bytes]));
   }
 
   async read(name: string): Promise<Uint8Array | undefined> {
-    const key = this.#keys.get(name);
+    const key = this.#keyByName.get(name);
     const bytes = key === undefined ? undefined : await raceSignal(this.#ports.bucket.get(key), this.#fence);
-    if (bytes === undefined && this.#keys.delete(name))
-      await this.#fence.run(
-        [LOCK_TEAM, "update lattice.objects set is_lost = true from held where key = $3"],
-        [key],
-      );
-    return bytes;
+    if (bytes !== undefined) return bytes;
+
+    // The object may come back, for example after an outage of the bucket. So it is only marked, and not deleted.
+    const wasKnown = this.#keyByName.delete(name);
+    if (wasKnown)
+      await this.#fence.run({
+        changes: ["update lattice.objects set is_lost = true from held where key = $3"],
+        values: [key],
+      });
+    return undefined;
   }
 
   async write(name: string, bytes: Uint8Array): Promise<void> {
     const place = { team: this.#fence.team, folder: this.#store, name };
-    const chunk = await raceSignal(upload(this.#ports.bucket, place, bytes), this.#fence);
-    await this.#fence.run(
-      [LOCK_TEAM, listUploadsSql("$3"), `${FREE} and (team, folder, name) = ($1, $5, $6)`],
-      [JSON.stringify([chunk]), this.#deleteMs, this.#store, name],
-    );
-    this.#keys.set(name, chunk.key);
+    const uploaded = await raceSignal(upload(this.#ports.bucket, place, bytes), this.#fence);
+    // The second change frees earlier uploads of this name. It cannot see the row that the first change inserts.
+    await this.#fence.run({
+      changes: [listUploadsSql("$3"), `${SCHEDULE_DELETION} and (team, folder, name) = ($1, $5, $6)`],
+      values: [JSON.stringify([uploaded]), this.#deleteMs, this.#store, name],
+    });
+    this.#keyByName.set(name, uploaded.key);
   }
 
   async remove(name: string): Promise<void> {
-    const key = this.#keys.get(name);
-    if (this.#keys.delete(name))
-      await this.#fence.run([LOCK_TEAM, `${FREE} and key = $3`], [key, this.#deleteMs]);
+    const key = this.#keyByName.get(name);
+    if (key === undefined) return;
+
+    this.#keyByName.delete(name);
+    await this.#fence.run({ changes: [`${SCHEDULE_DELETION} and key = $3`], values: [key, this.#deleteMs] });
   }
 
+  /** Frees all blobs and the notes of a store that was removed. It needs no `open`. */
   removeAll(): Promise<void> {
-    return this.#fence.run(
-      [
-        LOCK_TEAM,
-        `${FREE} and team = $1 and folder = $3`,
+    return this.#fence.run({
+      changes: [
+        `${SCHEDULE_DELETION} and team = $1 and folder = $3`,
         "delete from lattice.file_notes using held where team = $1 and store = $3",
       ],
-      [this.#store, this.#deleteMs],
-    );
+      values: [this.#store, this.#deleteMs],
+    });
   }
 
   /** Each write is durable by itself. */
@@ -73,26 +92,28 @@ export class BucketBlobs implements BlobStorage {
     return Infinity;
   }
 
+  /** The notes say which files the store should have, and who else holds them. */
   async readNotes(): Promise<string | undefined> {
-    return (
-      await this.#read<{ notes: string }>(
-        "select notes from lattice.file_notes where team = $1 and store = $2",
-      )
-    )[0]?.notes;
+    const [row] = await this.#queryStore<{ notes: string }>(
+      "select notes from lattice.file_notes where team = $1 and store = $2",
+    );
+    return row?.notes;
   }
 
   writeNotes(text: string): Promise<void> {
-    return this.#fence.run(
-      [
-        LOCK_TEAM,
+    return this.#fence.run({
+      changes: [
         "insert into lattice.file_notes select id, $3, $4 from held on conflict (team, store) do update set notes = $4",
       ],
-      [this.#store, text],
-    );
+      values: [this.#store, text],
+    });
   }
 
-  /** A store does not open its files twice, so after an error the team starts again. */
-  #read<Row>(text: string): Promise<Row[]> {
+  /**
+   * Runs a query with the team as `$1` and the store as `$2`. A store opens its files only once and cannot retry, so an
+   * error ends the fence, and the whole team is loaded again.
+   */
+  #queryStore<Row>(text: string): Promise<Row[]> {
     return this.#ports.database.query<Row>(text, [this.#fence.team, this.#store]).catch((error: unknown) => {
       throw this.#fence.end(error);
     });

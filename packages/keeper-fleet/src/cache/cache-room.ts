@@ -1,17 +1,23 @@
+/**
+ * Measures the room on the disk where a process of a fleet caches its teams. The process calls it every few seconds, and
+ * before it loads a large team. A process without room leaves its teams to the others.
+ */
 import { mkdir, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
-/** The free bytes in the directory of the caches. It is created again if somebody has deleted it. */
+/** Returns the free bytes, and creates the directory again if somebody has deleted it. Never rejects. */
 export async function cacheRoomBytes(directory: string): Promise<number> {
   try {
     await mkdir(directory, { recursive: true, mode: 0o700 });
+    // The note is for the operator. Writing it each time also shows whether the disk still takes writes.
     await writeFile(
       join(directory, "README"),
       "The keeper loads these files from its database and its bucket. They need no backup.\n",
     );
-    const { bavail, bsize, blocks } = await statfs(directory);
+
+    const { bavail: freeBlocks, bsize: blockBytes, blocks: totalBlocks } = await statfs(directory);
     // Some file systems do not report their size.
-    return blocks === 0 ? Infinity : bavail * bsize;
+    return totalBlocks === 0 ? Infinity : freeBlocks * blockBytes;
   } catch {
     // A dead disk counts as a full one.
     return 0;

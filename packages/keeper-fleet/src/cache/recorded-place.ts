@@ -1,28 +1,37 @@
-/** The place of a store in the cache. Its logs go into the frames of its team, and its state stays here. */
+/**
+ * Where one store keeps its files while a process of a fleet owns its team: a `StorePlace` in the team's local cache.
+ *
+ * The store's logs must outlast the cache. So each write, rename and removal of a log is also *recorded*: it goes into the
+ * frames that the owner commits to PostgreSQL. The store's state follows from its log, so it stays in the cache alone.
+ */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { directoryPlace, type StorePlace } from "@lattice/kernel";
-import { encodeChange } from "../frames/frame.ts";
-import type { TeamDatabases } from "../frames/team-databases.ts";
+import { encodeChange, type FileChange } from "../frames/frame.ts";
 import { RecordedStorage, type Recording } from "./recorded-storage.ts";
 
 const ARCHIVE = /archive-(\d+)\.db$/;
+/** Matches the damaged logs that a repair has kept. */
 const SET_ASIDE = /damaged-\d+$/;
 
-/** `onRemove` frees the store's files. */
+/** `onRemove` is called when the store is removed, and must free its chunks in the bucket. */
 export function recordedPlace(store: string, recording: Recording, onRemove: () => void): StorePlace {
   const { databases } = recording;
   const directory = join(databases.directory, "stores", store);
-  const folder = `stores/${store}/intentions/`;
   const local = directoryPlace(directory);
-  const log = `${folder}log.db`;
-  const fresh = `${folder}log.db.new.db`;
-  const archive = (name: number): string => `${folder}archive-${name}.db`;
-  const paths = (pattern = /./): string[] =>
-    [...databases.paths].filter((path) => path.startsWith(folder) && pattern.test(path));
-  const remove = (path: string): void => move(recording, ["remove", path]);
-  const setAside = (): void =>
-    move(recording, ["rename", log, `${log}.damaged-${paths(SET_ASIDE).length + 1}`]);
+
+  // These paths are relative to the team's directory, as they are in frames.
+  const logFolder = `stores/${store}/intentions/`;
+  const logPath = `${logFolder}log.db`;
+  const newLogPath = `${logFolder}log.db.new.db`;
+  const archivePath = (name: number): string => `${logFolder}archive-${name}.db`;
+  const allPaths = (): string[] => [...databases.paths].filter((path) => path.startsWith(logFolder));
+  const pathsLike = (pattern: RegExp): string[] => allPaths().filter((path) => pattern.test(path));
+
+  const remove = (path: string): void => applyAndRecord(recording, ["remove", path]);
+  const rename = (path: string, target: string): void => applyAndRecord(recording, ["rename", path, target]);
+  const setLogAside = (): void => rename(logPath, `${logPath}.damaged-${pathsLike(SET_ASIDE).length + 1}`);
+
   return {
     name: local.name,
     openState: (...given) => local.openState(...given),
@@ -30,58 +39,63 @@ export function recordedPlace(store: string, recording: Recording, onRemove: () 
     removeState: () => local.removeState(),
     bytes: () => local.bytes(),
     fileSizes: () => local.fileSizes!(),
-    // A cache does not outlast its process.
+    // The id tells a store that its machine has restarted. A cache does not outlast its process, so the id never changes.
     bootId: () => "cache",
-    exists: () => databases.paths.has(log),
+    exists: () => databases.paths.has(logPath),
     openLog() {
       mkdirSync(join(directory, "state"), { recursive: true, mode: 0o700 });
-      return new RecordedStorage(log, recording);
+      return new RecordedStorage(logPath, recording);
     },
     openNewLog() {
-      remove(fresh);
-      return new RecordedStorage(fresh, recording);
+      remove(newLogPath);
+      return new RecordedStorage(newLogPath, recording);
     },
-    removeNewLog: () => remove(fresh),
-    removeLeftovers: () => remove(fresh),
+    removeNewLog: () => remove(newLogPath),
+    removeLeftovers: () => remove(newLogPath),
     replaceLog({ keepOld }) {
-      if (keepOld) setAside();
-      move(recording, ["rename", fresh, log]);
+      if (keepOld) setLogAside();
+      rename(newLogPath, logPath);
     },
     setAside() {
-      setAside();
+      setLogAside();
       local.removeState();
     },
     remove() {
-      paths().forEach(remove);
+      allPaths().forEach(remove);
       local.remove!();
       onRemove();
     },
     archives: {
       list: () =>
-        paths(ARCHIVE)
+        pathsLike(ARCHIVE)
           .map((path) => Number(ARCHIVE.exec(path)![1]))
           .sort((a, b) => a - b),
-      open: (name) => new RecordedStorage(archive(name), recording),
+      open: (name) => new RecordedStorage(archivePath(name), recording),
       bytes: (name) => local.archives!.bytes!(name),
-      remove: (name) => remove(archive(name)),
-      removeSetAside: () => paths(SET_ASIDE).forEach(remove),
+      remove: (name) => remove(archivePath(name)),
+      removeSetAside: () => pathsLike(SET_ASIDE).forEach(remove),
       async replaceLog(name) {
-        move(recording, ["rename", log, archive(name)]);
-        move(recording, ["rename", fresh, log]);
+        // No `await` separates the renames, so they are in one frame, and no crash leaves the store without a log.
+        rename(logPath, archivePath(name));
+        rename(newLogPath, logPath);
         await recording.frames.flush();
       },
     },
   };
 }
 
-function move({ databases, frames, fence }: Recording, change: Parameters<TeamDatabases["move"]>[0]): void {
-  if (!databases.paths.has(change[1])) return;
+/** Does nothing if there is no such database. Any error ends the fence, so that the team is loaded again. */
+function applyAndRecord({ databases, frames, fence }: Recording, change: FileChange): void {
+  const [kind, path] = change;
+  if (!databases.paths.has(path)) return;
+
   try {
-    databases.move(change);
+    databases.applyFileChange(change);
   } catch (error) {
     throw fence.end(error);
   }
-  frames.append([encodeChange(change)], { isErasing: change[0] === "remove" });
-  // An error ends the fence.
+
+  frames.append([encodeChange(change)], { isErasing: kind === "remove" });
+  // The callers are synchronous, and cannot wait. A commit that fails ends the fence by itself.
   frames.flush().catch(() => undefined);
 }

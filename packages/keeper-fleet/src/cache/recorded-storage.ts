@@ -1,7 +1,9 @@
 /**
- * A database in the cache, whose transactions go into the frames of its team. A flush resolves when those are committed.
+ * A log or the inventory of a team in a fleet. Reads and writes use a local file, which is only a cache. Each write is also
+ * *recorded*: it goes into the *frames* that the team's owner commits to PostgreSQL, and a flush waits for that commit.
  *
- * Nothing is ever rolled back. Instead, any fault ends the fence, and the team is loaded again.
+ * A recorded write cannot be taken back, so `rollback` cannot work here. Instead, it and any fault end the `Fence`, which is
+ * this process's right to change the team. The team then closes, and is loaded again from what was committed.
  */
 import { LatticeError } from "@lattice/model";
 import type { Storage, Table, TableReader } from "@lattice/storage";
@@ -10,6 +12,7 @@ import type { FrameLog } from "../frames/frame-log.ts";
 import { encodeChange } from "../frames/frame.ts";
 import type { TeamDatabases } from "../frames/team-databases.ts";
 
+/** What all databases of one team share. */
 export interface Recording {
   readonly databases: TeamDatabases;
   readonly frames: FrameLog;
@@ -20,17 +23,22 @@ export class RecordedStorage implements Storage {
   readonly rollbackCount = 0;
   readonly #recording: Recording;
   readonly #cache: Storage;
-  readonly #opening: Uint8Array;
+  /** This change precedes the rows of each transaction, and says which database they belong to. */
+  readonly #openChange: Uint8Array;
 
   constructor(path: string, recording: Recording) {
     const { databases, frames, fence } = recording;
     this.#recording = recording;
-    this.#opening = encodeChange(["open", path]);
+    this.#openChange = encodeChange(["open", path]);
     fence.signal.throwIfAborted();
-    if (!databases.paths.has(path)) frames.append([this.#opening]);
+
+    // A new database must exist after the next load, even if it gets no rows.
+    if (!databases.paths.has(path)) frames.append([this.#openChange]);
+
     try {
       this.#cache = databases.open(path, (error) => fence.end(error));
     } catch (error) {
+      // Opening a database twice is a mistake of the caller, and no fault of the cache.
       throw LatticeError.from(error).code === "in-use" ? error : fence.end(error);
     }
   }
@@ -40,19 +48,22 @@ export class RecordedStorage implements Storage {
   }
 
   transaction<T>(body: (table: (name: string) => Table) => T): T {
-    const changes = [this.#opening];
+    const changes = [this.#openChange];
     const result = this.#cache.transaction((table) =>
       body((name) => new RecordedTable(table(name), name, changes)),
     );
-    if (changes.length > 1) this.#recording.frames.append(changes);
+    const hasWritten = changes.length > 1;
+    if (hasWritten) this.#recording.frames.append(changes);
     return result;
   }
 
   async flush(): Promise<void> {
     const { frames, fence } = this.#recording;
     await Promise.all([frames.flush(), this.#cache.flush()]).catch((error: unknown) => {
+      // A flush after `close` is not a fault of the cache.
       throw LatticeError.from(error).code === "closed" ? error : fence.end(error);
     });
+    // A process that has lost the team must confirm nothing, even if it had nothing to commit.
     fence.signal.throwIfAborted();
   }
 
@@ -73,6 +84,7 @@ export class RecordedStorage implements Storage {
   }
 }
 
+/** A table within one transaction, which adds each write to `changes`. */
 class RecordedTable implements Table {
   readonly #table: Table;
   readonly #name: string;

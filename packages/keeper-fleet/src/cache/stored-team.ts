@@ -1,16 +1,19 @@
 /**
- * What the engines have of one team, for its owner. Driver.
+ * Loads, compacts, checks and deletes what a fleet's *engines* (PostgreSQL and the bucket) hold of one team. Only the
+ * team's owner does so, and its `Fence` refuses all changes once another process has taken over. Driver.
  *
- * A snapshot is made from the last one and the frames, not from the cache. So it disturbs no session, and no damage of a cache gets into it.
+ * The team's logs are stored as a *snapshot* in the bucket, and as the *frames* that were committed to PostgreSQL since.
+ * To *compact* is to merge both into a new snapshot. That replays them in a scratch directory instead of reading the
+ * owner's cache. So it disturbs no session, and damage in the cache cannot spread to the snapshot.
  */
 import { LatticeError, sha256, sizeText, toHex, type Clock, type Log } from "@lattice/model";
 import { errorLog } from "@lattice/node/internal/keeper";
 import pLimit, { type LimitFunction } from "p-limit";
 import type { Engines } from "../engines/engines.ts";
-import { LOCK_TEAM, type Fence } from "../engines/fence.ts";
+import type { Fence } from "../engines/fence.ts";
 import { barsKeyOf, chunksOf, collectGarbage } from "../engines/objects.ts";
 import type { Commit } from "../frames/frame-log.ts";
-import { loadTeam, readHead, type Head } from "../frames/load-team.ts";
+import { isDataLoss, loadTeam, readHead, type Head } from "../frames/load-team.ts";
 import { withScratch, writeSnapshot } from "../frames/snapshots.ts";
 import type { TeamDatabases } from "../frames/team-databases.ts";
 import {
@@ -23,60 +26,84 @@ import {
 import { cacheRoomBytes } from "./cache-room.ts";
 
 export interface StoredTeamOptions extends Engines {
-  /** That of all caches. */
+  /** The directory for the caches of all teams, and for scratch files. */
   readonly directory: string;
   readonly clock: Clock;
   readonly log?: Log | undefined;
-  /** The engines have lost a part of the logs. The team must close, and be repaired. */
+  /** Called when the engines have lost a part of the logs. The team must then close, and be repaired. */
   readonly onLoss: (team: string) => void;
-  /** All teams of the process share these. */
+  /** These limit how many teams of the process load or compact at once. */
   readonly queues: { readonly loads: LimitFunction; readonly snapshots: LimitFunction };
+}
+
+/**
+ * What is known about the logs in the engines. A load that succeeds makes them `sound` from any state.
+ *
+ *   sound ── a load fails ──► lost ── `repairLogs` without a cache ──► reported
+ *     ▲                        │
+ *     └── `repairLogs` with a cache
+ */
+type LogsState =
+  | { readonly name: "sound" }
+  | { readonly name: "lost"; readonly text: string }
+  /** The logs are still lost. The keeper knows that, so further loads that fail start no repair. */
+  | { readonly name: "reported" };
+
+/** The keys of the chunks whose mark `is_lost` in the database is outdated. */
+interface ChunkFindings {
+  readonly lost: string[];
+  readonly found: string[];
 }
 
 export class StoredTeam {
   readonly #fence: Fence;
   readonly #options: StoredTeamOptions;
-  /** A snapshot deletes the frames that a load would read. */
+  /** Loads and snapshots of this team take turns, because a snapshot deletes the frames that a load reads. */
   readonly #inTurn = pLimit(1);
-  /** By how much the frames may still grow. */
-  #roomBytes = 0;
-  #notBeforeMs = 0;
-  /** Why the logs could not be loaded. */
-  #loss: { readonly text: string; isNoted: boolean } | undefined;
-  #checked: { readonly lost: string[]; readonly found: string[] } | undefined;
+  /** How many more bytes of frames may be committed before a compaction starts. */
+  #bytesUntilCompaction = 0;
+  /** After a compaction has failed, no commit starts another before this time. */
+  #retryMs = 0;
+  #logs: LogsState = { name: "sound" };
+  /** What the last `check` has found, until `repairFiles` saves it. */
+  #findings: ChunkFindings | undefined;
 
   constructor(fence: Fence, options: StoredTeamOptions) {
     this.#fence = fence;
     this.#options = options;
   }
 
+  /** Fills an empty cache. Resolves with what the team consisted of. */
   load(into: TeamDatabases): Promise<Head> {
     const { team, signal } = this.#fence;
     const load = async (): Promise<Head> => {
       signal.throwIfAborted();
       const head = await readHead(this.#options.database, team);
-      await this.#load(head, into);
-      this.#roomBytes = head.isErasing ? 0 : Math.max(FRAMES_BYTES_MIN, head.snapshotBytes) - head.frameBytes;
+      await this.#replay(head, into);
+      this.#bytesUntilCompaction = head.isErasing ? 0 : frameBytesMax(head.snapshotBytes) - head.frameBytes;
       return head;
     };
     return this.#inTurn(() => this.#options.queues.loads(load));
   }
 
+  /** Starts a compaction if the frames have grown too large, or if they hold rows that were just erased. */
   noteCommit({ bytes, isErasing }: Commit): void {
-    this.#roomBytes = isErasing ? 0 : this.#roomBytes - bytes;
-    if (this.#roomBytes > 0 || this.#options.clock.now() < this.#notBeforeMs) return;
-    this.#roomBytes = Infinity;
+    this.#bytesUntilCompaction = isErasing ? 0 : this.#bytesUntilCompaction - bytes;
+    if (this.#bytesUntilCompaction > 0 || this.#options.clock.now() < this.#retryMs) return;
+
+    // Until this compaction has ended, only an erasure starts another.
+    this.#bytesUntilCompaction = Infinity;
     void this.compact();
   }
 
-  /** Makes a snapshot, unless the frames are few and erase nothing. Never rejects. */
+  /** Makes a new snapshot, unless the frames are small and erase nothing. Never rejects. */
   async compact(): Promise<void> {
     const { queues, clock, log } = this.#options;
     try {
       await queues.snapshots(() => this.#inTurn(() => this.#compact()));
     } catch (error) {
-      this.#roomBytes = 0;
-      this.#notBeforeMs = clock.now() + SNAPSHOT_RETRY_MS;
+      this.#bytesUntilCompaction = 0;
+      this.#retryMs = clock.now() + SNAPSHOT_RETRY_MS;
       if (!this.#fence.signal.aborted)
         log?.("warn", "cannot make a snapshot, so the database keeps the writes", {
           team: this.#fence.team,
@@ -85,95 +112,92 @@ export class StoredTeam {
     }
   }
 
-  /** Reads all of it. Throws if it cannot be loaded, and returns one line for each chunk that has gone or come back. */
+  /**
+   * Reads all that the engines have of the team, which may be in use. Throws if its logs cannot be loaded. Returns one line
+   * for each chunk of a file that has gone or come back.
+   */
   async check(): Promise<string[]> {
     const { database, bucket, directory } = this.#options;
-    await withScratch(directory, (into) =>
-      this.#inTurn(async () => await this.#load(await readHead(database, this.#fence.team), into)),
+    const { team, signal } = this.#fence;
+    await withScratch(directory, (scratch) =>
+      this.#inTurn(async () => await this.#replay(await readHead(database, team), scratch)),
     );
+
     const lost: string[] = [];
     const found: string[] = [];
-    for (const { key, name, isLost } of await chunksOf(database, this.#fence.team)) {
-      this.#fence.signal.throwIfAborted();
+    for (const { key, name, isLost: wasLost } of await chunksOf(database, team)) {
+      signal.throwIfAborted();
       const bytes = await bucket.get(key);
       const isSound = bytes !== undefined && toHex(sha256(bytes)) === name;
-      if (isSound === isLost) (isSound ? found : lost).push(key);
+      if (isSound && wasLost) found.push(key);
+      if (!isSound && !wasLost) lost.push(key);
     }
-    this.#checked = { lost, found };
-    return [...this.#linesOf(lost), ...found.map((key) => `${key} is back`)];
+
+    this.#findings = { lost, found };
+    return [...this.#describeLost(lost), ...found.map((key) => `${key} is back`)];
   }
 
-  /** Notes what `check` has seen, so that members send lost chunks again. The team must be closed. */
+  /**
+   * Saves what `check` has found, so that members send the lost chunks again. The team must be closed. Returns one line for
+   * each lost chunk.
+   */
   async repairFiles(): Promise<string[]> {
-    const { lost = [], found = [] } = this.#checked ?? {};
-    this.#checked = undefined;
-    if (lost.length + found.length > 0)
-      await this.#fence.run(
-        [LOCK_TEAM, "update lattice.objects set is_lost = key = any($3) from held where key = any($4)"],
-        [lost, [...lost, ...found]],
-      );
-    return this.#linesOf(lost);
+    const { lost = [], found = [] } = this.#findings ?? {};
+    this.#findings = undefined;
+
+    const changed = [...lost, ...found];
+    if (changed.length > 0)
+      await this.#fence.run({
+        changes: ["update lattice.objects set is_lost = key = any($3) from held where key = any($4)"],
+        values: [lost, changed],
+      });
+    return this.#describeLost(lost);
   }
 
-  /** If the engines have lost a part of the logs, a sound cache replaces them. The team must be closed. Returns one line for a new loss. */
+  /**
+   * If the engines have lost a part of the logs, this makes a new snapshot from `cache`, which must be sound. The team must
+   * be closed. Returns one line for a loss that was not reported before.
+   */
   async repairLogs(cache: TeamDatabases | undefined): Promise<string[]> {
+    const logs = this.#logs;
+    if (logs.name !== "lost") return [];
+    if (cache === undefined) {
+      this.#logs = { name: "reported" };
+      return [logs.text];
+    }
+
     const { database, bucket, clock } = this.#options;
     const fence = this.#fence;
-    const loss = this.#loss;
-    if (loss === undefined || loss.isNoted) return [];
-    if (cache !== undefined)
-      await this.#inTurn(async () =>
-        writeSnapshot(cache, {
-          bucket,
-          fence,
-          head: await readHead(database, fence.team),
-          nowMs: clock.now(),
-        }),
-      );
-    this.#loss = cache === undefined ? { ...loss, isNoted: true } : undefined;
-    return [
-      cache === undefined
-        ? loss.text
-        : "an engine has lost a part of its logs, and got it again from the cache",
-    ];
+    await this.#inTurn(async () => {
+      const head = await readHead(database, fence.team);
+      await writeSnapshot(cache, { bucket, fence, head, nowMs: clock.now() });
+    });
+    this.#logs = { name: "sound" };
+    return ["an engine has lost a part of its logs, and got it again from the cache"];
   }
 
-  /** Its objects go at once, so a restored database cannot bring it back. This ends the fence. */
+  /**
+   * Deletes the team, and ends the fence. Its objects are due at once instead of after the usual week, so that a restored
+   * database cannot bring the team back.
+   */
   async delete(): Promise<void> {
+    const { clock, log } = this.#options;
     const { team } = this.#fence;
-    await this.#fence.run(
-      [
-        "delete from lattice.teams where id = $1 and epoch = $2 returning id",
+    // The list of removed members (the bars) has no row in `objects`, so it gets one for its deletion.
+    await this.#fence.run({
+      lock: "delete from lattice.teams where id = $1 and epoch = $2 returning id",
+      changes: [
         "update lattice.objects set delete_ms = 0 from held where team = $1",
         "insert into lattice.objects (key, team, delete_ms) select $3, id, 0 from held on conflict do nothing",
       ],
-      [barsKeyOf(team)],
-    );
+      values: [barsKeyOf(team)],
+    });
     this.#fence.end();
-    // The hourly collection deletes what is left.
-    await collectGarbage(this.#options, this.#options.clock.now(), team).catch(
-      errorLog(this.#options.log)("delete the objects of a team"),
-    );
-  }
 
-  /** One large team must not fill the disk, which would drive out all others. */
-  async #load(head: Head, into: TeamDatabases): Promise<void> {
-    const bytes = CACHE_FACTOR * (head.snapshotBytes + head.frameBytes);
-    if (bytes > PART_BYTES && bytes > (await cacheRoomBytes(this.#options.directory)))
-      throw new LatticeError(
-        "disk-full",
-        `its cache needs ${sizeText(bytes)}: give the process a larger disk`,
-      );
-    try {
-      await loadTeam(this.#options, head, { into, signal: this.#fence.signal });
-      this.#loss = undefined;
-    } catch (error) {
-      const { message: text, details } = LatticeError.from(error);
-      if (details["engine"] === "data" && this.#loss?.isNoted !== true)
-        this.#options.onLoss(this.#fence.team);
-      if (details["engine"] === "data") this.#loss ??= { text, isNoted: false };
-      throw error;
-    }
+    // If this fails, the hourly collection deletes what is left.
+    await collectGarbage(this.#options, clock.now(), team).catch(
+      errorLog(log)("delete the objects of a team"),
+    );
   }
 
   async #compact(): Promise<void> {
@@ -181,18 +205,48 @@ export class StoredTeam {
     const fence = this.#fence;
     fence.signal.throwIfAborted();
     const head = await readHead(database, fence.team);
-    const write = async (into: TeamDatabases): Promise<number> => {
-      await this.#load(head, into);
-      return await writeSnapshot(into, { bucket, fence, head, nowMs: clock.now() });
-    };
-    const isDue = head.isErasing || head.frameBytes > head.snapshotBytes * FRAMES_SHARE_MIN;
-    this.#roomBytes = Math.max(
-      FRAMES_BYTES_MIN,
-      isDue ? await withScratch(directory, write) : head.snapshotBytes,
-    );
+
+    let { snapshotBytes } = head;
+    const isWorthwhile = head.isErasing || head.frameBytes > snapshotBytes * FRAMES_SHARE_MIN;
+    if (isWorthwhile)
+      snapshotBytes = await withScratch(directory, async (scratch) => {
+        await this.#replay(head, scratch);
+        return await writeSnapshot(scratch, { bucket, fence, head, nowMs: clock.now() });
+      });
+    this.#bytesUntilCompaction = frameBytesMax(snapshotBytes);
   }
 
-  #linesOf(keys: readonly string[]): string[] {
+  async #replay(head: Head, into: TeamDatabases): Promise<void> {
+    // One large team must not fill the disk, which would drive out all others. A small one is not worth the check.
+    const neededBytes = CACHE_FACTOR * (head.snapshotBytes + head.frameBytes);
+    const isLarge = neededBytes > PART_BYTES;
+    if (isLarge && neededBytes > (await cacheRoomBytes(this.#options.directory)))
+      throw new LatticeError(
+        "disk-full",
+        `its cache needs ${sizeText(neededBytes)}: give the process a larger disk`,
+      );
+
+    try {
+      await loadTeam(this.#options, head, { into, signal: this.#fence.signal });
+      this.#logs = { name: "sound" };
+    } catch (error) {
+      const failure = LatticeError.from(error);
+      if (isDataLoss(failure)) this.#noteLoss(failure.message);
+      throw error;
+    }
+  }
+
+  #noteLoss(text: string): void {
+    if (this.#logs.name !== "reported") this.#options.onLoss(this.#fence.team);
+    if (this.#logs.name === "sound") this.#logs = { name: "lost", text };
+  }
+
+  #describeLost(keys: readonly string[]): string[] {
     return keys.map((key) => `${key} in ${this.#options.bucket.name} is damaged or missing`);
   }
+}
+
+/** The frames may grow as large as the snapshot, so a large team is rewritten less often. */
+function frameBytesMax(snapshotBytes: number): number {
+  return Math.max(FRAMES_BYTES_MIN, snapshotBytes);
 }

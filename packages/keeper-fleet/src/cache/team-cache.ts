@@ -1,4 +1,10 @@
-/** The local copy of one team, which lasts as long as its fence. Driver. */
+/**
+ * The local copy of one team, on which its owner in a fleet runs the ordinary keeper. Driver.
+ *
+ * The durable data is in the *engines*: PostgreSQL and the bucket. `load` builds the copy from them, and from then on each
+ * write to it is recorded and committed there. The copy stays while the team closes and opens, but never outlasts the
+ * `Fence`, which is this process's right to change the team.
+ */
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -20,9 +26,11 @@ export class TeamCache {
   readonly #stored: StoredTeam;
   readonly #options: StoredTeamOptions;
   readonly #directory: string;
+  /** The loaded databases, and the log of their changes. Undefined before `load` and after `discard`. */
   #recording: Recording | undefined;
   #bars: readonly Bar[] = [];
 
+  /** The *bars* say who was removed from the team. They are in the bucket, where a restore of PostgreSQL cannot undo them. */
   readonly bars: Lasting<Bar> = {
     read: () => [...this.#bars],
     write: async (bars) => {
@@ -36,63 +44,78 @@ export class TeamCache {
     this.#fence = fence;
     this.#stored = stored;
     this.#options = options;
+    // Each takeover has a new epoch, so it never meets the files of an earlier one.
     this.#directory = join(options.directory, fence.epoch);
   }
 
-  /** Whether somebody has deleted its files. */
+  /** Whether somebody has deleted the files of the loaded cache. */
   get isGone(): boolean {
     const databases = this.#recording?.databases;
     return databases?.paths.has(INVENTORY_FILE) === true && !existsSync(databases.fileOf(INVENTORY_FILE));
   }
 
+  /** Does nothing if the cache is loaded already. */
   async load(): Promise<void> {
     if (this.#recording !== undefined) return;
     const fence = this.#fence;
     const databases = new TeamDatabases(this.#directory);
+
+    // A load that has failed may have left files.
     await this.discard();
-    this.#bars = (await raceSignal(getJson<Bar[]>(this.#options.bucket, barsKeyOf(fence.team)), fence)) ?? [];
-    const { seq, folders } = await this.#stored.load(databases);
-    // A process may have died between the removal of a store and that of its files.
-    for (const store of folders)
-      if (!databases.paths.values().some((path) => path.startsWith(`stores/${store}/`)))
-        await new BucketBlobs(store, fence, this.#options).removeAll();
+    const bars = await raceSignal(getJson<Bar[]>(this.#options.bucket, barsKeyOf(fence.team)), fence);
+    this.#bars = bars ?? [];
+    const { seq, folders: storesWithChunks } = await this.#stored.load(databases);
+
+    // A process may have died between the removal of a store and the removal of its chunks.
+    for (const store of storesWithChunks) {
+      const exists = databases.paths.values().some((path) => path.startsWith(`stores/${store}/`));
+      if (!exists) await this.#blobsOf(store).removeAll();
+    }
+
     const frames = new FrameLog(fence, seq, (commit) => this.#stored.noteCommit(commit));
     this.#recording = { databases, frames, fence };
   }
 
   open(): TeamDisk {
     const recording = defined(this.#recording, "a team is loaded before it opens");
-    const blobsOf = (store: string): BucketBlobs => new BucketBlobs(store, this.#fence, this.#options);
-    // An error ends the fence.
-    const freeFiles = (store: string): void =>
-      void blobsOf(store)
-        .removeAll()
-        .catch(() => undefined);
     return {
       inventory: new RecordedStorage(INVENTORY_FILE, recording),
-      placeOf: (id) => recordedPlace(formatStoreId(id), recording, () => freeFiles(formatStoreId(id))),
-      blobsOf: (id) => blobsOf(formatStoreId(id)),
+      placeOf: (id) => {
+        const store = formatStoreId(id);
+        return recordedPlace(store, recording, () => this.#freeChunks(store));
+      },
+      blobsOf: (id) => this.#blobsOf(formatStoreId(id)),
     };
   }
 
+  /** Resolves when PostgreSQL has all writes so far. */
   async flush(): Promise<void> {
     await this.#recording?.frames.flush();
   }
 
-  /** The cache and the engines mend each other. The team must be closed. Returns one line for each loss in the engines. */
+  /**
+   * Discards a damaged cache, so that the next `load` replaces it. A sound one instead replaces logs that the engines have
+   * lost. The team must be closed. Returns one line for each loss in the engines.
+   */
   async repair(): Promise<string[]> {
     await this.flush();
     await this.#discardIfDamaged();
-    return [
-      ...(await this.#stored.repairLogs(this.#recording?.databases)),
-      ...(await this.#stored.repairFiles()),
-    ];
+    const lostLogs = await this.#stored.repairLogs(this.#recording?.databases);
+    const lostChunks = await this.#stored.repairFiles();
+    return [...lostLogs, ...lostChunks];
+  }
+
+  /** Deletes the local files. The team must be closed. */
+  discard(): Promise<void> {
+    this.#recording = undefined;
+    return rm(this.#directory, { recursive: true, force: true });
   }
 
   async #discardIfDamaged(): Promise<void> {
     if (this.#recording === undefined) return;
     const [damage] = await findDamage(this.#directory, { withFiles: false });
     if (damage === undefined && !this.isGone) return;
+
     this.#options.log?.("warn", "a cache is damaged, and is loaded again: check the disk", {
       team: this.#fence.team,
       text: damage?.text,
@@ -100,9 +123,14 @@ export class TeamCache {
     await this.discard();
   }
 
-  /** The team must be closed. */
-  discard(): Promise<void> {
-    this.#recording = undefined;
-    return rm(this.#directory, { recursive: true, force: true });
+  #freeChunks(store: string): void {
+    // An error ends the fence, and the next `load` frees the chunks.
+    this.#blobsOf(store)
+      .removeAll()
+      .catch(() => undefined);
+  }
+
+  #blobsOf(store: string): BucketBlobs {
+    return new BucketBlobs(store, this.#fence, this.#options);
   }
 }

@@ -1,4 +1,10 @@
-/** The ports to the two servers that hold the truth. Their errors are for the operator, and have `details.engine`. */
+/**
+ * The ports to the two *engines* of a fleet: a PostgreSQL database and an S3 bucket. Together they hold all durable data
+ * of the keeper, and its processes only have caches.
+ *
+ * `Postgres` and `S3Bucket` implement the ports, and tests wrap those to inject faults. An engine's errors are worded for
+ * the operator, and `details.engine` says whether they come from the "database" or the "bucket".
+ */
 
 export interface Engines {
   readonly database: Database;
@@ -6,31 +12,39 @@ export interface Engines {
 }
 
 export interface Database {
-  /** For messages, without a password. */
+  /** How messages refer to the database. It never includes the password. */
   readonly name: string;
   /**
-   * Runs one statement as a transaction, and resolves when that is durable. After an error it may still take effect. There are no
-   * longer transactions, because a frozen process would keep their locks.
+   * Runs one statement as a transaction, and resolves when that is durable. A statement that rejects may still take effect.
+   * There are no longer transactions, because a frozen process would keep their locks.
+   *
+   * `isLease` marks the statements of the process's lease. They get their own connection, so other work cannot delay them.
    */
   query<Row>(text: string, values?: readonly unknown[], how?: { readonly isLease: true }): Promise<Row[]>;
   close(): Promise<void>;
 }
 
 export interface Bucket {
+  /** How messages refer to the bucket. */
   readonly name: string;
-  /** Undefined if the bucket is there, and has no such object. */
+  /** Resolves with undefined if the bucket has no such object. Rejects if the bucket itself is missing. */
   get(key: string): Promise<Uint8Array | undefined>;
   put(key: string, bytes: Uint8Array): Promise<void>;
   delete(key: string): Promise<void>;
-  /** Returns the next keys in order; none at the end. */
+  /** Returns one page of the keys that follow `after`, in order. An empty page marks the end. */
   list(range: { readonly prefix: string; readonly after: string | undefined }): Promise<string[]>;
 }
 
+/** Yields all keys with this prefix, one page at a time. */
 export async function* pagesOf(bucket: Bucket, prefix: string): AsyncIterable<string[]> {
-  for (let keys: string[] = []; (keys = await bucket.list({ prefix, after: keys.at(-1) })).length > 0;)
+  let keys = await bucket.list({ prefix, after: undefined });
+  while (keys.length > 0) {
     yield keys;
+    keys = await bucket.list({ prefix, after: keys.at(-1) });
+  }
 }
 
+/** Resolves with undefined if there is no such object. The shape of the value is not checked. */
 export async function getJson<Value>(bucket: Bucket, key: string): Promise<Value | undefined> {
   const bytes = await bucket.get(key);
   return bytes && (JSON.parse(new TextDecoder().decode(bytes)) as Value);

@@ -1,12 +1,30 @@
 /**
- * The right to change one team in the database. A process that takes a team gives it a new random *epoch*, and a statement takes effect
- * only while it holds a lock on the team's row with that epoch. So a new owner sees all that the former one has ever confirmed.
- * This needs no clock.
+ * A *fence* is the right of one process to change one team in the database. It protects the team from a former owner that
+ * was only frozen or cut off, and still tries to write.
+ *
+ * A process that takes a team writes a new random *epoch* into the team's row. Each later change is one statement, which
+ * locks that row and takes effect only if the epoch is still the same. So a new owner sees all that the former one has
+ * ever confirmed, and no clock is needed.
+ *
+ * A fence ends once and for good. Its `signal` then makes the process close the team and delete its cache.
  */
 import { LatticeError } from "@lattice/model";
 import type { Database } from "./engines.ts";
 
-export const LOCK_TEAM = "select id from lattice.teams where id = $1 and epoch = $2 for share";
+/** Statements with this lock can run side by side, but the epoch cannot change until they have committed. */
+const SHARED_LOCK = "select id from lattice.teams where id = $1 and epoch = $2 for share";
+
+/** The pieces of one SQL statement. In all of them, `$1` is the team, `$2` the epoch, and `$3` the first of `values`. */
+interface FencedStatement {
+  /**
+   * Locks the team's row if it has the epoch, and returns it under the name `held`. A statement that changes the row
+   * itself does so here. Default: a shared lock.
+   */
+  readonly lock?: string;
+  /** Each change must read from `held`, so that it does nothing if the epoch is outdated. */
+  readonly changes: readonly string[];
+  readonly values: readonly unknown[];
+}
 
 export class Fence {
   readonly team: string;
@@ -20,11 +38,20 @@ export class Fence {
     this.epoch = epoch;
   }
 
+  /** Aborts when the fence ends. */
   get signal(): AbortSignal {
     return this.#ending.signal;
   }
 
-  /** Nothing runs afterwards. A `fault` says that the team did not end in good order. Returns the error of all later calls. */
+  /** What has gone wrong. Undefined while the fence lasts, and if it has ended in good order. */
+  get fault(): unknown {
+    return (this.signal.reason as Error | undefined)?.cause;
+  }
+
+  /**
+   * Ends the fence, so that no further statement starts. Only the first call counts, with or without a `fault`.
+   * Returns the error that `run` throws from now on.
+   */
   end(fault?: unknown): LatticeError {
     this.#ending.abort(
       new LatticeError("unavailable", "the team moves to another process: try again", { cause: fault }),
@@ -32,23 +59,18 @@ export class Fence {
     return this.signal.reason as LatticeError;
   }
 
-  get fault(): unknown {
-    return (this.signal.reason as Error | undefined)?.cause;
-  }
-
-  /**
-   * Runs the parts as one statement. `$1` is the team, and `$2` the epoch. The first part locks the row and is named `held`, and
-   * the others must depend on it. Any error ends the fence, because the cache may then differ from the truth.
-   */
-  async run([held, ...parts]: readonly string[], values: readonly unknown[] = []): Promise<void> {
+  /** Applies all changes atomically. Any error ends the fence, because the cache may then differ from the database. */
+  async run({ lock = SHARED_LOCK, changes, values }: FencedStatement): Promise<void> {
     this.signal.throwIfAborted();
-    const text = `with held as (${held})${parts.map((part, at) => `, part${at} as (${part})`).join("")} select from held`;
-    const rows = await this.#database
-      .query(text, [this.team, this.epoch, ...values])
+
+    const parts = changes.map((change, index) => `, part${index} as (${change})`).join("");
+    const heldRows = await this.#database
+      .query(`with held as (${lock})${parts} select from held`, [this.team, this.epoch, ...values])
       .catch((error: unknown) => {
         throw this.end(error);
       });
-    if (rows.length === 0)
+
+    if (heldRows.length === 0)
       throw this.end("another process has taken it, or the database has gone back in time");
   }
 }

@@ -1,26 +1,33 @@
 /**
- * The chunks and snapshots in the bucket.
+ * The large data of a fleet's teams, as objects in the bucket: the chunks of files, and the parts of snapshots.
  *
- * Each upload gets a key that is never used again, and counts once a fenced statement has listed it in `objects`. So neither a late
- * upload nor a late deletion of a former owner can harm. An object that is no longer used gets a time at which anybody may delete it.
+ * Each upload gets a random key that is never used again. It counts only once the team's owner has listed it in the table
+ * `objects`, with a *fenced* statement, which fails if another process has taken the team. So neither a late upload nor a
+ * late deletion by a former owner can do harm.
+ *
+ * An object that is no longer used gets a `delete_ms` in that table. From that time on, any process may delete it.
  */
 import { randomUUID } from "node:crypto";
 import pLimit from "p-limit";
-import { COLLECTION_MS, RETENTION_MS, MAINTENANCE_MS, TRANSFERS_AT_ONCE_MAX } from "../limits.ts";
+import { COLLECTION_MS, MAINTENANCE_MS, RETENTION_MS, TRANSFERS_AT_ONCE_MAX } from "../limits.ts";
 import { pagesOf, type Bucket, type Database, type Engines } from "./engines.ts";
 
 export const SNAPSHOT_FOLDER = "snapshot";
-const KEY = /^teams\/[0-9a-f]{64}\/[0-9a-f-]{36}$/;
+/** Matches the keys that `upload` makes. */
+const UPLOAD_KEY = /^teams\/[0-9a-f]{64}\/[0-9a-f-]{36}$/;
 
+/** A row of the table `objects`. */
 export interface StoredObject {
   readonly key: string;
   readonly team: string;
+  /** The id of the store that a chunk belongs to, or `SNAPSHOT_FOLDER`. */
   readonly folder: string;
-  /** The hash of a chunk, or the number of a part. */
+  /** The hash of a chunk, or the number of a snapshot's part. */
   readonly name: string;
   readonly bytes: number;
 }
 
+/** Puts the bytes into the bucket. The caller must then list the result with `listUploadsSql`. */
 export async function upload(
   bucket: Bucket,
   place: Omit<StoredObject, "key" | "bytes">,
@@ -31,12 +38,16 @@ export async function upload(
   return { ...place, key, bytes: bytes.length };
 }
 
-/** A part of a fenced statement, which lists the uploads in a parameter of JSON. */
+/**
+ * Returns a change for `Fence.run` that lists uploads as being in use. `parameter` must hold a JSON array of `StoredObject`s.
+ * A key has a row already if `findOrphans` has seen the upload first.
+ */
 export function listUploadsSql(parameter: `$${number}`): string {
   return `insert into lattice.objects select o.* from held, json_populate_recordset(null::lattice.objects, ${parameter}) o
     on conflict (key) do update set folder = excluded.folder, name = excluded.name, bytes = excluded.bytes, delete_ms = null`;
 }
 
+/** Returns the chunks that a team uses. `isLost` marks those that were missing or damaged when they were last read. */
 export function chunksOf(database: Database, team: string): Promise<(StoredObject & { isLost: boolean })[]> {
   return database.query(
     `select key, team, folder, name, bytes, is_lost is true as "isLost" from lattice.objects
@@ -45,44 +56,55 @@ export function chunksOf(database: Database, team: string): Promise<(StoredObjec
   );
 }
 
-/** Who was removed from a team. Only the bucket has this, so that a restore of the database cannot undo it. */
+/**
+ * Returns the key of a team's *bars*, which say who was removed from it. Only the bucket has them, so that a restore of
+ * the database cannot undo a removal.
+ */
 export function barsKeyOf(team: string): string {
   return `bars/${team}`;
 }
 
-/** Deletes the objects whose time is up. It postpones them first, so that other processes take others. Default: those of all teams. */
+/** Deletes the objects whose time is up: those of one team, or by default those of all. */
 export async function collectGarbage(
   { database, bucket }: Engines,
   nowMs: number,
   team?: string,
 ): Promise<void> {
   for (;;) {
-    const due = await database.query<StoredObject>(
+    // Postponing a batch claims it: other processes skip it, and it becomes due again if this process dies.
+    const claimed = await database.query<StoredObject>(
       `update lattice.objects set delete_ms = $3 where key = any(array(
          select key from lattice.objects where delete_ms <= $1 and ($2::text is null or team = $2) limit 256 for update skip locked))
        returning key`,
       [nowMs, team, nowMs + COLLECTION_MS],
     );
-    if (due.length === 0) return;
-    const keys = due.map(({ key }) => key);
+    if (claimed.length === 0) return;
+
+    const keys = claimed.map(({ key }) => key);
     await pLimit(TRANSFERS_AT_ONCE_MAX).map(keys, (key) => bucket.delete(key));
     await database.query("delete from lattice.objects where key = any($1)", [keys]);
   }
 }
 
-/** Gives a time to the uploads that the database does not list, because of a crash or a restore. One process does it each week. */
+/**
+ * Schedules the deletion of *orphans*: uploads that the database does not list, because of a crash or a restore.
+ * All processes call this, but only one of them searches the bucket, once in `RETENTION_MS`.
+ */
 export async function findOrphans({ database, bucket }: Engines, nowMs: number): Promise<void> {
-  const due = await database.query(
+  // The claim is backdated, so that an interrupted search is due again after `MAINTENANCE_MS`.
+  const claimMs = nowMs - RETENTION_MS + MAINTENANCE_MS;
+  const claimed = await database.query(
     "update lattice.keeper set listed_ms = $3 where abs(listed_ms - $1) >= $2 returning 1",
-    // After an interruption, it is due again in a day.
-    [nowMs, RETENTION_MS, nowMs - RETENTION_MS + MAINTENANCE_MS],
+    [nowMs, RETENTION_MS, claimMs],
   );
-  if (due.length === 0) return;
+  if (claimed.length === 0) return;
+
   for await (const keys of pagesOf(bucket, "teams/"))
     await database.query(
       `insert into lattice.objects (key, team, delete_ms) select key, split_part(key, '/', 2), $2 from unnest($1::text[]) key
        on conflict do nothing`,
-      [keys.filter((key) => KEY.test(key)), nowMs + RETENTION_MS],
+      [keys.filter((key) => UPLOAD_KEY.test(key)), nowMs + RETENTION_MS],
     );
+
   await database.query("update lattice.keeper set listed_ms = $1", [nowMs]);
 }

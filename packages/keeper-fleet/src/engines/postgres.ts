@@ -1,36 +1,50 @@
-/** `Database` on PostgreSQL. */
+/**
+ * The `Database` of a fleet on PostgreSQL: runs single statements, and turns the driver's errors into advice for the operator.
+ *
+ * It has two pools. The second has one connection with short timeouts, for the *lease*: the row that this process renews
+ * every second to show that it lives. A renewal that waited behind other statements could cost the process all its teams.
+ */
 import { LatticeError, type ErrorCode } from "@lattice/model";
 import pg from "pg";
 import { CONNECTIONS_MAX, IDLE_CONNECTION_MS, LEASE_MS, QUERY_WAIT_MS, RENEWAL_WAIT_MS } from "../limits.ts";
 import type { Database } from "./engines.ts";
 
-/** By the start of the SQLSTATE. */
-const REFUSALS: Readonly<Record<string, readonly [ErrorCode, string]>> = {
-  "28": ["permission-denied", "check the user and the password in its URL"],
-  "3D": ["not-found", "create it, or correct the end of its URL"],
-  "42501": ["permission-denied", "make this user the owner of the database"],
-  "25006": ["unavailable", "give the address of the primary, not that of a standby"],
-  "53100": ["unavailable", "give it more space"],
-  "53300": ["unavailable", "raise its max_connections"],
+interface Diagnosis {
+  readonly code: ErrorCode;
+  readonly advice: string;
+}
+
+/** The keys are prefixes of the SQLSTATE, which is PostgreSQL's error code. */
+const DIAGNOSIS_BY_STATE: Readonly<Record<string, Diagnosis>> = {
+  "28": { code: "permission-denied", advice: "check the user and the password in its URL" },
+  "3D": { code: "not-found", advice: "create it, or correct the end of its URL" },
+  "42501": { code: "permission-denied", advice: "make this user the owner of the database" },
+  "25006": { code: "unavailable", advice: "give the address of the primary, not that of a standby" },
+  "53100": { code: "unavailable", advice: "give it more space" },
+  "53300": { code: "unavailable", advice: "raise its max_connections" },
 };
+
+/** When so many renewals in a row have failed, all connections are replaced, once for each outage. */
+const FAILED_RENEWALS_TO_RECONNECT = 2;
 
 export class Postgres implements Database {
   readonly name: string;
   readonly #pool: pg.Pool;
-  /** A renewal must not wait behind other statements. */
   readonly #leasePool: pg.Pool;
-  readonly #names = new Map<string, string>();
+  readonly #statementNameByText = new Map<string, string>();
+  /** The open connections of both pools. */
   readonly #connections = new Set<pg.Client>();
   #failedRenewalCount = 0;
 
-  /** Connects at the first query. */
+  /** Checks only the form of the URL. The first query connects. */
   constructor(url: string) {
     const parsed = URL.parse(url);
-    if (parsed === null || !/^postgres(ql)?:$/.test(parsed.protocol) || parsed.host.includes(","))
+    if (parsed === null || !namesOnePostgresHost(parsed))
       throw new LatticeError(
         "invalid-argument",
         "the database needs a URL like postgres://USER:PASSWORD@HOST/NAME, with one host, and %23 for # or %2F for / in the password",
       );
+
     this.name = `the database ${parsed.host}${parsed.pathname}`;
     this.#pool = this.#openPool(url, {
       max: CONNECTIONS_MAX,
@@ -45,26 +59,38 @@ export class Postgres implements Database {
   }
 
   async query<Row>(text: string, values: readonly unknown[] = [], { isLease = false } = {}): Promise<Row[]> {
-    if (!this.#names.has(text)) this.#names.set(text, `lattice${this.#names.size}`);
+    const name = this.#statementNameOf(text);
+    const pool = isLease ? this.#leasePool : this.#pool;
     try {
-      const query = { name: this.#names.get(text)!, text, values: [...values] };
-      const { rows } = await (isLease ? this.#leasePool : this.#pool).query(query);
+      const { rows } = await pool.query({ name, text, values: [...values] });
       if (isLease) this.#failedRenewalCount = 0;
       return rows as Row[];
     } catch (error) {
-      // After a failover, the other connections may lead to a machine that is gone.
-      if (isLease && ++this.#failedRenewalCount === 2) this.#disconnect();
+      if (isLease) this.#noteFailedRenewal();
       throw this.#explain(error);
     }
   }
 
-  /** Does not wait for a server that is silent. */
+  /** Cuts the connections instead of waiting for the pools to end, because the server may be silent. */
   async close(): Promise<void> {
     for (const pool of [this.#pool, this.#leasePool]) if (!pool.ending) void pool.end();
-    this.#disconnect();
+    this.#cutConnections();
   }
 
-  #disconnect(): void {
+  /** The driver prepares a statement that has a name only once on each connection. */
+  #statementNameOf(text: string): string {
+    const names = this.#statementNameByText;
+    if (!names.has(text)) names.set(text, `lattice${names.size}`);
+    return names.get(text)!;
+  }
+
+  #noteFailedRenewal(): void {
+    this.#failedRenewalCount += 1;
+    // After a failover, the other connections may lead to a machine that is gone.
+    if (this.#failedRenewalCount === FAILED_RENEWALS_TO_RECONNECT) this.#cutConnections();
+  }
+
+  #cutConnections(): void {
     for (const { connection } of this.#connections) connection.stream.destroy();
   }
 
@@ -76,7 +102,10 @@ export class Postgres implements Database {
       keepAlive: true,
       idleTimeoutMillis: IDLE_CONNECTION_MS,
       Client: Connection,
-      // A statement that waits for a lock would stay on the server after its connection has closed, and use up the connections.
+      // These settings override the server's defaults:
+      // - A commit must be durable when it is confirmed.
+      // - `Connection` must see warnings.
+      // - Without a timeout, a statement that waits for a lock would outlast its client, and use up the server's connections.
       // oxlint-disable-next-line typescript/no-misused-promises -- The pool awaits it, although its types do not say so.
       onConnect: (client) =>
         client.query(
@@ -85,35 +114,44 @@ export class Postgres implements Database {
     });
     pool.on("connect", (client) => this.#connections.add(client));
     pool.on("remove", (client) => this.#connections.delete(client));
-    // An idle connection has ended, and the pool replaces it.
-    return pool.on("error", () => undefined);
+    // This error only says that an idle connection has ended, and the pool replaces it.
+    pool.on("error", () => undefined);
+    return pool;
   }
 
   #explain(cause: unknown): LatticeError {
     const { code: state = "", message } = cause as { code?: string; message: string };
-    const [code, advice] = Object.entries(REFUSALS).find(([start]) => state.startsWith(start))?.[1] ?? [
-      "unavailable",
-      /SSL|certificate/.test(message)
-        ? "check sslmode and sslrootcert in its URL"
-        : /timeout/i.test(message)
-          ? "check that it and its standby run, and that no machine is overloaded"
-          : "check its URL, and that it runs",
-    ];
-    const details = { engine: "database" };
+    const { code, advice } = diagnose({ state, message });
     return new LatticeError(code, `cannot use ${this.name} (${message || state}): ${advice}`, {
       cause,
-      details,
+      details: { engine: "database" },
     });
   }
+}
+
+function namesOnePostgresHost({ protocol, host }: URL): boolean {
+  return /^postgres(ql)?:$/.test(protocol) && !host.includes(",");
+}
+
+function diagnose({ state, message }: { state: string; message: string }): Diagnosis {
+  for (const [prefix, diagnosis] of Object.entries(DIAGNOSIS_BY_STATE))
+    if (state.startsWith(prefix)) return diagnosis;
+
+  const code = "unavailable";
+  if (/SSL|certificate/.test(message)) return { code, advice: "check sslmode and sslrootcert in its URL" };
+  if (/timeout/i.test(message))
+    return { code, advice: "check that it and its standby run, and that no machine is overloaded" };
+  return { code, advice: "check its URL, and that it runs" };
 }
 
 class Connection extends pg.Client {
   constructor(config?: pg.ClientConfig) {
     super(config);
-    // The driver would look for a password in the home directory.
+    // Without a password, the driver would look for one in the home directory. It calls this only if the server asks.
     this.password ??= (() => Promise.reject(new Error("its URL has no password"))) as never;
+    // The driver would return a `bigint` column as a string.
     this.setTypeParser(pg.types.builtins.INT8, Number);
-    // If the wait for the standby is cancelled, the server warns, and then reports success.
+    // If its wait for the standby is cancelled, the server only warns, and reports success. That commit must count as failed.
     this.on("notice", ({ routine, message }) => {
       if (routine === "SyncRepWaitForLSN") this.connection.emit("error", new Error(message));
     });

@@ -1,75 +1,117 @@
-/** Checks at the start that the database, the bucket and the keys belong together, and sets up new engines. */
+/**
+ * Checks that a fleet's *engines* (its database and its bucket) and the keys of this process belong together, and sets up
+ * engines that are new. It runs before a process starts and before an import, so that a wrong URL or key damages nothing.
+ *
+ * The database has one row that describes the keeper, with a random id. The bucket has the *mark*, a small object with the
+ * same id. Both also have the *pulse*, a counter that running processes raise, and which is 0 until the setup is complete.
+ */
 import { LatticeError } from "@lattice/model";
 import { RETENTION_MS } from "../limits.ts";
 import { getJson, putJson, type Database, type Engines } from "./engines.ts";
 import { advancePulse, MARK_KEY, type Mark } from "./pulse.ts";
 import { CREATE_SCHEMA, SCHEMA_VERSION } from "./schema.ts";
 
-/** In hex. */
+/** The public halves of `keeper.key` and `token.key`, in hex. */
 export interface PublicKeys {
   readonly identity: string;
   readonly tokenKey: string;
 }
 
+/** What the database knows about its keeper. */
 export interface KnownKeeper extends PublicKeys, Mark {
+  /** The keys for tokens that the operator has replaced. */
   readonly retiredTokenKeys: readonly string[];
+  /** Whether the last import was interrupted or came from a backup, so that writes are missing. */
   readonly awaitsImport: boolean;
-  /** Of those that have a lease. */
+  /** How many processes run now. */
   readonly processCount: number;
 }
 
-/** Changes nothing. Undefined if both engines are new. */
+/** Returns undefined if both engines are new, and throws if they do not belong together. It changes nothing. */
 export async function findKeeper({ database, bucket }: Engines): Promise<KnownKeeper | undefined> {
-  const before = await readKeeper(database);
-  const [used] = await bucket.list({ prefix: "teams/", after: undefined });
+  const knownAtFirst = await readKeeper(database);
+  const [firstObjectKey] = await bucket.list({ prefix: "teams/", after: undefined });
   const mark = await getJson<Mark>(bucket, MARK_KEY);
-  // Another process may set them up meanwhile: first the database, then the mark, then the first pulse.
-  const known = before ?? (await readKeeper(database));
-  const isListed = async (): Promise<boolean> =>
-    (await database.query("select from lattice.objects where key = $1", [used])).length > 0;
-  if (mark === undefined && before !== undefined && (await isListed())) return known;
-  if (mark === undefined && before !== undefined && before.pulse > 0)
-    throw mismatch(
-      `${bucket.name} does not belong to ${database.name}: give the bucket that this keeper had before, or a full copy of it`,
-    );
-  if (mark === undefined ? used !== undefined : mark.id !== known?.id)
+  // Another process may set up the engines meanwhile: first the database, then the mark, then the first pulse.
+  const known = knownAtFirst ?? (await readKeeper(database));
+
+  if (mark === undefined && knownAtFirst !== undefined) {
+    // If the database lists an object of this bucket, it is the right bucket, and has only lost its mark.
+    const listed = await database.query("select from lattice.objects where key = $1", [firstObjectKey]);
+    if (listed.length > 0) return known;
+    if (isSetUp(knownAtFirst))
+      throw mismatch(
+        `${bucket.name} does not belong to ${database.name}: give the bucket that this keeper had before, or a full copy of it`,
+      );
+  }
+
+  const hasForeignData = mark === undefined ? firstObjectKey !== undefined : mark.id !== known?.id;
+  if (hasForeignData)
     throw mismatch(
       `${bucket.name} has data that ${database.name} does not know: give a database and a bucket that belong together, or two empty ones`,
     );
   return known;
 }
 
-/** Returns warnings. */
+/** Makes the engines ready for a process with these keys, or throws. Returns warnings for the operator. */
 export async function prepareEngines(engines: Engines, keys: PublicKeys, nowMs: number): Promise<string[]> {
   const { database, bucket } = engines;
   const known = (await findKeeper(engines)) ?? (await createKeeper(database, keys));
-  if (known.identity !== keys.identity || (known.tokenKey !== keys.tokenKey && known.processCount > 0))
+  const hasNewTokenKey = known.tokenKey !== keys.tokenKey;
+  // All processes must accept the same tokens, so that key can change only while none runs.
+  if (known.identity !== keys.identity || (hasNewTokenKey && known.processCount > 0))
     throw otherKeys(database);
   if (known.retiredTokenKeys.includes(keys.tokenKey))
     throw mismatch("this token.key was replaced, and may have leaked: copy the new one from another process");
+
   const mark = await getJson<Mark>(bucket, MARK_KEY);
   if (mark === undefined) await putJson(bucket, MARK_KEY, { id: known.id, pulse: 0, pulseMs: 0 });
-  const isTooOld = mark !== undefined && known.pulse > 0 && mark.pulseMs - known.pulseMs > RETENTION_MS;
   await advancePulse(engines, nowMs);
   await database.query(
     "update lattice.keeper set token_key = $1, retired_token_keys = retired_token_keys || token_key where token_key <> $1",
     [keys.tokenKey],
   );
-  const voided = "token.key is not the one that this keeper had before, so all earlier tokens are void";
-  const tooOld = `${database.name} is from a backup that is over seven days old, so some teams may not load: restore a newer one within a week`;
-  return [
-    ...(isTooOld ? [tooOld] : []),
-    ...(known.tokenKey === keys.tokenKey ? [] : [voided]),
-    ...(await durabilityWarnings(database)),
-  ];
+
+  const warnings: string[] = [];
+  // The bucket keeps an unused object only for `RETENTION_MS`, so an older database may list objects that are gone.
+  const isTooOld = mark !== undefined && isSetUp(known) && mark.pulseMs - known.pulseMs > RETENTION_MS;
+  if (isTooOld)
+    warnings.push(
+      `${database.name} is from a backup that is over seven days old, so some teams may not load: restore a newer one within a week`,
+    );
+  if (hasNewTokenKey)
+    warnings.push("token.key is not the one that this keeper had before, so all earlier tokens are void");
+  return [...warnings, ...(await durabilityWarnings(database))];
 }
 
+/** Returns the error for a process whose keys are not those that the database knows. */
 export function otherKeys({ name }: Database): LatticeError {
   return mismatch(
     `this data directory lacks one or both keys of the keeper in ${name}: copy keeper.key and token.key from another of its processes into an empty one`,
   );
 }
 
+/** Returns one warning if the database's settings can lose confirmed writes, and otherwise none. */
+export async function durabilityWarnings(database: Database): Promise<string[]> {
+  const [settings] = await database.query<{ fsync: string; standbys: string }>(
+    "select current_setting('fsync') as fsync, current_setting('synchronous_standby_names') as standbys",
+  );
+  const { fsync, standbys } = settings!;
+  if (fsync !== "on")
+    return [`${database.name} has fsync off, so a power failure loses confirmed writes: turn it on`];
+
+  const hasStandby = standbys !== "";
+  if (hasStandby) return [];
+  return [
+    `${database.name} has no synchronous standby, so confirmed writes are lost with its disk: add one, unless its host replicates that disk`,
+  ];
+}
+
+function isSetUp({ pulse }: KnownKeeper): boolean {
+  return pulse > 0;
+}
+
+/** If several processes do this at once, the first one wins, so the result may have other keys. */
 async function createKeeper(database: Database, { identity, tokenKey }: PublicKeys): Promise<KnownKeeper> {
   await database.query(CREATE_SCHEMA);
   await database.query(
@@ -79,16 +121,18 @@ async function createKeeper(database: Database, { identity, tokenKey }: PublicKe
   return (await readKeeper(database))!;
 }
 
+/** Returns undefined if the keeper's table or its row does not exist yet. */
 async function readKeeper(database: Database): Promise<KnownKeeper | undefined> {
-  if ((await database.query("select where to_regclass('lattice.keeper') is not null")).length === 0)
-    return undefined;
-  const [{ version } = { version: SCHEMA_VERSION }] = await database.query<{ version: number }>(
-    "select version from lattice.keeper",
-  );
-  if (version !== SCHEMA_VERSION)
+  const tables = await database.query("select where to_regclass('lattice.keeper') is not null");
+  if (tables.length === 0) return undefined;
+
+  // The version is read by itself, because another version may lack the columns below.
+  const [stored] = await database.query<{ version: number }>("select version from lattice.keeper");
+  if (stored !== undefined && stored.version !== SCHEMA_VERSION)
     throw mismatch(
-      `${database.name} has schema version ${version}, and this release knows only ${SCHEMA_VERSION}: update Lattice`,
+      `${database.name} has schema version ${stored.version}, and this release knows only ${SCHEMA_VERSION}: update Lattice`,
     );
+
   const [known] = await database.query<KnownKeeper>(
     `select id, pulse, identity, token_key as "tokenKey", pulse_ms as "pulseMs",
        retired_token_keys as "retiredTokenKeys", awaits_import as "awaitsImport",
@@ -96,18 +140,6 @@ async function readKeeper(database: Database): Promise<KnownKeeper | undefined> 
      from lattice.keeper`,
   );
   return known;
-}
-
-export async function durabilityWarnings(database: Database): Promise<string[]> {
-  const [settings] = await database.query<{ fsync: string; standbys: string }>(
-    "select current_setting('fsync') as fsync, current_setting('synchronous_standby_names') as standbys",
-  );
-  if (settings!.fsync !== "on")
-    return [`${database.name} has fsync off, so a power failure loses confirmed writes: turn it on`];
-  if (settings!.standbys !== "") return [];
-  return [
-    `${database.name} has no synchronous standby, so confirmed writes are lost with its disk: add one, unless its host replicates that disk`,
-  ];
 }
 
 function mismatch(text: string): LatticeError {

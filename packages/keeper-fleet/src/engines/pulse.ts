@@ -1,7 +1,9 @@
 /**
- * Notices when the database has gone back in time, by a restore or by a failover to a standby that was behind.
+ * Notices when a fleet's database has gone back in time, by a restore or by a failover to a standby that was behind.
  *
- * A *pulse* raises a number in the database, and then in the bucket. So the bucket is never ahead, unless that has happened.
+ * The *pulse* is a counter that the processes raise every few seconds: first in the database, and then in the *mark*, a
+ * small object in the bucket. So the bucket is ahead only if the database has lost commits. The database then notes that
+ * in its column `restored`, where all processes see it.
  */
 import type { KeeperFigures, Restored } from "@lattice/keeper";
 import { LatticeError } from "@lattice/model";
@@ -11,39 +13,45 @@ import { restoreTerms } from "./terms.ts";
 export const MARK_KEY = "keeper.json";
 
 export interface Mark {
+  /** The random id of the database that the bucket belongs to. */
   readonly id: string;
   readonly pulse: number;
+  /** When the pulse was last raised. */
   readonly pulseMs: number;
 }
 
-/** What holds for all processes, as of the last pulse. */
+/** The state of the whole fleet, as of the last pulse. */
 export interface Overview {
   readonly pulseMs: number;
+  /** The last time that the data went back; null if it never has. */
   readonly restored: Restored | null;
+  /** Null before the first pulse. */
   readonly totals: Pick<KeeperFigures, "teamCount" | "accountCount" | "usedBytes"> | null;
 }
 
 export async function readOverview(database: Database): Promise<Overview> {
-  return (
-    await database.query<Overview>(`select pulse_ms as "pulseMs", restored, totals from lattice.keeper`)
-  )[0]!;
+  const [overview] = await database.query<Overview>(
+    `select pulse_ms as "pulseMs", restored, totals from lattice.keeper`,
+  );
+  return overview!;
 }
 
+/** Raises the pulse in both engines, and updates the `Overview`. Any process may call it at any time. */
 export async function advancePulse(engines: Engines, nowMs: number): Promise<void> {
   const { database, bucket } = engines;
-  const before = await getJson<Mark>(bucket, MARK_KEY);
-  if (before === undefined)
+  const oldMark = await getJson<Mark>(bucket, MARK_KEY);
+  if (oldMark === undefined)
     throw new LatticeError(
       "corrupt",
       `${bucket.name} has lost ${MARK_KEY}, and perhaps more: restore it, or restart a process and verify the keeper`,
-      {
-        details: { engine: "bucket" },
-      },
+      { details: { engine: "bucket" } },
     );
-  const isBehind =
-    (await database.query("select from lattice.keeper where pulse < $1", [before.pulse])).length > 0;
-  if (isBehind) await restoreTerms(engines);
-  const [mark] = await database.query<Mark>(
+
+  // The operator's decisions must be back before the pulse catches up, because nothing shows the gap afterwards.
+  const behind = await database.query("select from lattice.keeper where pulse < $1", [oldMark.pulse]);
+  if (behind.length > 0) await restoreTerms(engines);
+
+  const [newMark] = await database.query<Mark>(
     `update lattice.keeper set
        restored = case when pulse < $1 then jsonb_build_object('fromMs', floor(pulse_ms), 'atMs', $2::float8) else restored end,
        pulse = greatest(pulse, $1) + 1,
@@ -52,7 +60,7 @@ export async function advancePulse(engines: Engines, nowMs: number): Promise<voi
          select jsonb_build_object('teamCount', coalesce(sum(record_count), 0), 'accountCount', count(*), 'usedBytes', coalesce(sum(bytes), 0))
          from lattice.customers where record_count > 0)
      returning id, pulse, pulse_ms as "pulseMs"`,
-    [before.pulse, nowMs],
+    [oldMark.pulse, nowMs],
   );
-  await putJson(bucket, MARK_KEY, mark);
+  await putJson(bucket, MARK_KEY, newMark);
 }

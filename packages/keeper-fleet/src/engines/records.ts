@@ -1,39 +1,59 @@
-/** The records of the teams. A trigger keeps the sums of their accounts. */
+/**
+ * Reads and writes the *records* of a fleet's teams. A record is all that a keeper knows of a team while it is closed: who
+ * pays for it, its stores, its size and who may open it.
+ *
+ * The table `records` has each as JSON, beside copies of the fields that queries need. A trigger on that table keeps the
+ * sums of each customer. A *guest* is the account of a person, which the keeper holds at the cost of a team, its *host*.
+ */
 import type { TeamRecord } from "@lattice/keeper";
 import { guestsOf } from "@lattice/keeper/internal";
 import type { Database } from "./engines.ts";
+import type { Fence } from "./fence.ts";
 
-/** A part of a fenced statement, whose third parameter is `recordRowOf`. */
-export const SAVE_RECORD = `insert into lattice.records select r.* from held, json_populate_record(null::lattice.records, $3) r
+const SAVE_RECORD = `insert into lattice.records select r.* from held, json_populate_record(null::lattice.records, $3) r
   on conflict (team) do update set (account, team_count, bytes, stores, guests, record) =
     (excluded.account, excluded.team_count, excluded.bytes, excluded.stores, excluded.guests, excluded.record)`;
 
-/** A new team is refused if its account then has more than `teamCountMax`. */
-export function recordRowOf(record: TeamRecord, teamCountMax?: number): object {
-  const { id: team, grant, bytes, stores, isGuest } = record;
-  const counts = { team_count: isGuest === true ? 0 : 1, team_count_max: teamCountMax };
-  return { team, account: grant.account, ...counts, bytes, stores, guests: guestsOf(record), record };
+/** The trigger refuses a new team if its customer then has more than `teamCountMax`. Default: no limit. */
+export function saveRecord(fence: Fence, record: TeamRecord, teamCountMax?: number): Promise<void> {
+  const row = {
+    team: record.id,
+    account: record.grant.account,
+    // A guest does not count towards the customer's number of teams.
+    team_count: record.isGuest === true ? 0 : 1,
+    team_count_max: teamCountMax,
+    bytes: record.bytes,
+    stores: record.stores,
+    guests: guestsOf(record),
+    record,
+  };
+  return fence.run({ changes: [SAVE_RECORD], values: [row] });
 }
 
 export async function recordOf(database: Database, team: string): Promise<TeamRecord | undefined> {
-  return (await select(database, "team = $1", [team]))[0];
+  const [record] = await selectRecords(database, "team = $1", [team]);
+  return record;
 }
 
 export function hostsOf(database: Database, guest: string): Promise<TeamRecord[]> {
-  return select(database, "guests @> array[$1]", [guest]);
+  return selectRecords(database, "guests @> array[$1]", [guest]);
 }
 
-/** Reads a few at a time, because all may not fit into memory. Default: those of all accounts. */
-export async function* recordsOf(database: Database, ...account: [] | [string]): AsyncIterable<TeamRecord> {
-  const condition = `team > $1 ${account.length > 0 ? "and account = $2" : ""} order by team limit 500`;
-  for (
-    let page: TeamRecord[] = [];
-    (page = await select(database, condition, [page.at(-1)?.id ?? "", ...account])).length > 0;
-  )
+/** Yields the records of one customer, or by default of all. It reads them in pages, because all may not fit into memory. */
+export async function* recordsOf(database: Database, account?: string): AsyncIterable<TeamRecord> {
+  const accountValues = account === undefined ? [] : [account];
+  const condition = `team > $1 ${account === undefined ? "" : "and account = $2"} order by team limit 500`;
+  // The empty string sorts before all ids.
+  let lastId = "";
+  for (;;) {
+    const page = await selectRecords(database, condition, [lastId, ...accountValues]);
+    if (page.length === 0) return;
     yield* page;
+    lastId = page.at(-1)!.id;
+  }
 }
 
-async function select(
+async function selectRecords(
   database: Database,
   condition: string,
   values: readonly string[],

@@ -1,4 +1,9 @@
-/** `Bucket` on any server that speaks S3. It needs no conditional writes and no versions. */
+/**
+ * The `Bucket` of a fleet on any server that speaks S3: signs each request, retries it if the server is unavailable, and
+ * turns errors into advice for the operator.
+ *
+ * It needs neither conditional writes nor versions of objects, because some servers get those wrong.
+ */
 import { setTimeout } from "node:timers/promises";
 import { LatticeError, sha256, toHex, type ErrorCode } from "@lattice/model";
 import { AwsV4Signer } from "aws4fetch";
@@ -9,31 +14,46 @@ export interface BucketKeys {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
   readonly sessionToken?: string | undefined;
-  /** Default: that in the name of the host, or us-east-1. */
+  /** Default: the region in the name of the host, or us-east-1. */
   readonly region?: string | undefined;
 }
 
-const OTHER_REGION = ["invalid-argument", "give the host of its region, or set AWS_REGION"] as const;
-/** By S3's code. */
-const REFUSALS: Readonly<Record<string, readonly [ErrorCode, string]>> = {
-  NoSuchBucket: ["not-found", "create it, or correct the end of its URL"],
-  InvalidAccessKeyId: ["permission-denied", "check AWS_ACCESS_KEY_ID"],
-  SignatureDoesNotMatch: ["permission-denied", "check AWS_SECRET_ACCESS_KEY"],
-  AccessDenied: ["permission-denied", "let its key list, read, write and delete objects"],
-  RequestTimeTooSkewed: ["permission-denied", "set the clock of this machine"],
+type Method = "GET" | "PUT" | "DELETE";
+
+interface Diagnosis {
+  readonly code: ErrorCode;
+  readonly advice: string;
+}
+
+const OTHER_REGION: Diagnosis = {
+  code: "invalid-argument",
+  advice: "give the host of its region, or set AWS_REGION",
+};
+const DIAGNOSIS_BY_S3_CODE: Readonly<Record<string, Diagnosis>> = {
+  NoSuchBucket: { code: "not-found", advice: "create it, or correct the end of its URL" },
+  InvalidAccessKeyId: { code: "permission-denied", advice: "check AWS_ACCESS_KEY_ID" },
+  SignatureDoesNotMatch: { code: "permission-denied", advice: "check AWS_SECRET_ACCESS_KEY" },
+  AccessDenied: { code: "permission-denied", advice: "let its key list, read, write and delete objects" },
+  RequestTimeTooSkewed: { code: "permission-denied", advice: "set the clock of this machine" },
   AuthorizationHeaderMalformed: OTHER_REGION,
   PermanentRedirect: OTHER_REGION,
 };
-const NOTHING = new Uint8Array(0);
+/** All other failures count as this one, and are retried. */
+const UNAVAILABLE: Diagnosis = { code: "unavailable", advice: "check its URL, and that its server runs" };
+
+/** Matches `https://HOST/BUCKET` or its `http` form, without a user, a query or a longer path. */
+const BUCKET_URL = /^https?:\/\/[^/@?#]+\/[\w.-]+\/?$/;
+const EMPTY_BODY = new Uint8Array(0);
 
 export class S3Bucket implements Bucket {
   readonly name: string;
   readonly #url: string;
   readonly #keys: BucketKeys;
+  /** The signer caches the keys that it derives from the secret here. */
   readonly #signingKeys = new Map<string, ArrayBuffer>();
 
   constructor(url: string, keys: BucketKeys) {
-    if (!/^https?:\/\/[^/@?#]+\/[\w.-]+\/?$/.test(url) || !URL.canParse(url))
+    if (!BUCKET_URL.test(url) || !URL.canParse(url))
       throw new LatticeError(
         "invalid-argument",
         "the bucket needs a URL like https://HOST/BUCKET, such as https://s3.eu-west-1.amazonaws.com/my-keeper",
@@ -55,7 +75,7 @@ export class S3Bucket implements Bucket {
     await this.#request("DELETE", `/${key}`);
   }
 
-  /** Our keys need no escapes in XML. */
+  /** A pattern is enough to read the answer, because the keys of a fleet have no characters that XML escapes. */
   async list({ prefix, after }: Parameters<Bucket["list"]>[0]): Promise<string[]> {
     const query = new URLSearchParams({ "list-type": "2", prefix, ...(after && { "start-after": after }) });
     const text = new TextDecoder().decode(await this.#request("GET", `?${query.toString()}`));
@@ -63,12 +83,13 @@ export class S3Bucket implements Bucket {
     return Array.from(text.matchAll(/<Key>([^<]*)<\/Key>/g), ([, key]) => key!);
   }
 
+  /** Resolves with the body of the answer, or with undefined if there is no such object. */
   async #request(method: Method, path: string, body?: Uint8Array): Promise<Uint8Array | undefined> {
     for (let count = 1; ; count++) {
       try {
         return await this.#attempt(method, path, body);
       } catch (cause) {
-        const error = cause instanceof LatticeError ? cause : this.#error(whyOf(cause as Error));
+        const error = cause instanceof LatticeError ? cause : this.#error(networkFailureOf(cause as Error));
         if (error.code !== "unavailable" || count === BUCKET_ATTEMPTS_MAX) throw error;
         await setTimeout(RETRY_MS * 2 ** count);
       }
@@ -81,29 +102,30 @@ export class S3Bucket implements Bucket {
       service: "s3",
       method,
       url: this.#url + path,
-      headers: { "x-amz-content-sha256": toHex(sha256(body ?? NOTHING)) },
+      headers: { "x-amz-content-sha256": toHex(sha256(body ?? EMPTY_BODY)) },
       cache: this.#signingKeys,
     }).sign();
+
     const signal = AbortSignal.timeout(BUCKET_WAIT_MS);
     const response = await fetch(url, { method, headers, body, signal, redirect: "manual" });
     const bytes = new Uint8Array(await response.arrayBuffer());
     if (response.ok) return bytes;
-    const code = /<Code>(\w+)</.exec(new TextDecoder().decode(bytes))?.[1];
-    if (code === "NoSuchKey" && method !== "PUT") return undefined;
-    throw this.#error(code ?? `status ${response.status}`);
+
+    const s3Code = /<Code>(\w+)</.exec(new TextDecoder().decode(bytes))?.[1];
+    if (s3Code === "NoSuchKey" && method !== "PUT") return undefined;
+    throw this.#error(s3Code ?? `status ${response.status}`);
   }
 
   #error(why: string): LatticeError {
-    const [code, advice] = REFUSALS[why] ?? ["unavailable", "check its URL, and that its server runs"];
+    const { code, advice } = DIAGNOSIS_BY_S3_CODE[why] ?? UNAVAILABLE;
     return new LatticeError(code, `cannot use ${this.name} (${why}): ${advice}`, {
       details: { engine: "bucket" },
     });
   }
 }
 
-type Method = "GET" | "PUT" | "DELETE";
-
-function whyOf({ cause, message }: Error): string {
+/** `fetch` itself only says "fetch failed". Its cause has the useful part, such as ECONNREFUSED. */
+function networkFailureOf({ cause, message }: Error): string {
   const inner = cause as NodeJS.ErrnoException | undefined;
   return inner?.code ?? inner?.message ?? message;
 }

@@ -1,9 +1,36 @@
-/** The tables of a keeper, which are in the schema `lattice`. keeper-fleet.md explains them. */
+/**
+ * The PostgreSQL tables of a keeper on several machines. The first process that finds an empty database creates them.
+ *
+ * One process at a time *owns* a team, and commits the team's changes as numbered *frames*. From time to time it replaces
+ * the frames with a *snapshot* in the bucket. The column `account` names a customer, whose teams share a quota.
+ */
 
-/** It covers the tables, the frames, the objects and the calls between processes. A process runs only on a version that it knows. */
+/**
+ * The version covers the tables, the frames, the objects and the calls between processes. A process refuses to start on
+ * another version.
+ */
 export const SCHEMA_VERSION = 1;
 
-/** Several processes may run it at once. */
+/**
+ * Creates the tables, unless they exist. Several processes may run it at once, because a lock makes them take turns.
+ *
+ * keeper      One row for the whole fleet. `id` and `pulse` are also in the bucket, which shows a wrong pairing or a
+ *             restore. `listed_ms` is when the bucket was last searched for objects that nothing lists.
+ * processes   The leases. A process renews its row every second, and others may take its teams once the row `expires`.
+ *             A `load` of 1 or more means that it has no room for another team.
+ * teams       Who owns each team. Each takeover sets a new random `epoch`, and the owner's statements check it.
+ *             `seq` is the last frame, `snapshot_seq` the last one in the snapshot, and `erased_seq` the last one that
+ *             removed a log. `tended_ms` is when a process last claimed the team for its daily maintenance.
+ * frames      The commits after each team's snapshot.
+ * records     What the keeper knows of a closed team, as JSON, with copies of the fields that queries need.
+ *             `guests` are the accounts of people that the keeper holds at this team's cost.
+ * objects     What the bucket holds: chunks of files, and parts of snapshots.
+ * file_notes  Which files each store should have, and who else holds them.
+ * customers   The sums over each customer's records, the grant of its latest token, and the operator's decisions (`terms`).
+ *
+ * The trigger `count_record` keeps those sums: it subtracts the old record, and adds the new one. It also enforces the
+ * number of teams, because two processes may each see room for one more.
+ */
 export const CREATE_SCHEMA = `do $schema$ begin
   perform pg_advisory_xact_lock(hashtext('lattice keeper'));
   if exists (select from pg_tables where schemaname = 'lattice' and tablename = 'keeper') then return; end if;

@@ -1,28 +1,45 @@
-/** Commits the changes of one team in their order. All that arrive during a commit share the next one. Driver. */
+/**
+ * Makes the writes of an open team durable. Driver.
+ *
+ * The team's owner works on local files that are only a cache, and appends each change to them here. A flush commits the
+ * pending changes to PostgreSQL as one numbered *frame*. One commit runs at a time, and all changes that arrive
+ * meanwhile share the next one.
+ */
 import { raceSignal } from "@lattice/model";
 import type { Fence } from "../engines/fence.ts";
 import { encodeFrame } from "./frame.ts";
 
-/** The number of the last frame is a part of the fence, so that a database that has lost a commit takes no later one. */
-const COMMIT = [
-  `update lattice.teams
+/**
+ * The epoch shows that this process still owns the team. The number of the last frame is checked too, so that a database
+ * that has lost a commit takes no later one.
+ */
+const COMMIT = {
+  lock: `update lattice.teams
    set seq = seq + 1, frame_bytes = frame_bytes + length($4::bytea), erased_seq = case when $5 then seq + 1 else erased_seq end
    where id = $1 and epoch = $2 and seq = $3 returning id, seq`,
-  "insert into lattice.frames select id, seq, $4 from held",
-];
+  changes: ["insert into lattice.frames select id, seq, $4 from held"],
+};
 
 export interface Commit {
   readonly bytes: number;
-  /** Whether it removes a database, whose rows stay in earlier frames until the next snapshot. */
+  /** Whether the frame removes a database. Its rows stay in PostgreSQL or the bucket until a snapshot replaces them. */
   readonly isErasing: boolean;
+}
+
+interface PendingFrame {
+  readonly changes: Uint8Array[];
+  isErasing: boolean;
+  /** Whether a flush has queued its commit. It takes more changes until that commit begins. */
+  isQueued: boolean;
 }
 
 export class FrameLog {
   readonly #fence: Fence;
   readonly #onCommit: (commit: Commit) => void;
+  /** The number of the last frame that was loaded or sent. */
   #seq: number;
-  #pending = { changes: [] as Uint8Array[], isErasing: false, isQueued: false };
-  #last: Promise<void> = Promise.resolve();
+  #pending = emptyFrame();
+  #lastCommit: Promise<void> = Promise.resolve();
 
   constructor(fence: Fence, seq: number, onCommit: (commit: Commit) => void) {
     this.#fence = fence;
@@ -30,27 +47,35 @@ export class FrameLog {
     this.#onCommit = onCommit;
   }
 
-  /** All that is appended without an `await` in between is in one frame. */
+  /** Takes encoded changes. All that are appended without an `await` in between go into one frame, and so are atomic. */
   append(changes: readonly Uint8Array[], { isErasing = false } = {}): void {
     for (const change of changes) this.#pending.changes.push(change);
     this.#pending.isErasing ||= isErasing;
   }
 
-  /** Resolves when the database has all changes so far. After an error, so do no later calls. */
+  /** Resolves when PostgreSQL has all changes so far. Once a commit has failed, all later flushes reject too. */
   flush(): Promise<void> {
     if (this.#pending.changes.length > 0 && !this.#pending.isQueued) {
       this.#pending.isQueued = true;
-      this.#last = this.#last.then(() => this.#commit());
+      this.#lastCommit = this.#lastCommit.then(() => this.#commit());
     }
-    return this.#last;
+    return this.#lastCommit;
   }
 
   async #commit(): Promise<void> {
     const { changes, isErasing } = this.#pending;
-    const { signal } = this.#fence;
-    this.#pending = { changes: [], isErasing: false, isQueued: false };
+    this.#pending = emptyFrame();
     const frame = encodeFrame(changes);
-    await raceSignal(this.#fence.run(COMMIT, [this.#seq++, frame, isErasing]), { signal });
+    const previousSeq = this.#seq;
+    this.#seq += 1;
+
+    // A team that this process has lost must be able to close, even if the database is silent.
+    const committing = this.#fence.run({ ...COMMIT, values: [previousSeq, frame, isErasing] });
+    await raceSignal(committing, { signal: this.#fence.signal });
     this.#onCommit({ bytes: frame.length, isErasing });
   }
+}
+
+function emptyFrame(): PendingFrame {
+  return { changes: [], isErasing: false, isQueued: false };
 }

@@ -1,63 +1,82 @@
 /**
- * A *frame* is a list of changes to the databases of one team. A commit is one frame, and a snapshot is a few large ones.
+ * The format in which a fleet stores the databases of a team: its inventory and the logs of its stores.
+ *
+ * A *frame* is a list of changes to those databases. Each commit to PostgreSQL is one frame, and a snapshot in the bucket
+ * is a few large ones. Replaying the frames in order rebuilds the databases.
  *
  *   frame   change… ‖ CRC-32 of all that
  *   change  kind (1 byte) ‖ its fields, each with a length of 4 bytes; numbers are big-endian
  */
 import { crc32, LatticeError } from "@lattice/model";
 
-/** A path names a database, and begins at the directory of the team. */
-export type Change =
-  /** Creates it if necessary. The rows that follow are its own. */
-  | readonly [kind: "open", path: string]
+/** A change as it is stored: its kind, and then its fields. A path names a database, relative to the team's directory. */
+export type Change = OpenChange | RowChange | FileChange;
+
+/** Creates the database if necessary. The row changes that follow in the same frame apply to it. */
+type OpenChange = readonly [kind: "open", path: string];
+
+export type RowChange =
   | readonly [kind: "put", table: string, key: Uint8Array, value: Uint8Array]
-  | readonly [kind: "delete", table: string, key: Uint8Array]
-  /** Replaces the target. */
+  | readonly [kind: "delete", table: string, key: Uint8Array];
+
+/** A rename replaces its target, if that exists. */
+export type FileChange =
   | readonly [kind: "rename", path: string, target: string]
   | readonly [kind: "remove", path: string];
 
-/** The position is the number of the kind. A field is a text or bytes. */
-const KINDS = [
-  ["open", "t"],
-  ["put", "tbb"],
-  ["delete", "tb"],
-  ["rename", "tt"],
-  ["remove", "t"],
+/** The index of a layout is the stored number of its kind, so the order must not change. */
+const LAYOUTS = [
+  { kind: "open", fieldTypes: ["text"] },
+  { kind: "put", fieldTypes: ["text", "bytes", "bytes"] },
+  { kind: "delete", fieldTypes: ["text", "bytes"] },
+  { kind: "rename", fieldTypes: ["text", "text"] },
+  { kind: "remove", fieldTypes: ["text"] },
 ] as const;
-const NUMBER_BYTES = 4;
+const KIND_BYTES = 1;
+const LENGTH_BYTES = 4;
+const CHECKSUM_BYTES = 4;
 
-/** Copies the fields. */
+/** The result shares no memory with the fields, so the caller may reuse them. */
 export function encodeChange([kind, ...fields]: Change): Uint8Array {
-  const all = fields.map((field) => (typeof field === "string" ? Buffer.from(field) : field));
-  const bytes = Buffer.allocUnsafe(all.reduce((sum, { length }) => sum + NUMBER_BYTES + length, 1));
-  let at = bytes.writeUInt8(KINDS.findIndex(([name]) => name === kind));
-  for (const field of all) {
-    bytes.set(field, bytes.writeUInt32BE(field.length, at));
-    at += NUMBER_BYTES + field.length;
+  const encodedFields = fields.map((field) => (typeof field === "string" ? Buffer.from(field) : field));
+  const totalBytes = encodedFields.reduce((sum, { length }) => sum + LENGTH_BYTES + length, KIND_BYTES);
+  const bytes = Buffer.allocUnsafe(totalBytes);
+
+  bytes.writeUInt8(LAYOUTS.findIndex((layout) => layout.kind === kind));
+  let at = KIND_BYTES;
+  for (const field of encodedFields) {
+    bytes.writeUInt32BE(field.length, at);
+    bytes.set(field, at + LENGTH_BYTES);
+    at += LENGTH_BYTES + field.length;
   }
   return bytes;
 }
 
+/** Joins results of `encodeChange`. */
 export function encodeFrame(changes: readonly Uint8Array[]): Uint8Array {
-  const frame = Buffer.concat([...changes, Buffer.alloc(NUMBER_BYTES)]);
-  frame.writeUInt32BE(crc32(frame.subarray(0, -NUMBER_BYTES)), frame.length - NUMBER_BYTES);
+  const frame = Buffer.concat([...changes, Buffer.alloc(CHECKSUM_BYTES)]);
+  const end = frame.length - CHECKSUM_BYTES;
+  frame.writeUInt32BE(crc32(frame.subarray(0, end)), end);
   return frame;
 }
 
-/** Throws `corrupt` before it yields anything. */
+/** Throws `corrupt` before it yields anything if the frame is damaged. Keys and values are views of the given bytes. */
 export function* decodeFrame({ buffer, byteOffset, length }: Uint8Array): Iterable<Change> {
   const frame = Buffer.from(buffer, byteOffset, length);
-  const end = length - NUMBER_BYTES;
+  const end = length - CHECKSUM_BYTES;
   if (end < 0 || frame.readUInt32BE(end) !== crc32(frame.subarray(0, end)))
     throw new LatticeError("corrupt", "a checksum is wrong");
-  for (let at = 0; at < end;) {
-    const [kind, types] = KINDS[frame[at++]!]!;
+
+  let at = 0;
+  while (at < end) {
+    const { kind, fieldTypes } = LAYOUTS[frame[at]!]!;
+    at += KIND_BYTES;
     const change: unknown[] = [kind];
-    for (const type of types) {
-      const start = at + NUMBER_BYTES;
+    for (const type of fieldTypes) {
+      const start = at + LENGTH_BYTES;
       at = start + frame.readUInt32BE(at);
       change.push(
-        type === "t"
+        type === "text"
           ? frame.toString("utf8", start, at)
           : new Uint8Array(buffer, byteOffset + start, at - start),
       );

@@ -1,25 +1,45 @@
-/** Builds the databases of a team from its snapshot and the frames after it. */
+/**
+ * Rebuilds the databases of a team as local files, for its owner's cache, a new snapshot, a check or an export.
+ *
+ * A fleet stores those databases as *frames*, which are lists of changes. The older ones are merged into a *snapshot* in
+ * the bucket, and the later ones are numbered rows in PostgreSQL. `readHead` finds both, and `loadTeam` replays them.
+ */
 import { LatticeError } from "@lattice/model";
 import type { Database, Engines } from "../engines/engines.ts";
 import { SNAPSHOT_FOLDER } from "../engines/objects.ts";
 import { PART_BYTES } from "../limits.ts";
 import type { TeamDatabases } from "./team-databases.ts";
 
-/** Where a team is, at one moment. */
+/** The `details.engine` of an error which says that both engines answer, but that one has lost data. */
+const LOST_DATA = "data";
+
+/** What a team consists of at one moment. */
 export interface Head {
   readonly team: string;
+  /** The number of the last frame. */
   readonly seq: number;
+  /** The size of the frames after the snapshot. */
   readonly frameBytes: number;
+  /** The number of the last frame that the snapshot includes. */
   readonly snapshotSeq: number;
   readonly snapshotBytes: number;
+  /** Whether a frame after the snapshot removes a database, whose rows only a new snapshot gets rid of. */
   readonly isErasing: boolean;
-  /** The keys of the snapshot. */
+  /** The keys of the snapshot's objects, in order. */
   readonly parts: readonly string[];
-  /** The stores that have chunks. */
+  /** The ids of the stores that have chunks of files in the bucket. */
   readonly folders: readonly string[];
 }
 
+interface FetchedFrame {
+  /** Where the frame should be, for messages. */
+  readonly source: string;
+  /** Undefined if the frame is missing. */
+  readonly frame: Uint8Array | undefined;
+}
+
 export async function readHead(database: Database, team: string): Promise<Head> {
+  // The names of parts are numbers as text, so they are sorted by their length first.
   const [head] = await database.query<Head>(
     `select id as team, seq, frame_bytes as "frameBytes", snapshot_seq as "snapshotSeq", snapshot_bytes as "snapshotBytes",
        erased_seq > snapshot_seq as "isErasing",
@@ -32,43 +52,63 @@ export async function readHead(database: Database, team: string): Promise<Head> 
   return head;
 }
 
-/** `into` must be empty. Throws `corrupt` with `details.engine` if an engine has lost a part, or if a later snapshot has replaced the frames. */
+/**
+ * Fills `into`, which must be empty. If a frame is missing or damaged, it throws an error for which `isDataLoss` holds.
+ * That also happens if a later snapshot has replaced the frames since `head` was read.
+ */
 export async function loadTeam(
   engines: Engines,
   head: Head,
   { into, signal }: { into: TeamDatabases; signal?: AbortSignal },
 ): Promise<void> {
-  let source = "";
-  async function* checked(): AsyncIterable<Uint8Array> {
-    for await (const [name, frame] of framesOf(engines, head)) {
+  // `replay` finds a wrong checksum, but only this function knows where the frame came from.
+  let lastSource = "";
+  async function* frames(): AsyncIterable<Uint8Array> {
+    for await (const { source, frame } of fetchFrames(engines, head)) {
       signal?.throwIfAborted();
-      source = name;
+      lastSource = source;
       if (frame === undefined) throw new LatticeError("corrupt", "it is missing");
       yield frame;
     }
   }
-  await into.replay(checked()).catch((cause: unknown) => {
+
+  await into.replay(frames()).catch((cause: unknown) => {
     const { code, message, details } = LatticeError.from(cause);
-    if (code !== "corrupt" || details["file"] !== undefined) throw cause;
-    const text = `cannot read ${source} (${message}): if the next verification says the same, restore that; or, if a member has all data, delete the team and let an admin add it with a new token`;
-    throw new LatticeError(code, text, { cause, details: { engine: "data" } });
+    const isAboutLocalFile = details["file"] !== undefined;
+    if (code !== "corrupt" || isAboutLocalFile) throw cause;
+
+    const text = `cannot read ${lastSource} (${message}): if the next verification says the same, restore that; or, if a member has all data, delete the team and let an admin add it with a new token`;
+    throw new LatticeError(code, text, { cause, details: { engine: LOST_DATA } });
   });
 }
 
-async function* framesOf(
-  { database, bucket }: Engines,
-  head: Head,
-): AsyncIterable<[name: string, frame: Uint8Array | undefined]> {
-  for (const key of head.parts) yield [`${key} in ${bucket.name}`, await bucket.get(key)];
-  for (let next = head.snapshotSeq + 1; next <= head.seq;) {
-    const rows = await database.query<{ seq: number; body: Uint8Array }>(
+/** Whether an error of `loadTeam` says that the engines have lost a part of the team. */
+export function isDataLoss({ details }: LatticeError): boolean {
+  return details["engine"] === LOST_DATA;
+}
+
+async function* fetchFrames({ database, bucket }: Engines, head: Head): AsyncIterable<FetchedFrame> {
+  for (const key of head.parts) yield { source: `${key} in ${bucket.name}`, frame: await bucket.get(key) };
+
+  const sourceOf = (seq: number): string => `frame ${seq} in ${database.name}`;
+  let nextSeq = head.snapshotSeq + 1;
+  while (nextSeq <= head.seq) {
+    // A page has up to 1,000 frames, and ends with the frame that reaches `PART_BYTES`.
+    const page = await database.query<{ seq: number; body: Uint8Array }>(
       `select seq, body from (
          select seq, body, sum(length(body)) over (order by seq) - length(body) as start
          from lattice.frames where team = $1 and seq between $2 and least($3, $2 + 999)) f
        where start < $4 order by seq`,
-      [head.team, next, head.seq, PART_BYTES],
+      [head.team, nextSeq, head.seq, PART_BYTES],
     );
-    for (const row of rows.length > 0 ? rows : [undefined])
-      yield [`frame ${next} in ${database.name}`, row?.seq === next++ ? row.body : undefined];
+    if (page.length === 0) {
+      yield { source: sourceOf(nextSeq), frame: undefined };
+      return;
+    }
+
+    for (const { seq, body } of page) {
+      yield { source: sourceOf(nextSeq), frame: seq === nextSeq ? body : undefined };
+      nextSeq += 1;
+    }
   }
 }

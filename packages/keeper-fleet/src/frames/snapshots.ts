@@ -1,4 +1,9 @@
-/** Moves the frames of a team from the database into the bucket. */
+/**
+ * Writes the *snapshot* of a team: all rows of its databases, as a few objects in the bucket.
+ *
+ * A team's owner commits recent changes to PostgreSQL as numbered *frames*. A snapshot replaces the frames up to some
+ * number, which keeps that database small and a team quick to load. An import also stores a team this way.
+ */
 import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Bucket } from "../engines/engines.ts";
@@ -8,23 +13,30 @@ import { RETENTION_MS } from "../limits.ts";
 import type { Head } from "./load-team.ts";
 import { TeamDatabases } from "./team-databases.ts";
 
-const SWITCH = [
-  `update lattice.teams set snapshot_seq = $3, snapshot_bytes = $4, frame_bytes = frame_bytes - $5
+/**
+ * Makes the uploaded parts the team's snapshot, and drops the frames and the old parts that they replace. The frames'
+ * size is subtracted and not reset, because later frames may have been committed meanwhile.
+ */
+const REPLACE_SNAPSHOT = {
+  lock: `update lattice.teams set snapshot_seq = $3, snapshot_bytes = $4, frame_bytes = frame_bytes - $5
    where id = $1 and epoch = $2 and seq >= $3 returning id`,
-  "delete from lattice.frames using held where team = $1 and seq <= $3",
-  "update lattice.objects set delete_ms = $7 from held where key = any($6)",
-  listUploadsSql("$8"),
-];
+  changes: [
+    "delete from lattice.frames using held where team = $1 and seq <= $3",
+    "update lattice.objects set delete_ms = $7 from held where key = any($6)",
+    listUploadsSql("$8"),
+  ],
+};
 
 interface SnapshotOptions {
   readonly bucket: Bucket;
+  /** The snapshot takes effect only if this process still owns the team. */
   readonly fence: Fence;
-  /** The snapshot replaces all up to here. */
+  /** The old snapshot and the frames that the new snapshot replaces. */
   readonly head: Head;
   readonly nowMs: number;
 }
 
-/** Resolves with its size. */
+/** Uploads the databases, which must be closed, as the team's new snapshot. Resolves with its size in bytes. */
 export async function writeSnapshot(
   databases: TeamDatabases,
   { bucket, fence, head, nowMs }: SnapshotOptions,
@@ -32,23 +44,21 @@ export async function writeSnapshot(
   const parts: StoredObject[] = [];
   for await (const frame of databases.dump()) {
     fence.signal.throwIfAborted();
-    parts.push(
-      await upload(bucket, { team: fence.team, folder: SNAPSHOT_FOLDER, name: String(parts.length) }, frame),
-    );
+    const place = { team: fence.team, folder: SNAPSHOT_FOLDER, name: String(parts.length) };
+    parts.push(await upload(bucket, place, frame));
   }
+
   const bytes = parts.reduce((sum, part) => sum + part.bytes, 0);
-  await fence.run(SWITCH, [
-    head.seq,
-    bytes,
-    head.frameBytes,
-    head.parts,
-    nowMs + RETENTION_MS,
-    JSON.stringify(parts),
-  ]);
+  // The old parts stay for a while, because a database that is restored from a backup still lists them.
+  const deleteMs = nowMs + RETENTION_MS;
+  await fence.run({
+    ...REPLACE_SNAPSHOT,
+    values: [head.seq, bytes, head.frameBytes, head.parts, deleteMs, JSON.stringify(parts)],
+  });
   return bytes;
 }
 
-/** Gives the work an empty directory below `parent`, and removes that afterwards. */
+/** Runs `work` on empty databases in a new directory below `parent`, and removes that directory afterwards. */
 export async function withScratch<T>(
   parent: string,
   work: (databases: TeamDatabases) => Promise<T>,

@@ -1,4 +1,10 @@
-/** The databases of one team in a directory, with the names that a keeper with one process gives them. Nothing here is synced to disk. */
+/**
+ * The databases of one team as local LMDB files: its inventory, and the logs of its stores. They have the paths that a
+ * keeper with one process gives them.
+ *
+ * A fleet keeps these databases as *frames*, which are lists of changes. `replay` turns frames into files, and `dump` does
+ * the reverse. The files are a cache, scratch space for a snapshot, or an export, so nothing here syncs them to disk.
+ */
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { TEAM_TABLES } from "@lattice/keeper";
@@ -7,13 +13,14 @@ import { LOG_TABLES } from "@lattice/kernel";
 import { defined, LatticeError } from "@lattice/model";
 import { openLmdbStorage, removeLmdbStorage, type Storage } from "@lattice/storage";
 import { PART_BYTES } from "../limits.ts";
-import { decodeFrame, encodeChange, encodeFrame, type Change } from "./frame.ts";
+import { decodeFrame, encodeChange, encodeFrame, type FileChange, type RowChange } from "./frame.ts";
 
-const PATH = /^(meta\.db|stores\/[\w-]+\/intentions\/\w[\w.-]*)$/;
+/** Paths come from frames, so this pattern keeps them inside the directory. */
+const DATABASE_PATH = /^(meta\.db|stores\/[\w-]+\/intentions\/\w[\w.-]*)$/;
 
 export class TeamDatabases {
   readonly directory: string;
-  /** Those that must exist. */
+  /** The databases that the team has, relative to `directory`. Each must exist as a file. */
   readonly paths: Set<string> = new Set();
 
   constructor(directory: string) {
@@ -21,11 +28,15 @@ export class TeamDatabases {
   }
 
   fileOf(path: string): string {
-    if (!PATH.test(path)) throw new LatticeError("corrupt", `"${path}" is not the name of a database`);
+    if (!DATABASE_PATH.test(path))
+      throw new LatticeError("corrupt", `"${path}" is not the name of a database`);
     return join(this.directory, path);
   }
 
-  /** Throws `corrupt` if the file is gone, because an empty one would be taken for the truth. */
+  /**
+   * Opens a database, or creates it if the path is new. Throws `corrupt` if the file of a known path is gone, because a
+   * new, empty one would pass for the team's data.
+   */
   open(path: string, onDamage?: (error: LatticeError) => void): Storage {
     const file = this.fileOf(path);
     if (this.paths.has(path) && !existsSync(file))
@@ -44,53 +55,71 @@ export class TeamDatabases {
     });
   }
 
-  /** The databases must be closed. */
-  move([, path, target]: Extract<Change, { 0: "rename" | "remove" }>): void {
-    if (target !== undefined) {
+  /** Renames or removes a database. The databases that it names must be closed. */
+  applyFileChange(change: FileChange): void {
+    const [, path] = change;
+    if (change[0] === "rename") {
+      const [, , target] = change;
       removeLmdbStorage(this.fileOf(target));
       renameSync(this.fileOf(path), this.fileOf(target));
       this.paths.add(target);
     }
+    // After a rename, this removes the files that lay beside the database, such as its lock.
     removeLmdbStorage(this.fileOf(path));
     this.paths.delete(path);
   }
 
+  /** Applies the frames in order, and leaves all databases closed. */
   async replay(frames: AsyncIterable<Uint8Array>): Promise<void> {
-    const opened = new Map<string, Storage>();
-    const close = async (): Promise<void> => {
-      await Promise.all(opened.values().map((each) => each.close()));
-      opened.clear();
+    const storageByPath = new Map<string, Storage>();
+    const closeAll = async (): Promise<void> => {
+      await Promise.all(storageByPath.values().map((storage) => storage.close()));
+      storageByPath.clear();
     };
+
     try {
       for await (const frame of frames) {
-        let storage: Storage | undefined;
-        for (const change of decodeFrame(frame)) {
-          if (change[0] === "open")
-            opened.set(change[1], (storage = opened.get(change[1]) ?? this.open(change[1])));
-          else if (change[0] === "put" || change[0] === "delete")
-            write(defined(storage, "a row has a database"), change);
-          else await close().then(() => this.move(change));
-        }
-        for (const each of opened.values()) await each.flush();
+        let current: Storage | undefined;
+        for (const change of decodeFrame(frame))
+          switch (change[0]) {
+            case "open": {
+              const [, path] = change;
+              current = storageByPath.get(path) ?? this.open(path);
+              storageByPath.set(path, current);
+              break;
+            }
+            case "put":
+            case "delete":
+              applyRowChange(defined(current, "a row has a database"), change);
+              break;
+            case "rename":
+            case "remove":
+              await closeAll();
+              this.applyFileChange(change);
+          }
+        for (const storage of storageByPath.values()) await storage.flush();
       }
     } finally {
-      await close();
+      await closeAll();
     }
   }
 
-  /** Yields frames from which `replay` makes the same databases. Those must be closed. */
+  /** Yields frames of about `PART_BYTES`, from which `replay` makes the same databases. All databases must be closed. */
   async *dump(): AsyncIterable<Uint8Array> {
-    let changes = [] as Uint8Array[];
+    let changes: Uint8Array[] = [];
     let bytes = 0;
     for (const path of this.paths) {
       await using storage = this.open(path);
       changes.push(encodeChange(["open", path]));
       for (const table of tablesOf(path))
         for (const [key, value] of storage.table(table).range()) {
-          changes.push(encodeChange(["put", table, key, value]));
-          bytes += changes.at(-1)!.length;
+          const put = encodeChange(["put", table, key, value]);
+          changes.push(put);
+          bytes += put.length;
           if (bytes < PART_BYTES) continue;
+
           yield encodeFrame(changes);
+          // An "open" holds only within its frame, so the next frame repeats it.
           changes = [encodeChange(["open", path])];
           bytes = 0;
         }
@@ -99,10 +128,8 @@ export class TeamDatabases {
   }
 }
 
-function write(storage: Storage, [, name, key, value]: Extract<Change, { 0: "put" | "delete" }>): void {
-  storage.transaction((table) =>
-    value === undefined ? table(name).delete(key) : table(name).put(key, value),
-  );
+function applyRowChange(storage: Storage, [kind, name, key, value]: RowChange): void {
+  storage.transaction((table) => (kind === "put" ? table(name).put(key, value) : table(name).delete(key)));
 }
 
 function tablesOf(path: string): readonly string[] {

@@ -1,4 +1,10 @@
-/** Writes the teams in the engines into an empty directory, in the format of a keeper with one process. */
+/**
+ * Exports a fleet: writes the teams in its *engines* (PostgreSQL and the bucket) into an empty directory, on which a keeper
+ * with one process can start. The caller adds the keys.
+ *
+ * An export takes no team from its owner, so the fleet may run meanwhile. The result then counts as a backup, because it
+ * lacks later writes.
+ */
 import { mkdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { DirectoryStorage } from "@lattice/files/directory";
@@ -15,76 +21,104 @@ import { allTerms } from "../engines/terms.ts";
 import { loadTeam, readHead } from "../frames/load-team.ts";
 import { TeamDatabases } from "../frames/team-databases.ts";
 import { TRANSFERS_AT_ONCE_MAX } from "../limits.ts";
-import { moveEach, type MovePorts, type MoveReport } from "./move-each.ts";
+import { moveEach, type MoveOutcome, type MovePorts, type MoveReport } from "./move-each.ts";
 
-/** With `isBackup`, processes run meanwhile. A keeper that starts on the result then says that it was restored. */
-export async function exportDirectory(
-  target: string,
-  ports: MovePorts & { readonly isBackup: boolean },
-): Promise<MoveReport> {
-  const { database, bucket, clock, isBackup } = ports;
+interface ExportPorts extends MovePorts {
+  /** Whether processes of the fleet run meanwhile. A keeper that starts on the result then says that it was restored. */
+  readonly isBackup: boolean;
+}
+
+export async function exportDirectory(target: string, ports: ExportPorts): Promise<MoveReport> {
+  const { database, clock, isBackup } = ports;
   const disk = new KeeperDirectory({ directory: target, random: systemRandom });
-  // The database may have been restored since a process last ran.
+
+  // The database may have been restored since a process last ran. Raising the pulse finds that out.
   await advancePulse(ports, clock.now());
   const { restored } = await readOverview(database);
   if (isBackup) await writeSealed(join(target, BACKUP_FILE), { fromMs: clock.now() });
   else if (restored !== null) await writeSealed(join(target, RESTORED_FILE), restored);
+
+  // The terms are the operator's decisions about customers.
   await disk.terms.write(await allTerms(database));
-  return await moveEach(recordsOf(database), ports, async (record) => {
-    const directory = join(teamsIn(target), record.id);
-    await exportDatabases(directory, record, ports);
-    const lost = await exportFiles(directory, record, ports);
-    await disk.barsOf(record.id).write((await getJson<Bar[]>(bucket, barsKeyOf(record.id))) ?? []);
-    // The record of a team that is in use may be behind its logs.
-    await disk.write({ ...record, isOpen: record.isOpen || isBackup });
-    if (lost !== undefined)
-      throw new LatticeError(
-        "corrupt",
-        `${lost} in ${bucket.name} is damaged or missing: the rest is exported, and a member can send that file again`,
-      );
-    return true;
-  });
+  return await moveEach(recordsOf(database), ports, (record) =>
+    exportTeam(record, { disk, directory: join(teamsIn(target), record.id) }, ports),
+  );
+}
+
+async function exportTeam(
+  record: TeamRecord,
+  { disk, directory }: { disk: KeeperDirectory; directory: string },
+  ports: ExportPorts,
+): Promise<MoveOutcome> {
+  const { bucket, isBackup } = ports;
+  await exportDatabases(directory, record, ports);
+  const lostKey = await exportFiles(directory, record, ports);
+  // The bars say who was removed from the team.
+  const bars = await getJson<Bar[]>(bucket, barsKeyOf(record.id));
+  await disk.barsOf(record.id).write(bars ?? []);
+  // The record of a team that is in use may be behind its logs. `isOpen` tells the keeper not to rely on it.
+  await disk.write({ ...record, isOpen: record.isOpen || isBackup });
+
+  if (lostKey !== undefined)
+    throw new LatticeError(
+      "corrupt",
+      `${lostKey} in ${bucket.name} is damaged or missing: the rest is exported, and a member can send that file again`,
+    );
+  return "copied";
 }
 
 async function exportDatabases(directory: string, record: TeamRecord, ports: MovePorts): Promise<void> {
   const head = await readHead(ports.database, record.id);
-  const into = new TeamDatabases(directory);
+  const databases = new TeamDatabases(directory);
   try {
-    await loadTeam(ports, head, { into });
+    await loadTeam(ports, head, { into: databases });
   } catch (error) {
     await rm(directory, { recursive: true, force: true });
-    if ((await readHead(ports.database, record.id)).snapshotSeq === head.snapshotSeq) throw error;
+    // The team's owner may have made a new snapshot meanwhile, which deletes the frames that `head` names.
+    const { snapshotSeq } = await readHead(ports.database, record.id);
+    if (snapshotSeq === head.snapshotSeq) throw error;
     return await exportDatabases(directory, record, ports);
   }
-  for (const path of into.paths) {
-    // Without this folder, the keeper would take the directory for a backup.
-    if (path.startsWith("stores/"))
-      await mkdir(join(into.fileOf(path), "../../state"), { recursive: true, mode: 0o700 });
-    for (let each = into.fileOf(path); each.length >= dirname(directory).length; each = dirname(each))
-      await syncInBackground(each);
+
+  for (const path of databases.paths) {
+    const file = databases.fileOf(path);
+    // A keeper takes a directory for a backup if none of its stores has a folder for its state.
+    const isLog = path.startsWith("stores/");
+    if (isLog) await mkdir(join(file, "../../state"), { recursive: true, mode: 0o700 });
+    await syncWithParents(file, { upTo: dirname(directory) });
   }
 }
 
-/** Resolves with the key of a chunk that is lost, if there is one. */
+/** A new file survives a power failure only if the new directories above it do too. */
+async function syncWithParents(file: string, { upTo }: { upTo: string }): Promise<void> {
+  for (let path = file; path.length >= upTo.length; path = dirname(path)) await syncInBackground(path);
+}
+
+/** Writes all chunks of files that are sound. Resolves with the key of one that is damaged or missing, if there is any. */
 async function exportFiles(
   directory: string,
   { id }: TeamRecord,
   { database, bucket }: MovePorts,
 ): Promise<string | undefined> {
-  let lost: string | undefined;
-  for (const [store, chunks] of Map.groupBy(await chunksOf(database, id), ({ folder }) => folder)) {
-    const files = new DirectoryStorage(join(directory, "stores", store.replace(/[^\w-]/g, ""), "files"));
-    await pLimit(TRANSFERS_AT_ONCE_MAX).map(chunks, async ({ key, name }) => {
+  let lostKey: string | undefined;
+  const chunksByStore = Map.groupBy(await chunksOf(database, id), ({ folder }) => folder);
+  for (const [store, chunks] of chunksByStore) {
+    // The name comes from the database, and must not lead out of the directory.
+    const safeName = store.replace(/[^\w-]/g, "");
+    const files = new DirectoryStorage(join(directory, "stores", safeName, "files"));
+    await pLimit(TRANSFERS_AT_ONCE_MAX).map(chunks, async ({ key, name: hash }) => {
       const bytes = await bucket.get(key);
-      if (bytes !== undefined && toHex(sha256(bytes)) === name) await files.write(name, bytes);
-      else lost = key;
+      if (bytes !== undefined && toHex(sha256(bytes)) === hash) await files.write(hash, bytes);
+      else lostKey = key;
     });
     await files.flush();
+
+    // The notes say which files the store should have, and who else holds them.
     const [row] = await database.query<{ notes: string }>(
       "select notes from lattice.file_notes where team = $1 and store = $2",
       [id, store],
     );
     if (row !== undefined) await files.writeNotes(row.notes);
   }
-  return lost;
+  return lostKey;
 }

@@ -1,4 +1,11 @@
-/** Copies the teams of a keeper's directory, or of a backup, into the engines. It changes nothing there, and can be repeated. */
+/**
+ * Imports a keeper into a fleet: copies the teams in its directory, or in a backup of it, into the *engines* (PostgreSQL and
+ * the bucket). It changes nothing in the source.
+ *
+ * An import can be repeated, and then skips the teams and files that have not changed. So an operator can import a backup
+ * while the old keeper runs, and stop that only for a short second import. Until then the column `awaits_import` keeps
+ * processes from starting on incomplete data. An import never replaces a team that the fleet has written to.
+ */
 import { randomUUID } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
 import { mkdir, readFile } from "node:fs/promises";
@@ -10,6 +17,7 @@ import {
   readRecords,
   readSealed,
   TERMS_FILE,
+  type TeamProblem,
   type TeamRecord,
   type Terms,
 } from "@lattice/keeper";
@@ -19,112 +27,147 @@ import { copyLmdbStorage } from "@lattice/storage";
 import pLimit from "p-limit";
 import { BucketBlobs } from "../cache/bucket-blobs.ts";
 import { putJson } from "../engines/engines.ts";
-import { Fence, LOCK_TEAM } from "../engines/fence.ts";
+import { Fence } from "../engines/fence.ts";
 import { barsKeyOf } from "../engines/objects.ts";
-import { recordOf, recordRowOf, SAVE_RECORD } from "../engines/records.ts";
+import { recordOf, saveRecord } from "../engines/records.ts";
 import { changeTerms } from "../engines/terms.ts";
 import { readHead } from "../frames/load-team.ts";
 import { withScratch, writeSnapshot } from "../frames/snapshots.ts";
 import type { TeamDatabases } from "../frames/team-databases.ts";
 import { TRANSFERS_AT_ONCE_MAX } from "../limits.ts";
-import { moveEach, type MovePorts, type MoveReport } from "./move-each.ts";
+import { moveEach, type MoveOutcome, type MovePorts, type MoveReport } from "./move-each.ts";
 
-const REPAIR = "let the old keeper repair it, and import again";
+const REPAIR_ADVICE = "let the old keeper repair it, and import again";
 
-/** No process may run on the engines, and none in `source`. None can start after the import of a backup, unless it `isFinal`. */
+/**
+ * No process may run on the engines, and no keeper in `source`. The result's `isBackup` says that another import must follow,
+ * because the source is a backup. `isFinal` waives that, for a keeper that is lost.
+ */
 export async function importDirectory(
   source: string,
   ports: MovePorts & { readonly isFinal: boolean },
 ): Promise<MoveReport & { isBackup: boolean }> {
-  const { database, clock } = ports;
-  const unusable: MoveReport["problems"][number][] = [];
+  const { database, clock, isFinal } = ports;
+  const unusable: TeamProblem[] = [];
   const records = readRecords(source, (team, why) =>
     unusable.push({ team, text: `its record is unusable: ${why}` }),
   );
-  const { value, isDamaged } = readSealed(join(source, TERMS_FILE));
-  if (isDamaged && value === undefined)
-    throw new LatticeError("corrupt", `${join(source, TERMS_FILE)} is damaged: restore it from the backup`);
-  // Once the engines are in use, their decisions are the later ones.
-  const isInUse = (await database.query("select from lattice.teams where seq > 0 limit 1")).length > 0;
-  await database.query("update lattice.keeper set awaits_import = $1", [!isInUse]);
-  for (const terms of (value?.["items"] ?? []) as Terms[])
-    await changeTerms(ports, terms.account, (known) => (isInUse ? { ...terms, ...known } : terms));
+  const allTerms = readTerms(source);
+
+  // Only a process of the fleet commits frames, and so raises a team's `seq`.
+  const writtenTeams = await database.query("select from lattice.teams where seq > 0 limit 1");
+  const isFleetInUse = writtenTeams.length > 0;
+  await database.query("update lattice.keeper set awaits_import = $1", [!isFleetInUse]);
+
+  // Once the fleet is in use, its decisions are the later ones.
+  for (const terms of allTerms)
+    await changeTerms(ports, terms.account, (known) => (isFleetInUse ? { ...terms, ...known } : terms));
   const report = await moveEach(records, ports, (record) =>
     importTeam(join(teamsIn(source), record.id), record, ports),
   );
+
   const nowMs = clock.now();
   const restored = readRestored(source, nowMs);
-  const isBackup = restored?.atMs === nowMs && !ports.isFinal && !isInUse;
-  if (!isInUse)
+  // A backup counts as restored now. A keeper that once started on a backup has noted an earlier time.
+  const isSourceBackup = restored?.atMs === nowMs;
+  const isBackup = isSourceBackup && !isFinal && !isFleetInUse;
+  if (!isFleetInUse)
     await database.query("update lattice.keeper set restored = $1, awaits_import = $2", [restored, isBackup]);
   return { ...report, isBackup, problems: [...unusable, ...report.problems] };
 }
 
-/** The record comes last, so that the next import repeats one that was interrupted. Resolves with whether the data has changed. */
-async function importTeam(source: string, record: TeamRecord, ports: MovePorts): Promise<boolean> {
+/** Reads the operator's decisions about customers, such as limits and suspensions. */
+function readTerms(source: string): Terms[] {
+  const path = join(source, TERMS_FILE);
+  const { value, isDamaged } = readSealed(path);
+  if (isDamaged && value === undefined)
+    throw new LatticeError("corrupt", `${path} is damaged: restore it from the backup`);
+  return (value?.["items"] ?? []) as Terms[];
+}
+
+/** `source` is the team's directory. */
+async function importTeam(source: string, record: TeamRecord, ports: MovePorts): Promise<MoveOutcome> {
   const { database, bucket, clock } = ports;
   const { id: team } = record;
   const known = await recordOf(database, team);
-  if (!record.isOpen && isDeepStrictEqual(known, record)) return false;
+  // The record of an open team may be behind its logs, so an equal record proves nothing then.
+  if (!record.isOpen && isDeepStrictEqual(known, record)) return "unchanged";
+
+  // A new epoch gives this import the sole right to change the team. It gets none if the fleet has written to the team.
   const fence = new Fence(database, { team, epoch: randomUUID() });
   const taken = await database.query(
     `insert into lattice.teams as t (id, epoch, tended_ms) values ($1, $2, $3)
      on conflict (id) do update set epoch = $2 where t.seq = 0 returning 1`,
     [team, fence.epoch, clock.now()],
   );
-  if (taken.length === 0 || (known?.activeMs ?? 0) > record.activeMs)
+  const hasLaterRecord = (known?.activeMs ?? 0) > record.activeMs;
+  if (taken.length === 0 || hasLaterRecord)
     throw new LatticeError(
       "conflict",
       "the database has later writes of it, which stay: keep this directory until its members have synced",
     );
+
   await withScratch(ports.directory, async (databases) => {
     await copyDatabases(source, databases);
+    await assertUndamaged(source, databases);
     for (const store of namesIn(join(source, "stores")))
       await importFiles(join(source, "stores", store, "files"), new BucketBlobs(store, fence, ports));
-    await writeSnapshot(databases, {
-      bucket,
-      fence,
-      head: await readHead(database, team),
-      nowMs: clock.now(),
-    });
+    const head = await readHead(database, team);
+    await writeSnapshot(databases, { bucket, fence, head, nowMs: clock.now() });
   });
-  await putJson(bucket, barsKeyOf(team), readSealed(join(source, BARS_FILE)).value?.["items"] ?? []);
-  await fence.run([LOCK_TEAM, SAVE_RECORD], [recordRowOf(record)]);
-  return true;
+
+  // The bars say who was removed from the team.
+  const bars = readSealed(join(source, BARS_FILE)).value?.["items"] ?? [];
+  await putJson(bucket, barsKeyOf(team), bars);
+  // The record comes last, so that the next import repeats a team that was interrupted.
+  await saveRecord(fence, record);
+  return "copied";
 }
 
-/** Opening a database changes it, and a backup shares its files with its generations. */
-async function copyDatabases(source: string, databases: TeamDatabases): Promise<void> {
-  const logs = namesIn(join(source, "stores")).flatMap((store) =>
-    namesIn(join(source, "stores", store, "intentions")).flatMap((name) =>
-      DATABASE.test(name) ? `stores/${store}/intentions/${name}` : [],
-    ),
+/** The import reads copies, because opening a database changes it, and a backup shares its files with its earlier generations. */
+async function copyDatabases(source: string, copies: TeamDatabases): Promise<void> {
+  const logPaths = namesIn(join(source, "stores")).flatMap((store) =>
+    namesIn(join(source, "stores", store, "intentions"))
+      .filter((name) => DATABASE.test(name))
+      .map((name) => `stores/${store}/intentions/${name}`),
   );
-  for (const path of [INVENTORY_FILE, ...logs].filter((each) => existsSync(join(source, each)))) {
-    await mkdir(dirname(databases.fileOf(path)), { recursive: true });
-    await copyLmdbStorage(join(source, path), databases.fileOf(path));
-    databases.paths.add(path);
+  const paths = [INVENTORY_FILE, ...logPaths].filter((path) => existsSync(join(source, path)));
+
+  for (const path of paths) {
+    await mkdir(dirname(copies.fileOf(path)), { recursive: true });
+    await copyLmdbStorage(join(source, path), copies.fileOf(path));
+    copies.paths.add(path);
   }
-  const damage = (await findDamage(databases.directory, { withFiles: false })).map(({ text }) =>
-    text.replace(databases.directory, source),
-  );
-  const [problem] = [...(await findMissing(source)), ...damage];
-  if (problem !== undefined) throw new LatticeError("corrupt", `${problem}: ${REPAIR}`);
 }
 
+async function assertUndamaged(source: string, copies: TeamDatabases): Promise<void> {
+  const damage = await findDamage(copies.directory, { withFiles: false });
+  // The operator needs the path of the original, and not that of the copy.
+  const damageLines = damage.map(({ text }) => text.replace(copies.directory, source));
+  const missingLines = await findMissing(source);
+
+  const [problem] = [...missingLines, ...damageLines];
+  if (problem !== undefined) throw new LatticeError("corrupt", `${problem}: ${REPAIR_ADVICE}`);
+}
+
+/** Makes the bucket hold exactly the chunks in a store's folder of files. Each chunk is named by its hash. */
 async function importFiles(folder: string, blobs: BucketBlobs): Promise<void> {
-  const known = await blobs.open();
+  const imported = await blobs.open();
   const names = new Set(namesIn(folder).filter((name) => CHUNK.test(name)));
-  await pLimit(TRANSFERS_AT_ONCE_MAX).map(names.difference(known), async (name) => {
+  await pLimit(TRANSFERS_AT_ONCE_MAX).map(names.difference(imported), async (name) => {
     const bytes = await readFile(join(folder, name));
     if (toHex(sha256(bytes)) !== name)
-      throw new LatticeError("corrupt", `${join(folder, name)} is damaged: ${REPAIR}`);
+      throw new LatticeError("corrupt", `${join(folder, name)} is damaged: ${REPAIR_ADVICE}`);
     await blobs.write(name, bytes);
   });
-  for (const name of known.keys()) if (!names.has(name)) await blobs.remove(name);
-  if (existsSync(`${folder}.json`)) await blobs.writeNotes(await readFile(`${folder}.json`, "utf8"));
+  for (const name of imported.keys()) if (!names.has(name)) await blobs.remove(name);
+
+  // The notes beside the folder say which files the store should have, and who else holds them.
+  const notesPath = `${folder}.json`;
+  if (existsSync(notesPath)) await blobs.writeNotes(await readFile(notesPath, "utf8"));
 }
 
+/** Lists a folder without its hidden files. A folder that does not exist counts as empty. */
 function namesIn(folder: string): string[] {
   return existsSync(folder) ? readdirSync(folder).filter((name) => !name.startsWith(".")) : [];
 }

@@ -1,27 +1,38 @@
+/**
+ * The loop that an import and an export share. Both *move* a keeper's teams, one at a time, between the directory of a keeper
+ * with one process and the engines of a fleet: PostgreSQL and a bucket.
+ *
+ * A problem of one team is reported, and does not stop the others. A failure of an engine or a disk ends the whole move.
+ */
 import type { TeamProblem, TeamRecord } from "@lattice/keeper";
-import { LatticeError, type Clock } from "@lattice/model";
+import { LatticeError, type Clock, type ErrorCode } from "@lattice/model";
 import type { Engines } from "../engines/engines.ts";
 
 export interface MovePorts extends Engines {
-  /** For temporary files. */
+  /** A directory for temporary files. */
   readonly directory: string;
   readonly clock: Clock;
+  /** Stops the move before the next team. */
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface MoveReport {
-  /** Those that have arrived whole, with the accounts of their people. */
+  /** How many teams have arrived whole. Each person's account counts as one. */
   readonly teamCount: number;
   /** How many of them an earlier import had copied already. */
   readonly unchangedCount: number;
   readonly problems: readonly TeamProblem[];
 }
 
-/** A problem of one team does not stop the others, but one of an engine or a disk does. `move` resolves with whether it had work. */
+export type MoveOutcome = "copied" | "unchanged";
+
+/** These errors concern only one team: it is damaged, has later writes at the target, or was dropped meanwhile. */
+const TEAM_ERROR_CODES: readonly ErrorCode[] = ["corrupt", "conflict", "not-found"];
+
 export async function moveEach(
   records: Iterable<TeamRecord> | AsyncIterable<TeamRecord>,
   { signal }: MovePorts,
-  move: (record: TeamRecord) => Promise<boolean>,
+  move: (record: TeamRecord) => Promise<MoveOutcome>,
 ): Promise<MoveReport> {
   const problems: TeamProblem[] = [];
   let teamCount = 0;
@@ -29,13 +40,13 @@ export async function moveEach(
   for await (const record of records) {
     signal?.throwIfAborted();
     try {
-      if (!(await move(record))) unchangedCount += 1;
+      const outcome = await move(record);
       teamCount += 1;
+      if (outcome === "unchanged") unchangedCount += 1;
     } catch (error) {
       const { code, message, cause } = LatticeError.from(error);
-      // A fence hides the error of the database.
-      if (!["corrupt", "conflict", "not-found"].includes(code))
-        throw cause instanceof LatticeError ? cause : error;
+      // `Fence` wraps an error of the database in one that says that the team has moved. The operator needs the original.
+      if (!TEAM_ERROR_CODES.includes(code)) throw cause instanceof LatticeError ? cause : error;
       problems.push({ team: record.id, text: message });
     }
   }

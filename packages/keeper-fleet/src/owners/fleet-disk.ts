@@ -1,36 +1,48 @@
-/** The disk of a keeper whose truth is in the engines. It has the teams that this process owns. */
+/**
+ * The `KeeperDisk` of a process in a fleet. The ordinary keeper code uses it like a directory of teams.
+ *
+ * It has only the teams that this process owns now, and passes each call to that team's `OwnedTeam`: to its local `cache`,
+ * or to `stored`, which is what PostgreSQL and the bucket hold. A process can lose a team at any moment, and calls that
+ * need the team then throw `unavailable`.
+ */
 import type { KeeperDisk } from "@lattice/keeper";
 import type { Registry } from "@lattice/keeper/internal";
 import { LatticeError } from "@lattice/model";
 import type { OwnedTeam } from "./owned-team.ts";
 import type { OwnedTeams } from "./owned-teams.ts";
 
-/** `parts` is called only after the keeper is constructed. */
+/** `parts` is a function because the keeper needs its disk before those parts exist. It is called only afterwards. */
 export function fleetDisk(
   parts: () => { readonly ownedTeams: OwnedTeams; readonly registry: Registry },
   state: Pick<KeeperDisk, "freeBytes" | "restored">,
 ): KeeperDisk {
   const find = (id: string): OwnedTeam | undefined => parts().ownedTeams.get(id);
-  const held = (id: string): OwnedTeam => {
+  const hasRecord = (id: string): boolean => find(id)?.savedRecord !== undefined;
+  const heldOrThrow = (id: string): OwnedTeam => {
     const owned = find(id);
-    owned?.fence.signal.throwIfAborted();
     if (owned === undefined)
       throw new LatticeError("unavailable", "the team moves to another process: try again");
+    owned.fence.signal.throwIfAborted();
     return owned;
   };
+
   return {
-    // The registry gets records and terms when a team is taken.
+    // A process starts without teams. Its registry gets each record when the team is taken.
     records: () => [],
-    has: (id) => find(id)?.saved !== undefined,
-    write: async (record) =>
-      await held(record.id).save(record, parts().registry.accountOf(record.grant).grant.teamCountMax),
-    load: async (id) => await held(id).cache.load(),
-    open: (id) => held(id).cache.open(),
-    barsOf: (id) => held(id).cache.bars,
+    has: hasRecord,
+    async write(record) {
+      const owned = heldOrThrow(record.id);
+      const { teamCountMax } = parts().registry.accountOf(record.grant).grant;
+      await owned.save(record, teamCountMax);
+    },
+    load: async (id) => await heldOrThrow(id).cache.load(),
+    open: (id) => heldOrThrow(id).cache.open(),
+    barsOf: (id) => heldOrThrow(id).cache.bars,
     remove: async (id) => await find(id)?.stored.delete(),
+    // A plain check reads PostgreSQL and the bucket. A repair reads the cache, and applies what the last check has found.
     async check(id, { repairs }) {
-      if (!repairs) return find(id)?.saved === undefined ? [] : await held(id).stored.check();
-      return await held(id).cache.repair();
+      if (repairs) return await heldOrThrow(id).cache.repair();
+      return hasRecord(id) ? await heldOrThrow(id).stored.check() : [];
     },
     freeBytes: () => state.freeBytes(),
     get restored() {

@@ -1,19 +1,34 @@
-/** What a process does regularly with the teams that it owns, and with those that nobody owns. Service. */
+/**
+ * The regular work of one process of a fleet on teams. Service.
+ *
+ * One process at a time *owns* a team, and keeps a local cache of it even while the team is closed. This class saves the
+ * sizes of the owned teams, and releases those that are no longer worth holding. It also takes teams that nobody owns for
+ * their daily maintenance, because no process would otherwise check or drop a team whose members stay away.
+ *
+ * A process releases a team by ending its `fence`, which is its right to change that team.
+ */
 import type { ProcessParts } from "@lattice/keeper/internal";
 import type { Clock, Log } from "@lattice/model";
 import { errorLog } from "@lattice/node/internal/keeper";
 import type { Database } from "../engines/engines.ts";
-import { CACHE_KEEP_MS, CACHE_ROOM_BYTES, QUOTA_TOLERANCE, MAINTENANCE_MS } from "../limits.ts";
+import { CACHE_KEEP_MS, CACHE_ROOM_BYTES, FULL_LOAD, MAINTENANCE_MS, QUOTA_TOLERANCE } from "../limits.ts";
 import type { Outages } from "../outages.ts";
 import type { Lease } from "./lease.ts";
 import type { OwnedTeam } from "./owned-team.ts";
 import type { OwnedTeams } from "./owned-teams.ts";
+
+/**
+ * A process without the bucket keeps its teams for this many failed checks. If the outage affects all processes, the
+ * others have reported a full load by then, and no team moves in vain.
+ */
+const BUCKET_FAILURES_MAX = 3;
 
 interface HousekeepingOptions extends ProcessParts {
   readonly database: Database;
   readonly ownedTeams: OwnedTeams;
   readonly lease: Lease;
   readonly outages: Outages;
+  /** The share of this process's room for teams that is in use. */
   readonly load: () => number;
   readonly clock: Clock;
   readonly log?: Log | undefined;
@@ -26,58 +41,75 @@ export class Housekeeping {
     this.#options = options;
   }
 
-  /** Saves the records of open teams whose size matters to other processes. */
+  /** Saves the records of open teams whose size has changed noticeably, because other processes count it against the same quota. */
   async reportSizes(): Promise<void> {
     const { registry, teams, ownedTeams } = this.#options;
-    for (const { fence, saved } of ownedTeams.all()) {
+    for (const { fence, savedRecord } of ownedTeams.allHeld()) {
       const record = registry.get(fence.team);
-      if (record === undefined || saved === undefined || teams.isBusy(record.id)) continue;
-      if (
-        Math.abs(record.bytes - saved.bytes) >
-        registry.accountOf(record.grant).grant.quotaBytes * QUOTA_TOLERANCE
-      )
-        await teams.saveSoon(record.id);
+      // Waiting for a busy team would delay all others.
+      if (record === undefined || savedRecord === undefined || teams.isBusy(record.id)) continue;
+
+      const toleranceBytes = registry.accountOf(record.grant).grant.quotaBytes * QUOTA_TOLERANCE;
+      if (Math.abs(record.bytes - savedRecord.bytes) > toleranceBytes) await teams.saveSoon(record.id);
     }
   }
 
-  /** Releases the teams that are idle, and those that only another process can serve. */
-  release(): void {
-    const { registry, teams, ownedTeams, lease, clock, load, outages } = this.#options;
-    // By then, the others would have reported an outage that they share.
-    const isUnfit = teams.diskRoomBytes <= 0 || outages.countOf("bucket") > 3;
-    if (isUnfit && lease.others.some((other) => other.load < 1))
-      return ownedTeams.endAll("this process lacks its disk or the bucket");
-    const keepMs = load() >= 1 || teams.diskRoomBytes < CACHE_ROOM_BYTES ? 0 : CACHE_KEEP_MS;
-    for (const { fence, cache, isPinned, usedMs } of ownedTeams.all()) {
-      const id = fence.team;
-      const isIdle = !isPinned && !teams.open.has(id) && !teams.isBusy(id);
-      if (cache.isGone) fence.end("its cache was deleted");
-      else if (isIdle && (registry.get(id) === undefined || clock.now() - usedMs >= keepMs)) fence.end();
+  /** Releases the teams that are idle or have lost their cache, and all teams if only other processes can serve them. */
+  releaseTeams(): void {
+    const { teams, ownedTeams, lease, load, outages } = this.#options;
+    const cannotServe = teams.diskRoomBytes <= 0 || outages.failureCountOf("bucket") > BUCKET_FAILURES_MAX;
+    if (cannotServe && lease.others.some((other) => other.load < FULL_LOAD)) {
+      ownedTeams.endAll("this process lacks its disk or the bucket");
+      return;
+    }
+
+    const needsRoom = load() >= FULL_LOAD || teams.diskRoomBytes < CACHE_ROOM_BYTES;
+    const keepMs = needsRoom ? 0 : CACHE_KEEP_MS;
+    for (const owned of ownedTeams.allHeld()) {
+      if (owned.cache.isGone) owned.fence.end("its cache was deleted");
+      else if (this.#mayRelease(owned, keepMs)) owned.fence.end();
     }
   }
 
-  /** Yields the teams that this process owns, and then takes those that nobody has tended for a day. Never throws. */
+  /**
+   * Yields the ids of the teams to maintain: first all that this process owns, and then, one at a time, those that it takes
+   * because nobody has maintained them for a day. No team is released as idle while the caller works on it. Never throws.
+   */
   async *dueTeams(): AsyncIterable<string> {
     const { ownedTeams, teams, log } = this.#options;
-    for (const owned of ownedTeams.all()) {
+    for (const owned of ownedTeams.allHeld()) {
       using _ = owned.pin();
       if (!owned.hasEnded) yield owned.fence.team;
     }
-    const next = (): Promise<OwnedTeam | undefined> =>
-      this.#takeDue().catch(errorLog(log)("find a team to tend"));
-    for (let owned; (owned = await next());) {
+
+    for (;;) {
+      const owned = await this.#takeDueTeam().catch(errorLog(log)("find a team to tend"));
+      if (owned === undefined) return;
+
       using _ = owned.pin();
-      // Its owner has died, so only an opening shows what it has to delete.
-      if (owned.saved?.isOpen === true)
+      // A record that says "open" may be outdated, since its owner may have died. Only an opening shows what is due for deletion.
+      if (owned.savedRecord?.isOpen === true)
         await teams.reach(owned.fence.team).catch(errorLog(log)("open a team"));
       yield owned.fence.team;
       await owned.stored.compact();
     }
   }
 
-  async #takeDue(): Promise<OwnedTeam | undefined> {
+  #mayRelease({ fence, isPinned, usedMs }: OwnedTeam, keepMs: number): boolean {
+    const { registry, teams, clock } = this.#options;
+    const id = fence.team;
+    const isInUse = isPinned || teams.open.has(id) || teams.isBusy(id);
+    if (isInUse) return false;
+
+    // A team has no record if it was taken for a request to add it, and that request has failed.
+    return registry.get(id) === undefined || clock.now() - usedMs >= keepMs;
+  }
+
+  /** Resolves with undefined if no team is due, or if this process has no lease or no room. */
+  async #takeDueTeam(): Promise<OwnedTeam | undefined> {
     const { database, ownedTeams, load, lease, clock } = this.#options;
-    while (lease.id !== undefined && load() < 1) {
+    while (lease.id !== undefined && load() < FULL_LOAD) {
+      // Setting the time claims the team, so that no other process picks it too. Teams with another living owner are skipped.
       const [due] = await database.query<{ id: string }>(
         `update lattice.teams set tended_ms = $2 where id = (
            select id from lattice.teams t
@@ -87,8 +119,10 @@ export class Housekeeping {
          returning id`,
         [lease.id, clock.now(), MAINTENANCE_MS],
       );
-      const owned = due && (await ownedTeams.take(due.id));
-      if (due === undefined || owned !== undefined) return owned;
+      if (due === undefined) return undefined;
+
+      const owned = await ownedTeams.take(due.id);
+      if (owned !== undefined) return owned;
     }
     return undefined;
   }

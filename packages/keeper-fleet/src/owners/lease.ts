@@ -1,68 +1,83 @@
 /**
- * Tells the other processes that this one lives, and learns who they are. Driver.
+ * The *lease* of one process of a fleet: a row in PostgreSQL that the process renews every second. While the row has not
+ * expired, no other process takes this one's teams. Each renewal also returns the other processes. Driver.
  *
- * The lease lapses here before it expires in the database, because here its time begins before the renewal is sent. The process then
- * owns nothing, and returns under a new id. This keeps it from serving old data for long. Only the fence protects writes.
+ *   wanted ── a renewal ──► held ── no renewal for `LEASE_MS` ──► wanted, under a new id
+ *   either of them ── `end` ──► ended
+ *
+ * The lease lapses here before it expires in the database, because here its time begins before the renewal is sent. The
+ * process then gives up all teams. That only keeps it from serving old data for long: writes are protected by each team's
+ * fence, which needs no clock.
  */
 import { randomUUID } from "node:crypto";
 import { steadyNow, type Clock } from "@lattice/model";
 import type { Database } from "../engines/engines.ts";
 import { LEASE_MS, RENEWAL_MS } from "../limits.ts";
 
+/** A process of the fleet, as its lease describes it. */
 export interface Process {
   readonly id: string;
+  /** Where other processes reach it. */
   readonly address: string;
-  /** From 1 on, it has no room for another team. */
+  /** The share of its room for teams that is in use. From `FULL_LOAD` on, it has no room for another. */
   readonly load: number;
 }
 
-interface LeaseOptions {
+/** All that is needed to send a request to a process. */
+export type ProcessAddress = Pick<Process, "id" | "address">;
+
+interface LeaseOptions extends Pick<Process, "address"> {
   readonly database: Database;
   readonly clock: Clock;
-  readonly address: string;
   readonly load: () => number;
   readonly onLapse: () => void;
-  /** Called after each attempt, with its error if it has failed. */
-  readonly onRenewal: (error?: unknown) => void;
+  /** Called each time the database has answered a renewal. */
+  readonly onRenewed: () => void;
+  /** Called each time a renewal has failed. */
+  readonly onFailure: (error: unknown) => void;
 }
+
+type LeaseState =
+  | { readonly name: "wanted" }
+  | { readonly name: "held"; readonly cancelLapse: () => void }
+  | { readonly name: "ended" };
 
 export class Lease {
   readonly #options: LeaseOptions;
+  #state: LeaseState = { name: "wanted" };
   #id: string = randomUUID();
   #others: readonly Process[] = [];
-  /** Set while it is held. */
-  #cancelLapse: (() => void) | undefined;
   #cancelRenewal: (() => void) | undefined;
-  #hasEnded = false;
 
   constructor(options: LeaseOptions) {
     this.#options = options;
   }
 
-  /** Undefined while it is not held. */
+  /** The id of this process. Undefined while the lease is not held. */
   get id(): string | undefined {
-    return this.#cancelLapse && this.#id;
+    return this.#state.name === "held" ? this.#id : undefined;
   }
 
-  /** The least loaded one comes first. */
+  /** The other processes that had a lease at the last renewal. The least loaded one comes first. */
   get others(): readonly Process[] {
     return this.#others;
   }
 
   /** Resolves after the first attempt, and goes on until `end`. Never rejects. */
-  async keep(): Promise<void> {
-    const { clock, onRenewal } = this.#options;
-    await this.#renew().then(onRenewal, onRenewal);
-    if (!this.#hasEnded) this.#cancelRenewal = clock.after(RENEWAL_MS, () => void this.keep());
+  async keepRenewing(): Promise<void> {
+    const { clock, onRenewed, onFailure } = this.#options;
+    await this.#renew().then(onRenewed, onFailure);
+    if (this.#state.name !== "ended")
+      this.#cancelRenewal = clock.after(RENEWAL_MS, () => void this.keepRenewing());
   }
 
-  /** Releases all teams at once. Never rejects. */
+  /** Deletes the row, so that others may take all teams of this process at once. Never rejects. */
   async end(): Promise<void> {
-    this.#hasEnded = true;
     this.#cancelRenewal?.();
-    this.#cancelLapse?.();
-    this.#cancelLapse = undefined;
-    // Otherwise it expires.
+    if (this.#state.name === "held") this.#state.cancelLapse();
+    this.#state = { name: "ended" };
+
+    // If this fails, the row expires by itself.
     await this.#options.database
       .query("delete from lattice.processes where id = $1", [this.#id], { isLease: true })
       .catch(() => undefined);
@@ -80,13 +95,19 @@ export class Lease {
       [id, address, load(), LEASE_MS],
       { isLease: true },
     );
+
     const leftMs = sentMs + LEASE_MS - steadyNow(clock);
-    if (id !== this.#id || this.#hasEnded || leftMs <= 0) return;
-    this.#cancelLapse?.();
-    this.#cancelLapse = clock.after(leftMs, () => {
-      this.#id = randomUUID();
-      this.#cancelLapse = undefined;
-      this.#options.onLapse();
-    });
+    const hasLapsedMeanwhile = id !== this.#id;
+    if (hasLapsedMeanwhile || this.#state.name === "ended" || leftMs <= 0) return;
+
+    if (this.#state.name === "held") this.#state.cancelLapse();
+    this.#state = { name: "held", cancelLapse: clock.after(leftMs, () => this.#lapse()) };
+  }
+
+  /** The rows of the teams still name the old id as their owner. With a new id, later renewals do not claim them again. */
+  #lapse(): void {
+    this.#id = randomUUID();
+    this.#state = { name: "wanted" };
+    this.#options.onLapse();
   }
 }

@@ -1,74 +1,108 @@
-/** All that a process has of one team while it owns it. It ends with its fence, and no channel of the team outlasts that. */
+/**
+ * All that one process of a fleet has of a team while it owns that team: the right to change it, its local cache, and the
+ * channels of its clients. The ordinary keeper may open and close the team many times meanwhile.
+ *
+ * The ownership ends with its `Fence`, after a fault or because the team is released. All channels are then aborted, so
+ * that clients dial again and reach the next owner. If this process takes the team again, it makes a new `OwnedTeam`.
+ */
 import { setMaxListeners } from "node:events";
 import type { TeamRecord } from "@lattice/keeper";
 import { toHex } from "@lattice/model";
 import type { Channel } from "@lattice/net";
 import { StoredTeam, type StoredTeamOptions } from "../cache/stored-team.ts";
 import { TeamCache } from "../cache/team-cache.ts";
-import { LOCK_TEAM, type Fence } from "../engines/fence.ts";
-import { recordRowOf, SAVE_RECORD } from "../engines/records.ts";
-import type { Process } from "./lease.ts";
+import type { Fence } from "../engines/fence.ts";
+import { saveRecord } from "../engines/records.ts";
+import type { ProcessAddress } from "./lease.ts";
 
-/** The process that has the connection of a client. */
-export type Entrance = Pick<Process, "id" | "address">;
+interface ClientChannel {
+  readonly channel: Channel;
+  /** The client's key, in hex. */
+  readonly peer: string;
+  /** The process that has the client's connection, and forwards the channel. Undefined if that is this process. */
+  readonly entrance: ProcessAddress | undefined;
+}
 
 export class OwnedTeam {
+  /** The right to change the team in the database. */
   readonly fence: Fence;
+  /** What PostgreSQL and the bucket hold of the team. */
   readonly stored: StoredTeam;
   readonly cache: TeamCache;
-  #channels: { channel: Channel; peer: string; entrance: Entrance | undefined }[] = [];
-  #saved: TeamRecord | undefined;
+  #channels: ClientChannel[] = [];
+  #savedRecord: TeamRecord | undefined;
   #pinCount = 0;
+  #usedMs = -Infinity;
 
-  /** When a client last came. */
-  usedMs: number = -Infinity;
-
-  constructor(fence: Fence, saved: TeamRecord | undefined, ports: StoredTeamOptions) {
+  constructor(fence: Fence, savedRecord: TeamRecord | undefined, ports: StoredTeamOptions) {
     this.fence = fence;
-    this.#saved = saved;
+    this.#savedRecord = savedRecord;
     this.stored = new StoredTeam(fence, ports);
     this.cache = new TeamCache(fence, this.stored, ports);
-    // Each transfer listens to it.
+
+    // Each transfer to or from the bucket listens to this signal, and Node would warn of a leak beyond ten.
     setMaxListeners(0, fence.signal);
-    fence.signal.addEventListener("abort", () => {
-      for (const { channel } of this.#channels.splice(0)) channel.abort();
-    });
+    fence.signal.addEventListener("abort", () => this.#abortChannels());
   }
 
   get hasEnded(): boolean {
     return this.fence.signal.aborted;
   }
 
-  /** The record in the database. A team that is being added has none. */
-  get saved(): TeamRecord | undefined {
-    return this.#saved;
+  /** The team's record as the database has it. A team that is being added has none. */
+  get savedRecord(): TeamRecord | undefined {
+    return this.#savedRecord;
+  }
+
+  /** When a client last came. It is `-Infinity` if none has, so a team that was only taken for maintenance is soon released. */
+  get usedMs(): number {
+    return this.#usedMs;
   }
 
   get isPinned(): boolean {
     return this.#pinCount > 0;
   }
 
-  /** It is not released for being idle until the result is disposed of. */
+  noteUse(nowMs: number): void {
+    this.#usedMs = nowMs;
+  }
+
+  /** Keeps the team from being released as idle until the result is disposed of. */
   pin(): Disposable {
     this.#pinCount += 1;
-    return { [Symbol.dispose]: () => void (this.#pinCount -= 1) };
+    return {
+      [Symbol.dispose]: () => {
+        this.#pinCount -= 1;
+      },
+    };
   }
 
-  /** The record is never ahead of the logs. */
+  /** Saves the record. The database refuses a new team if its customer would have more than `teamCountMax`. */
   async save(record: TeamRecord, teamCountMax: number): Promise<void> {
+    // The record describes the logs, so it must never be ahead of them.
     await this.cache.flush();
-    await this.fence.run([LOCK_TEAM, SAVE_RECORD], [recordRowOf(record, teamCountMax)]);
-    this.#saved = record;
+    await saveRecord(this.fence, record, teamCountMax);
+    this.#savedRecord = record;
   }
 
-  /** Without `entrance`, the client is connected to this process. */
-  adopt(channel: Channel, entrance: Entrance | undefined): void {
-    if (this.hasEnded) return channel.abort();
+  /** Ties a channel to this ownership, so that it is aborted at the end. Without `entrance`, the client is connected to this process. */
+  adopt(channel: Channel, entrance: ProcessAddress | undefined): void {
+    if (this.hasEnded) {
+      channel.abort();
+      return;
+    }
     this.#channels = this.#channels.filter((each) => !each.channel.closed);
     this.#channels.push({ channel, peer: toHex(channel.peer), entrance });
   }
 
-  entranceOf(peer: string): Entrance | undefined {
+  /** Returns the process that forwards this client's newest open channel. Undefined if that channel is direct, or if there is none. */
+  entranceOf(peer: string): ProcessAddress | undefined {
     return this.#channels.findLast((each) => each.peer === peer && !each.channel.closed)?.entrance;
+  }
+
+  #abortChannels(): void {
+    const channels = this.#channels;
+    this.#channels = [];
+    for (const { channel } of channels) channel.abort();
   }
 }

@@ -1,4 +1,10 @@
-/** Tells the registry of one process what the operator has decided, and what the other teams of its customers use. Service. */
+/**
+ * Lets the processes of a fleet enforce one quota for each customer, which the code calls an `account`. Service.
+ *
+ * The `Registry` of a process has only the teams that this process owns, but a customer's teams may have several owners.
+ * So this class reads from PostgreSQL what the customer's other teams use, together with its *grant* (the limits in its
+ * latest token) and its *terms* (the operator's decisions), and gives all that to the registry.
+ */
 import type { AccountFigures, Grant, Terms } from "@lattice/keeper";
 import { Customers, Registry, type ProcessParts } from "@lattice/keeper/internal";
 import type { Clock } from "@lattice/model";
@@ -6,8 +12,10 @@ import type { Database } from "../engines/engines.ts";
 import { CACHE_KEEP_MS } from "../limits.ts";
 import type { Lease } from "./lease.ts";
 
-interface Row {
+interface CustomerRow {
+  /** Null if the customer has never had a team. */
   readonly grant: Grant | null;
+  /** Null if the operator has decided nothing about the customer. */
   readonly terms: Terms | null;
   readonly teamCount: number;
   readonly usedBytes: number;
@@ -21,55 +29,74 @@ interface SharedAccountsOptions extends Pick<ProcessParts, "registry"> {
 
 export class SharedAccounts {
   readonly #options: SharedAccountsOptions;
-  readonly #learnedMs = new Map<string, number>();
-  /** The accounts of the query that has not begun. One runs at a time, so that no old answer replaces a new one. */
-  #wanted: Set<string> | undefined;
-  #last: Promise<void> = Promise.resolve();
+  /** When each account was last read. */
+  readonly #learnedMsByAccount = new Map<string, number>();
+  /** The accounts for the read that is queued but has not begun. Undefined if none is queued. */
+  #queuedAccounts: Set<string> | undefined;
+  #lastRead: Promise<void> = Promise.resolve();
 
   constructor(options: SharedAccountsOptions) {
     this.#options = options;
   }
 
+  /**
+   * Resolves when the registry has these accounts as they were at this call or later. One read runs at a time, so that no old
+   * answer replaces a new one. All calls during a read share the next one.
+   */
   learn(accounts: readonly string[]): Promise<void> {
-    const read = (): Promise<void> => this.#read();
-    if (this.#wanted === undefined) this.#last = this.#last.then(read, read);
-    this.#wanted ??= new Set();
-    for (const account of accounts) this.#wanted.add(account);
-    return this.#last;
+    if (this.#queuedAccounts === undefined) {
+      const queued = new Set<string>();
+      const read = (): Promise<void> => {
+        this.#queuedAccounts = undefined;
+        return this.#read([...queued]);
+      };
+      this.#queuedAccounts = queued;
+      this.#lastRead = this.#lastRead.then(read, read);
+    }
+
+    for (const account of accounts) this.#queuedAccounts.add(account);
+    return this.#lastRead;
   }
 
-  /** Learns those of all owned teams again, and forgets the others after a while. */
+  /** Reads the accounts of all owned teams again, and forgets the other accounts after `CACHE_KEEP_MS`. */
   async refresh(): Promise<void> {
     const { registry, clock } = this.#options;
+    const ownAccounts = (): string[] => registry.teams().map(({ grant }) => grant.account);
     const nowMs = clock.now();
-    await this.learn(registry.teams().map(({ grant }) => grant.account));
-    const used = new Set(registry.teams().map(({ grant }) => grant.account));
-    for (const [account, learnedMs] of this.#learnedMs) {
-      if (used.has(account) || nowMs - learnedMs < CACHE_KEEP_MS) continue;
-      this.#learnedMs.delete(account);
+    await this.learn(ownAccounts());
+
+    // The process may have taken or released teams during the read.
+    const inUse = new Set(ownAccounts());
+    for (const [account, learnedMs] of this.#learnedMsByAccount) {
+      if (inUse.has(account) || nowMs - learnedMs < CACHE_KEEP_MS) continue;
+      this.#learnedMsByAccount.delete(account);
       registry.forget(account);
     }
   }
 
-  /** Default: all that have a team. */
+  /** Returns the limits and the use across the whole fleet: of the account with this name, or by default of all that have a team. */
   async figures(name?: string): Promise<AccountFigures[]> {
     const { database, registry } = this.#options;
-    const rows = await database.query<Row & { grant: Grant }>(
+    const rows = await database.query<CustomerRow & { grant: Grant }>(
       `select latest_grant as grant, terms, team_count as "teamCount", bytes as "usedBytes" from lattice.customers
        where record_count > 0 and ($1::text is null or account = $1) order by account`,
       [name],
     );
-    const all = new Registry(new Customers(rows.flatMap(({ terms }) => terms ?? [])));
-    // Only the process knows the limits of its allow list.
-    for (const row of rows) all.noteElsewhere({ ...row, grant: registry.accountOf(row.grant).grant });
-    return all.figures();
+
+    // A temporary registry applies the terms by the usual rules. It owns no team, so all use counts as "elsewhere".
+    const wholeFleet = new Registry(new Customers(rows.flatMap(({ terms }) => terms ?? [])));
+    for (const row of rows) {
+      // The limits of the allow list are options of the process, so only its own registry has them.
+      const { grant } = registry.accountOf(row.grant);
+      wholeFleet.noteElsewhere({ ...row, grant });
+    }
+    return wholeFleet.figures();
   }
 
-  async #read(): Promise<void> {
+  async #read(accounts: readonly string[]): Promise<void> {
     const { database, registry, lease, clock } = this.#options;
-    const accounts = [...this.#wanted!];
-    this.#wanted = undefined;
-    const rows = await database.query<Row>(
+    // The teams of this process are subtracted, because the registry counts them itself, with their current sizes.
+    const rows = await database.query<CustomerRow>(
       `select latest_grant as grant, terms,
          c.team_count - coalesce(own.team_count, 0) as "teamCount", c.bytes - coalesce(own.bytes, 0) as "usedBytes"
        from lattice.customers c left join (
@@ -79,7 +106,8 @@ export class SharedAccounts {
        where account = any($1)`,
       [accounts, lease.id],
     );
-    for (const account of accounts) this.#learnedMs.set(account, clock.now());
+
+    for (const account of accounts) this.#learnedMsByAccount.set(account, clock.now());
     for (const { grant, terms, ...sums } of rows) {
       if (terms !== null) registry.customers.put(terms);
       if (grant !== null) registry.noteElsewhere({ grant, ...sums });

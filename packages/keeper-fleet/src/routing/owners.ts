@@ -1,4 +1,11 @@
-/** Brings work to the owner of its team. The process that is asked first takes a team without one, unless it is full. Service. */
+/**
+ * Brings a task to the process that *owns* its team. In a fleet, any process may get a client's channel or an operator's
+ * command, but only the team's one owner can serve it. Service.
+ *
+ * The task runs `here` if this process owns the team, and `there` if another does. If nobody does, this process takes the
+ * team, or passes it to the emptiest process if it is full itself. A team can move at any moment, and a dead owner keeps its
+ * teams until its *lease* expires. So attempts are repeated for a little longer than a lease lasts.
+ */
 import {
   mayOpen,
   type CallName,
@@ -7,11 +14,11 @@ import {
   type ProcessParts,
 } from "@lattice/keeper/internal";
 import { fromHex, LatticeError, steadyNow, type Clock } from "@lattice/model";
-import { OWNER_WAIT_MS, RETRY_MS } from "../limits.ts";
+import { FULL_LOAD, OWNER_WAIT_MS, RETRY_MS } from "../limits.ts";
 import type { Lease, Process } from "../owners/lease.ts";
-import type { SharedAccounts } from "../owners/shared-accounts.ts";
 import type { OwnedTeam } from "../owners/owned-team.ts";
-import type { OwnedTeams } from "../owners/owned-teams.ts";
+import type { Location, OwnedTeams } from "../owners/owned-teams.ts";
+import type { SharedAccounts } from "../owners/shared-accounts.ts";
 import type { Peers } from "./peers.ts";
 
 interface OwnersOptions extends ProcessParts {
@@ -20,22 +27,39 @@ interface OwnersOptions extends ProcessParts {
   readonly peers: Peers;
   readonly lease: Lease;
   readonly clock: Clock;
+  /** The share of this process's room for teams that is in use. */
   readonly load: () => number;
 }
 
-/** Undefined if the team has moved meanwhile, so that the work is tried again. */
-type Attempt<Result> = Promise<{ readonly result: Result } | undefined>;
+/** The outcome of one attempt. It is undefined if the team has moved or its owner is silent, so that the task is tried again. */
+type Outcome<Result> = { readonly result: Result } | undefined;
 
-export interface TeamTask<Result> {
+/** Names a team by its id, or by the genesis hash of any of its stores. */
+export interface TeamTarget {
   readonly by: "team" | "store";
   readonly hash: string;
-  /** If none of these may open the team, it counts as unknown. Otherwise strangers could make processes load teams. */
+  /**
+   * What the client has shown, such as its key or the id of an invite. If none of that may open the team, the team counts as
+   * unknown. Otherwise strangers could make processes load teams. Default: no such check.
+   */
   readonly passes?: readonly Uint8Array[] | undefined;
+}
+
+interface TeamTask<Result> extends TeamTarget {
+  /** Whether the task adds the team, so that an unknown team needs an owner too. */
   readonly creates?: boolean;
+  /** The attempts stop when this returns false. */
   readonly isWanted?: () => boolean;
-  /** Without a owned, there is no such team. */
-  here(owned: OwnedTeam | undefined): Attempt<Result>;
-  there(owner: Process, team: string): Attempt<Result>;
+  /** Runs the task in this process. `owned` is undefined for an unknown team, which the task must then refuse. */
+  here(owned: OwnedTeam | undefined): Promise<Outcome<Result>>;
+  /** Asks another process to run the task. That one owns the team, or should take it. */
+  there(owner: Process, team: string): Promise<Outcome<Result>>;
+}
+
+interface Attempt<Result> {
+  readonly outcome: Outcome<Result>;
+  /** When the lease of the process that was asked expires, by the steady clock. Absent if this process has tried it itself. */
+  readonly leaseEndMs?: number;
 }
 
 export class Owners {
@@ -45,6 +69,7 @@ export class Owners {
     this.#options = options;
   }
 
+  /** Runs one of the keeper's calls, such as adding or deleting a team, on the team's owner. It may run more than once. */
   call<Name extends CallName>(name: Name, request: CallRequest<Name>): Promise<CallResult<Name>> {
     return this.run({
       by: "team",
@@ -56,57 +81,80 @@ export class Owners {
     });
   }
 
-  /** What the call has changed in the record is durable before it returns. */
+  /** Runs a call in this process. What it has changed in the team's record is durable before this resolves. */
   async callHere<Name extends CallName>(
     name: Name,
     request: CallRequest<Name>,
     owned: OwnedTeam | undefined,
-  ): Attempt<CallResult<Name>> {
+  ): Promise<Outcome<CallResult<Name>>> {
     const { calls, teams, accounts, clock } = this.#options;
+    const isAddition = name === "add";
     using _ = owned?.pin();
-    if (name === "add") await accounts.learn([(request as CallRequest<"add">).grant.account]);
+    // An addition is judged by the customer's limits, which this process may not know yet.
+    if (isAddition) await accounts.learn([(request as CallRequest<"add">).grant.account]);
     if (owned?.hasEnded === true) return undefined;
-    if (owned !== undefined && name === "add") owned.usedMs = clock.now();
-    const [outcome] = await Promise.allSettled([calls[name](request)]);
+    if (isAddition) owned?.noteUse(clock.now());
+
+    const [settled] = await Promise.allSettled([calls[name](request)]);
+    // The call may have queued a save of the record. An empty turn of the team waits for that.
     await teams.inTurn(request.id, async () => {});
+
+    // After a fault, even a success may not be durable.
     if (owned?.fence.fault !== undefined) return undefined;
-    if (outcome.status === "fulfilled") return { result: outcome.value };
-    // Adding a team that is on trial drops it first, which ends its owned.
-    if (outcome.reason === owned?.fence.signal.reason) return undefined;
-    throw LatticeError.from(outcome.reason);
+    if (settled.status === "fulfilled") return { result: settled.value };
+    // The ownership can also end without a fault: adding a team again that is still on trial drops it first.
+    const hasFailedForEnd = settled.reason === owned?.fence.signal.reason;
+    if (hasFailedForEnd) return undefined;
+    throw LatticeError.from(settled.reason);
   }
 
-  /** While the owner is dead, this waits for the end of its lease. A client that was turned away would wait longer each time. */
+  /** While the owner is dead, this waits for the end of its lease. A client that was turned away would back off for longer. */
   async run<Result>(task: TeamTask<Result>): Promise<Result> {
     const { clock, lease, teams } = this.#options;
-    const endMs = steadyNow(clock) + OWNER_WAIT_MS;
-    for (let pauseMs = RETRY_MS; lease.id !== undefined && !teams.signal.aborted; pauseMs *= 2) {
-      const { done, freeMs = 0 } = await this.#attempt(task);
-      if (done !== undefined) return done.result;
+    const deadlineMs = steadyNow(clock) + OWNER_WAIT_MS;
+    for (let backoffMs = RETRY_MS; lease.id !== undefined && !teams.signal.aborted; backoffMs *= 2) {
+      const { outcome, leaseEndMs } = await this.#attempt(task);
+      if (outcome !== undefined) return outcome.result;
+
       const nowMs = steadyNow(clock);
-      if (nowMs >= endMs || task.isWanted?.() === false) break;
-      await new Promise<void>((resolve) =>
-        clock.after(Math.min(pauseMs, Math.max(0, freeMs - nowMs) + RETRY_MS), resolve),
-      );
+      if (nowMs >= deadlineMs || task.isWanted?.() === false) break;
+      // The team is free when the owner's lease ends, so the pause never lasts much beyond that.
+      const leaseLeftMs = leaseEndMs === undefined ? 0 : Math.max(0, leaseEndMs - nowMs);
+      await new Promise<void>((resolve) => clock.after(Math.min(backoffMs, leaseLeftMs + RETRY_MS), resolve));
     }
     throw new LatticeError("unavailable", "it cannot reach the data of the team now: try again");
   }
 
-  /** `freeMs` is when the owner's lease ends. */
-  async #attempt<Result>(
-    task: TeamTask<Result>,
-  ): Promise<{ done: Awaited<Attempt<Result>>; freeMs?: number }> {
-    const { registry, ownedTeams, peers, lease, load, clock } = this.#options;
-    const { by, hash, passes, creates } = task;
-    const own = ownedTeams.held(by === "team" ? hash : (registry.ofStore(hash)?.id ?? ""));
-    if (own !== undefined) return { done: await task.here(own) };
-    const { id = hash, record, owner } = (await ownedTeams.locate(by, hash)) ?? {};
-    if (!creates && (!record || (passes && !mayOpen(record, passes))))
-      return { done: await task.here(undefined) };
-    const other = owner ?? (load() >= 1 ? peers.roomiest : undefined);
-    const freeMs = steadyNow(clock) + (owner?.leftMs ?? 0);
-    if (other !== undefined && other.id !== lease.id) return { done: await task.there(other, id), freeMs };
-    const taken = await ownedTeams.take(id, { creates });
-    return { done: taken && (await task.here(taken)) };
+  async #attempt<Result>(task: TeamTask<Result>): Promise<Attempt<Result>> {
+    const { ownedTeams, peers, lease, load, clock } = this.#options;
+    const held = this.#findHeld(task);
+    if (held !== undefined) return { outcome: await task.here(held) };
+
+    const location = await ownedTeams.locate(task.by, task.hash);
+    if (task.creates !== true && !isKnownTo(task, location)) return { outcome: await task.here(undefined) };
+
+    const id = location?.id ?? task.hash;
+    const owner = location?.owner;
+    const server = owner ?? (load() >= FULL_LOAD ? peers.roomiest : undefined);
+    if (server !== undefined && server.id !== lease.id) {
+      const leaseEndMs = steadyNow(clock) + (owner?.leftMs ?? 0);
+      return { outcome: await task.there(server, id), leaseEndMs };
+    }
+
+    const taken = await ownedTeams.take(id, { creates: task.creates });
+    return { outcome: taken === undefined ? undefined : await task.here(taken) };
   }
+
+  /** Finds a team that this process owns, without asking the database. */
+  #findHeld({ by, hash }: TeamTarget): OwnedTeam | undefined {
+    const { registry, ownedTeams } = this.#options;
+    const id = by === "team" ? hash : registry.ofStore(hash)?.id;
+    return id === undefined ? undefined : ownedTeams.held(id);
+  }
+}
+
+/** Whether the team exists, and the client has shown something that may open it. */
+function isKnownTo({ passes }: TeamTarget, location: Location | undefined): boolean {
+  if (location === undefined || location.record === null) return false;
+  return passes === undefined || mayOpen(location.record, passes);
 }

@@ -1,11 +1,16 @@
-/** Sends requests to the other processes, and notices those that have a lease but do not answer. Service. */
+/**
+ * Sends requests from one process of a fleet to the others. Each request opens its own *link*, a channel between two
+ * processes. Service.
+ *
+ * A process that does not answer causes no error here, because it has probably died, and its *lease* will soon expire. This
+ * class only remembers since when each is silent. One that stays silent although it renews its lease is `unreachable`.
+ */
 import { LatticeError, steadyNow, type Clock } from "@lattice/model";
 import type { Channel } from "@lattice/net";
-import { OWNER_WAIT_MS } from "../limits.ts";
-import type { Lease, Process } from "../owners/lease.ts";
-import type { Entrance } from "../owners/owned-team.ts";
+import { FULL_LOAD, OWNER_WAIT_MS } from "../limits.ts";
+import type { Lease, Process, ProcessAddress } from "../owners/lease.ts";
 import type { Links } from "./links.ts";
-import { readJson, sendJson, type Answer, type Request } from "./requests.ts";
+import { NO_PROCESS_ID, readJson, sendJson, type Answer, type Received, type Request } from "./requests.ts";
 
 interface PeersOptions {
   readonly links: Links;
@@ -15,63 +20,90 @@ interface PeersOptions {
 
 export class Peers {
   readonly #options: PeersOptions;
-  /** Since when each process has failed to answer. */
-  readonly #silentMs = new Map<string, number>();
+  /** When each process first failed to answer. An answer removes the entry. */
+  readonly #silentSinceMsById = new Map<string, number>();
 
   constructor(options: PeersOptions) {
     this.#options = options;
   }
 
-  /** One that cannot have died, because it has been silent for longer than its lease would have lasted. */
+  /** A process that has been silent for longer than a lease lasts, and still has one. So it lives, but cannot be contacted. */
   get unreachable(): Process | undefined {
     const { lease, clock } = this.#options;
-    return lease.others.find(
-      ({ id }) => steadyNow(clock) - (this.#silentMs.get(id) ?? Infinity) > OWNER_WAIT_MS,
-    );
+    return lease.others.find(({ id }) => {
+      const sinceMs = this.#silentSinceMsById.get(id);
+      return sinceMs !== undefined && steadyNow(clock) - sinceMs > OWNER_WAIT_MS;
+    });
   }
 
-  /** The one with the most room, if any has some. */
+  /** The least loaded of the other processes that have room and are not silent. */
   get roomiest(): Process | undefined {
-    return this.#options.lease.others.find(({ id, load }) => load < 1 && !this.#silentMs.has(id));
+    const { others } = this.#options.lease;
+    return others.find(({ id, load }) => load < FULL_LOAD && !this.#silentSinceMsById.has(id));
   }
 
-  /** Undefined if the process does not answer, or does not own the team. Throws its error. The caller must end `rest`. */
-  async open<Result>(to: Entrance, request: Request): Promise<{ result: Result; rest: Channel } | undefined> {
-    // `unreachable` reports that.
-    const answered = await this.#exchange<Result>(to, request).catch(() => undefined);
-    if (answered === undefined)
-      return void this.#silentMs.set(to.id, this.#silentMs.get(to.id) ?? steadyNow(this.#options.clock));
-    this.#silentMs.delete(to.id);
-    const { result, error, hasMoved } = answered.value;
-    if (error === undefined && !hasMoved) return { result: result as Result, rest: answered.rest };
-    void answered.rest.close();
-    if (error === undefined) return undefined;
-    throw new LatticeError(error.code, error.message, { details: error.details });
-  }
-
-  async ask<Result>(to: Entrance, request: Request): Promise<{ result: Result } | undefined> {
+  /**
+   * Sends a request that needs only an answer. Resolves with undefined if the process is silent, or does not own the team.
+   * If it answers with an error, this throws that.
+   */
+  async ask<Result>(to: ProcessAddress, request: Request): Promise<{ result: Result } | undefined> {
     const answered = await this.open<Result>(to, request);
     void answered?.rest.close();
     return answered;
   }
 
-  /** Resolves with the outside addresses of each process that has answered. */
+  /** Works like `ask`, but leaves the link open as `rest`, for the frames of a client. The caller must end it. */
+  async open<Result>(
+    to: ProcessAddress,
+    request: Request,
+  ): Promise<{ result: Result; rest: Channel } | undefined> {
+    // A failure of the link counts as silence, which `unreachable` reports if it lasts.
+    const received = await this.#exchange<Result>(to, request).catch(() => undefined);
+    if (received === undefined) {
+      if (!this.#silentSinceMsById.has(to.id))
+        this.#silentSinceMsById.set(to.id, steadyNow(this.#options.clock));
+      return undefined;
+    }
+    this.#silentSinceMsById.delete(to.id);
+
+    const { value: answer, rest } = received;
+    const { result, error, hasMoved } = answer;
+    if (error === undefined && !hasMoved) return { result: result as Result, rest };
+
+    void rest.close();
+    if (error !== undefined) throw new LatticeError(error.code, error.message, { details: error.details });
+    return undefined;
+  }
+
+  /**
+   * Contacts all other processes, and tells them that the operator has changed these accounts. Resolves with one list for
+   * each that has answered: the addresses that it announces to clients.
+   */
   async greet(accounts: readonly string[] = []): Promise<string[][]> {
     const { others } = this.#options.lease;
-    for (const id of this.#silentMs.keys())
-      if (!others.some((other) => other.id === id)) this.#silentMs.delete(id);
+    for (const id of this.#silentSinceMsById.keys()) {
+      const hasLease = others.some((other) => other.id === id);
+      if (!hasLease) this.#silentSinceMsById.delete(id);
+    }
+
     const answers = await Promise.allSettled(
       others.map((other) => this.ask<string[]>(other, { kind: "hello", accounts })),
     );
     return answers.flatMap((each) => (each.status === "fulfilled" && each.value ? [each.value.result] : []));
   }
 
-  async #exchange<Result>(to: Entrance, request: Request): ReturnType<typeof readJson<Answer<Result>>> {
+  /** Resolves with undefined if the link ends without an answer. */
+  async #exchange<Result>(
+    to: ProcessAddress,
+    request: Request,
+  ): Promise<Received<Answer<Result>> | undefined> {
     const { links, lease } = this.#options;
     const link = await links.open(to.address);
-    await sendJson(link, { ...request, from: { id: lease.id ?? "", address: links.address }, to: to.id });
-    const answered = await readJson<Answer<Result>>(link);
-    if (answered === undefined) link.abort();
-    return answered;
+    const from = { id: lease.id ?? NO_PROCESS_ID, address: links.address };
+    await sendJson(link, { ...request, from, to: to.id });
+
+    const received = await readJson<Answer<Result>>(link);
+    if (received === undefined) link.abort();
+    return received;
   }
 }

@@ -1,35 +1,44 @@
 /**
- * What one process asks of another. A link begins with one request and its answer, as JSON. It may then carry the frames of a client.
+ * The messages between the processes of a fleet, in which one process *owns* each team, but any may have a client's connection.
+ *
+ * A *link* is a channel between two processes. Its first frame is a request and the first frame back is the answer, both as
+ * JSON. After "serve" and "open", the rest of the link carries the frames of a client's channel.
  *
  * Processes of two releases run together during an update, so fields may only be added.
  */
 import type { CallName, CallRequest } from "@lattice/keeper/internal";
-import { LatticeError, type Clock, type ErrorCode } from "@lattice/model";
+import { LatticeError, type ErrorCode } from "@lattice/model";
 import { continueChannel, type Channel, type Route } from "@lattice/net";
-import { hangUp } from "@lattice/node/internal/keeper";
-import { LINGER_MS } from "../limits.ts";
-import type { Entrance } from "../owners/owned-team.ts";
+import type { ProcessAddress } from "../owners/lease.ts";
 
-/** The sender vouches for the key, which is in hex. */
+/** Describes a client's channel. */
 export interface Client {
+  /** The client's key, in hex. The process that has its connection has authenticated it, and the others trust that. */
   readonly peer: string;
   readonly protocol: string;
   readonly route?: Route | undefined;
 }
 
+/** In these comments, "you" is the process that gets the request. */
 export type Request =
-  /** Serve this channel, as the owner of the team or after taking it. */
+  /** Serve this client's channel, as the owner of the team or after taking it. */
   | { readonly kind: "serve"; readonly team: string; readonly client: Client }
-  /** Name your open team that relays for this first frame, which is in hex. */
+  /** This client asks for a relay with this first frame, which is in hex. The result is the id of your open team that relays for it, if any. */
   | { readonly kind: "relay"; readonly peer: string; readonly first: string }
-  /** Open a channel to this client, which is connected to you. The result is its route. */
+  /** Open a channel to this client, which is connected to you. The result is the channel's route. */
   | { readonly kind: "open"; readonly client: Client }
+  /** Run one of the keeper's calls, as the owner of the team or after taking it. The result is that of the call. */
   | { readonly kind: "call"; readonly name: CallName; readonly request: CallRequest<CallName> }
-  /** The operator has changed the terms of these accounts. The result is your outside addresses. */
+  /** Read these accounts again, because the operator has changed them. The result is the addresses that you announce to clients. */
   | { readonly kind: "hello"; readonly accounts: readonly string[] };
 
-export type Envelope = Request & { readonly from: Entrance; readonly to: string };
+/** A request as it is sent. `to` is the id of the process that it is meant for. */
+export type Envelope = Request & { readonly from: ProcessAddress; readonly to: string };
 
+/** A process has its id from its lease. While it has no lease, it sends this as `from.id`. */
+export const NO_PROCESS_ID = "";
+
+/** At most one of the fields is set. */
 export interface Answer<Result = unknown> {
   readonly result?: Result;
   readonly error?: {
@@ -41,12 +50,18 @@ export interface Answer<Result = unknown> {
   readonly hasMoved?: true;
 }
 
+export interface Received<Value> {
+  readonly value: Value;
+  /** The link, from its second frame on. */
+  readonly rest: Channel;
+}
+
 export function sendJson(link: Channel, value: Answer | Envelope): Promise<void> {
   return link.send(Buffer.from(JSON.stringify(value)));
 }
 
-/** Undefined if the link has ended. */
-export async function readJson<Value>(link: Channel): Promise<{ value: Value; rest: Channel } | undefined> {
+/** Reads the first frame of a link. Resolves with undefined if the link ends before that. */
+export async function readJson<Value>(link: Channel): Promise<Received<Value> | undefined> {
   const frames = link.frames[Symbol.asyncIterator]();
   const first = await frames.next();
   if (first.done === true) return undefined;
@@ -59,19 +74,4 @@ export async function readJson<Value>(link: Channel): Promise<{ value: Value; re
 export function errorAnswer(cause: unknown): Answer {
   const { code, message, details } = LatticeError.from(cause);
   return { error: { code, message, details } };
-}
-
-/** Passes the frames of each to the other, until both have ended. Never rejects. */
-export async function splice(a: Channel, b: Channel, clock: Clock): Promise<void> {
-  const pass = async (from: Channel, to: Channel): Promise<void> => {
-    try {
-      for await (const frame of from.frames) await to.send(frame);
-    } catch {
-      // `to` has broken. Its last frames may still be on their way to `from`.
-      return void clock.after(LINGER_MS, () => from.abort());
-    }
-    await to.close();
-    if (from.closed) await hangUp(to, clock);
-  };
-  await Promise.all([pass(a, b), pass(b, a)]);
 }

@@ -1,12 +1,12 @@
 /**
- * Connects each channel of a client with the owner of its team. Service.
+ * Connects each channel of a client with the process of the fleet that *owns* the channel's team. Service.
  *
  *   client ══ connection ══ entrance ── link ── owner
  *
- * The *entrance* is whichever process has the connection. The keeper of each process then gets only the channels of its own
- * teams, and those that it must refuse.
+ * The *entrance* is whichever process has the client's connection. It reads the first frame of each channel to learn the
+ * team, and then either delivers the channel to its own keeper or forwards it over a *link*. So the keeper of each process
+ * gets only the channels of its own teams, and those that it must refuse.
  */
-import { KEEP_PROTOCOL, RELAY_PROTOCOL } from "@lattice/node/internal/keeper";
 import { peekFirst, relayRequestIn, wantedBy, type ProcessParts } from "@lattice/keeper/internal";
 import { fromHex, LatticeError, raceSignal, toHex, type Clock, type PubKey } from "@lattice/model";
 import {
@@ -17,18 +17,18 @@ import {
   type Route,
   type Transport,
 } from "@lattice/net";
+import { KEEP_PROTOCOL, RELAY_PROTOCOL } from "@lattice/node/internal/keeper";
 import { RELAY_SEARCHES_MAX } from "../limits.ts";
-import type { Lease, Process } from "../owners/lease.ts";
-import type { Entrance, OwnedTeam } from "../owners/owned-team.ts";
-import type { OwnedTeams } from "../owners/owned-teams.ts";
-import type { TeamTask, Owners } from "./owners.ts";
+import type { Lease, Process, ProcessAddress } from "../owners/lease.ts";
+import type { OwnedTeam } from "../owners/owned-team.ts";
+import type { Owners, TeamTarget } from "./owners.ts";
 import type { Peers } from "./peers.ts";
-import { splice, type Client } from "./requests.ts";
+import type { Client } from "./requests.ts";
+import { splice } from "./splice.ts";
 
 interface RouterOptions extends ProcessParts {
-  /** The one that clients connect to. */
+  /** Clients connect to this. */
   readonly transport: Transport;
-  readonly ownedTeams: OwnedTeams;
   readonly owners: Owners;
   readonly peers: Peers;
   readonly lease: Lease;
@@ -37,133 +37,170 @@ interface RouterOptions extends ProcessParts {
 
 export class Router {
   readonly #options: RouterOptions;
-  readonly #handlers = new Map<string, (channel: Channel) => void>();
-  /** By client. */
-  readonly #forwarded = new Map<string, Map<Channel, Entrance>>();
-  #searchCount = 0;
+  /** The handlers of this process's keeper. */
+  readonly #handlerByProtocol = new Map<string, (channel: Channel) => void>();
+  /** For each client's key in hex: the channels that this process forwards, and the owner that gets each. */
+  readonly #forwardedByPeer = new Map<string, Map<Channel, ProcessAddress>>();
+  /** How many searches for a relay are now asking all other processes. */
+  #wideSearchCount = 0;
 
   constructor(options: RouterOptions) {
     this.#options = options;
   }
 
   get forwardedCount(): number {
-    return this.#forwarded.values().reduce((sum, { size }) => sum + size, 0);
+    return this.#forwardedByPeer.values().reduce((sum, { size }) => sum + size, 0);
   }
 
+  /** The keeper calls this in place of `Transport.handle`. */
   handle(protocol: string, accept: (channel: Channel) => void): void {
-    this.#handlers.set(protocol, accept);
-    // A refusal would say that the team is not here.
+    this.#handlerByProtocol.set(protocol, accept);
+    // After an error the channel is aborted, because a refusal would tell the client that the keeper lacks its team.
     this.#options.transport.handle(
       protocol,
       (channel) => void this.#route(channel).catch(() => channel.abort()),
     );
   }
 
-  /** Gives a channel to the keeper of this process. */
-  deliver(channel: Channel, owned?: OwnedTeam, entrance?: Entrance): void {
-    owned?.adopt(channel, entrance);
-    if (owned !== undefined) owned.usedMs = this.#options.clock.now();
-    if (owned?.hasEnded !== true) acceptChannel(this.#handlers.get(channel.protocol)!, channel);
+  /**
+   * Gives a channel to the keeper of this process. `owned` is its team, if that is known. `entrance` is the process that has
+   * forwarded the channel, if any.
+   */
+  deliver(channel: Channel, owned?: OwnedTeam, entrance?: ProcessAddress): void {
+    if (owned !== undefined) {
+      owned.adopt(channel, entrance);
+      owned.noteUse(this.#options.clock.now());
+      // In that case, `adopt` has aborted the channel.
+      if (owned.hasEnded) return;
+    }
+    acceptChannel(this.#handlerByProtocol.get(channel.protocol)!, channel);
   }
 
-  /** Resolves when the channel has ended. */
-  async forward(channel: Channel, link: Channel, owner: Entrance): Promise<void> {
+  /** Passes frames between a client's channel and a link to the owner. Resolves when both have ended. */
+  async forward(channel: Channel, link: Channel, owner: ProcessAddress): Promise<void> {
     const peer = toHex(channel.peer);
-    const channels = this.#forwarded.get(peer) ?? new Map<Channel, Entrance>();
-    this.#forwarded.set(peer, channels.set(channel, owner));
+    const ownerByChannel = this.#forwardedByPeer.get(peer) ?? new Map<Channel, ProcessAddress>();
+    ownerByChannel.set(channel, owner);
+    this.#forwardedByPeer.set(peer, ownerByChannel);
+
     await splice(channel, link, this.#options.clock);
-    if (channels.delete(channel) && channels.size === 0) this.#forwarded.delete(peer);
+
+    ownerByChannel.delete(channel);
+    if (ownerByChannel.size === 0) this.#forwardedByPeer.delete(peer);
   }
 
-  /** Opens a channel from a team to a client, through its entrance. */
+  /** Opens a channel from an owned team to a client, through the client's entrance if that is another process. */
   async open(owned: OwnedTeam, client: Client, options: OpenOptions = {}): Promise<Channel> {
     const { transport } = this.#options;
     owned.fence.signal.throwIfAborted();
+
     const entrance = owned.entranceOf(client.peer);
-    const channel = await (entrance === undefined
-      ? transport.open(fromHex(client.peer) as PubKey, client.protocol, options)
-      : raceSignal(this.#openThrough(entrance, client), {
-          signal: options.signal ?? owned.fence.signal,
-          discard: (late) => late.abort(),
-        }));
+    const opening =
+      entrance === undefined
+        ? transport.open(fromHex(client.peer) as PubKey, client.protocol, options)
+        : raceSignal(this.#openThrough(entrance, client), {
+            signal: options.signal ?? owned.fence.signal,
+            discard: (late) => late.abort(),
+          });
+    const channel = await opening;
     owned.adopt(channel, entrance);
     return channel;
   }
 
-  /** The id of the open team that relays for this request. */
+  /** Returns the id of this process's open team that would relay for `peer`. `first` is the frame with the peer's request. */
   relayingTeam(peer: PubKey, first: Uint8Array): string | undefined {
     const request = relayRequestIn(first);
-    return this.#options.teams.open.entries().find(([, team]) => team.relays(peer, request))?.[0];
+    for (const [id, team] of this.#options.teams.open) if (team.relays(peer, request)) return id;
+    return undefined;
   }
 
-  async #route(given: Channel): Promise<void> {
+  async #route(incoming: Channel): Promise<void> {
     const { transport, lease, owners, clock } = this.#options;
-    // The proxy may have a process that works.
-    if (lease.id === undefined) return await transport.disconnect(given.peer);
-    if (given.protocol === KEEP_PROTOCOL) return this.deliver(given);
-    const { first, channel } = await peekFirst(given, clock);
+    // A process without a lease can serve nothing. When the client connects again, the proxy may choose one that works.
+    if (lease.id === undefined) return await transport.disconnect(incoming.peer);
+    // Any process can judge a request to add a team. Its keeper then calls the owner itself.
+    if (incoming.protocol === KEEP_PROTOCOL) return this.deliver(incoming);
+
+    const { first, channel } = await peekFirst(incoming, clock);
     const target = await this.#targetOf(channel, first);
     if (target === undefined) return this.deliver(channel);
+
     await owners.run<void>({
       ...target,
       isWanted: () => !channel.closed,
-      here: async (owned) => ({ result: this.deliver(channel, owned) }),
+      here: async (owned) => {
+        this.deliver(channel, owned);
+        return { result: undefined };
+      },
       there: (owner, team) => this.#offer(channel, owner, team),
     });
   }
 
-  async #targetOf(
-    channel: Channel,
-    first: Uint8Array,
-  ): Promise<Pick<TeamTask<void>, "by" | "hash" | "passes"> | undefined> {
+  /** Resolves with undefined if the first frame leads to no team. */
+  async #targetOf(channel: Channel, first: Uint8Array): Promise<TeamTarget | undefined> {
     if (channel.protocol === RELAY_PROTOCOL) {
-      const hash =
+      const id =
         this.relayingTeam(channel.peer, first) ?? (await this.#findRelay(toHex(channel.peer), first));
-      return hash === undefined ? undefined : { by: "team", hash };
+      return id === undefined ? undefined : { by: "team", hash: id };
     }
+
     const wanted = wantedBy(channel, first);
-    return (
-      wanted && { by: "store", hash: wanted.genesisHash, passes: [...wanted.passes, ...wanted.witnesses] }
-    );
+    if (wanted === undefined) return undefined;
+    return { by: "store", hash: wanted.genesisHash, passes: [...wanted.passes, ...wanted.witnesses] };
   }
 
-  /** The request names no team. Most clients have other channels to its owner, but one that has just joined or started has none. */
+  /**
+   * A request for a relay names no team, so other processes must be asked for one. The owners of the client's other channels
+   * come first. A client that has just joined or started has no such channel, so all the rest follow, within a limit.
+   */
   async #findRelay(peer: string, first: Uint8Array): Promise<string | undefined> {
-    const { lease, peers } = this.#options;
-    const known = new Set(
-      this.#forwarded
-        .get(peer)
-        ?.values()
-        .map(({ id }) => id),
-    );
-    const ask = async (other: Process): Promise<string> =>
-      (await peers.ask<string | undefined>(other, { kind: "relay", peer, first: toHex(first) }))?.result ??
-      Promise.reject(new Error("not there"));
-    // None of them has such a team.
-    const search = (among: readonly Process[]): Promise<string | undefined> =>
-      Promise.any(among.map(ask)).catch(() => undefined);
-    const team = await search(lease.others.filter(({ id }) => known.has(id)));
-    if (team !== undefined || this.#searchCount >= RELAY_SEARCHES_MAX) return team;
-    this.#searchCount += 1;
-    return await search(lease.others.filter(({ id }) => !known.has(id))).finally(
-      () => (this.#searchCount -= 1),
-    );
+    const { lease } = this.#options;
+    const owners = this.#forwardedByPeer.get(peer)?.values();
+    const likelyIds = new Set(owners?.map(({ id }) => id));
+
+    const likely = lease.others.filter(({ id }) => likelyIds.has(id));
+    const team = await this.#askForRelay(likely, peer, first);
+    if (team !== undefined || this.#wideSearchCount >= RELAY_SEARCHES_MAX) return team;
+
+    const rest = lease.others.filter(({ id }) => !likelyIds.has(id));
+    this.#wideSearchCount += 1;
+    try {
+      return await this.#askForRelay(rest, peer, first);
+    } finally {
+      this.#wideSearchCount -= 1;
+    }
   }
 
+  /** Resolves as soon as one of the processes names a team, so that a silent one delays nothing. */
+  #askForRelay(processes: readonly Process[], peer: string, first: Uint8Array): Promise<string | undefined> {
+    const ask = async (other: Process): Promise<string> => {
+      const request = { kind: "relay", peer, first: toHex(first) } as const;
+      const answer = await this.#options.peers.ask<string | undefined>(other, request);
+      if (answer?.result === undefined) throw new Error("not there");
+      return answer.result;
+    };
+    // This rejects only if none of them has such a team.
+    return Promise.any(processes.map(ask)).catch(() => undefined);
+  }
+
+  /** Asks another process to serve the channel, and starts forwarding it. Resolves with undefined if that process does not take it. */
   async #offer(channel: Channel, owner: Process, team: string): Promise<{ result: void } | undefined> {
     const client = { peer: toHex(channel.peer), protocol: channel.protocol, route: channel.route };
     const accepted = await this.#options.peers.open(owner, { kind: "serve", team, client });
-    return accepted && { result: void this.forward(channel, accepted.rest, owner) };
+    if (accepted === undefined) return undefined;
+
+    void this.forward(channel, accepted.rest, owner);
+    return { result: undefined };
   }
 
-  async #openThrough(entrance: Entrance, client: Client): Promise<Channel> {
+  async #openThrough(entrance: ProcessAddress, client: Client): Promise<Channel> {
     const opened = await this.#options.peers.open<Route | undefined>(entrance, { kind: "open", client });
     if (opened === undefined) throw new LatticeError("unavailable", "the connection to the peer broke");
     return asClient(opened.rest, { ...client, route: opened.result });
   }
 }
 
-/** The rest of a link, as a channel of the client behind it. */
+/** Makes the rest of a link look like a direct channel of the client behind it, with that client's key and protocol. */
 export function asClient(link: Channel, { peer, protocol, route }: Client): Channel {
   const frames = link.frames[Symbol.asyncIterator]();
   return continueChannel(link, frames, {

@@ -1,16 +1,23 @@
-/** Answers the requests of other processes. */
+/**
+ * Answers the requests that other processes of the fleet send to this one.
+ *
+ * Each request comes on its own *link*, a channel that only the keeper's processes can open, so its content is trusted.
+ * One process at a time *owns* a team, but any process may have a client's connection. So most requests either bring work
+ * to this process as an owner, or ask it to reach a client that is connected here.
+ */
 import type { ProcessParts } from "@lattice/keeper/internal";
 import { fromHex, LatticeError, type PubKey } from "@lattice/model";
 import type { Channel, Transport } from "@lattice/net";
 import type { Lease } from "../owners/lease.ts";
-import type { SharedAccounts } from "../owners/shared-accounts.ts";
 import type { OwnedTeams } from "../owners/owned-teams.ts";
+import type { SharedAccounts } from "../owners/shared-accounts.ts";
 import type { Links } from "./links.ts";
 import type { Owners } from "./owners.ts";
 import { errorAnswer, readJson, sendJson, type Answer, type Envelope } from "./requests.ts";
 import { asClient, type Router } from "./router.ts";
 
 interface Parts extends ProcessParts {
+  /** Clients connect to this. */
   readonly transport: Transport;
   readonly links: Links;
   readonly lease: Lease;
@@ -20,55 +27,82 @@ interface Parts extends ProcessParts {
   readonly router: Router;
 }
 
-/** With `use`, the link goes on after the answer. */
-type Reply = Answer & { readonly use?: (rest: Channel) => unknown };
+interface Reply extends Answer {
+  /** Takes over the link once the answer is sent, for a client's frames. Without it, the link is closed. */
+  readonly continueWith?: (rest: Channel) => unknown;
+}
 
+type RequestOf<Kind> = Extract<Envelope, { kind: Kind }>;
+
+/** This process does not own the team and cannot take it, so the sender must look for the owner again. */
 const MOVED = { hasMoved: true } as const;
 
 export function serveLinks(parts: Parts): void {
-  // The other process sees the link end.
+  // After an error, the other process sees the link end.
   parts.links.handle((link) => void serve(link, parts).catch(() => link.abort()));
 }
 
 async function serve(link: Channel, parts: Parts): Promise<void> {
-  const asked = await readJson<Envelope>(link);
-  // An earlier process may have had this address, or one on another machine may have given the same.
-  if (asked === undefined || asked.value.to !== parts.lease.id) return link.abort();
-  const { use, ...answer }: Reply = await reply(asked.value, parts).catch(errorAnswer);
-  // `use` finds out that the link has ended, and ends the client's channel.
+  const received = await readJson<Envelope>(link);
+  // The request may be meant for an earlier process at this address, or for one on another machine that gave the same address.
+  if (received === undefined || received.value.to !== parts.lease.id) return link.abort();
+
+  const { continueWith, ...answer }: Reply = await replyTo(received.value, parts).catch(errorAnswer);
+  // If the link has broken, `continueWith` must still run. It then finds that out, and ends the client's channel.
   await sendJson(link, answer).catch(() => undefined);
-  await (use ? use(asked.rest) : link.close());
+
+  if (continueWith === undefined) await link.close();
+  else await continueWith(received.rest);
 }
 
-async function reply(
-  request: Envelope,
-  { transport, ownedTeams, teams, accounts, owners, router }: Parts,
-): Promise<Reply> {
+async function replyTo(request: Envelope, parts: Parts): Promise<Reply> {
   switch (request.kind) {
-    case "serve": {
-      const owned = teams.signal.aborted ? undefined : await ownedTeams.take(request.team);
-      return owned
-        ? { use: (rest) => router.deliver(asClient(rest, request.client), owned, request.from) }
-        : MOVED;
-    }
-    case "call": {
-      const owned = teams.signal.aborted
-        ? undefined
-        : await ownedTeams.take(request.request.id, { creates: request.name === "add" });
-      return (owned && (await owners.callHere(request.name, request.request, owned))) ?? MOVED;
-    }
+    case "serve":
+      return await serveClient(request, parts);
+    case "call":
+      return await runCall(request, parts);
     case "relay":
-      return { result: router.relayingTeam(fromHex(request.peer) as PubKey, fromHex(request.first)!) };
-    case "open": {
-      const channel = await transport.open(fromHex(request.client.peer) as PubKey, request.client.protocol, {
-        isDirect: true,
-      });
-      return { result: channel.route, use: (rest) => router.forward(channel, rest, request.from) };
-    }
+      return { result: parts.router.relayingTeam(fromHex(request.peer) as PubKey, fromHex(request.first)!) };
+    case "open":
+      return await openToClient(request, parts);
     case "hello":
-      if (request.accounts.length > 0) await accounts.learn(request.accounts).then(() => teams.noteLimits());
-      return { result: transport.addresses() };
+      return await answerHello(request, parts);
     default:
       throw new LatticeError("unimplemented", "a process of the keeper is older than this one: update it");
   }
+}
+
+async function serveClient({ team, client, from }: RequestOf<"serve">, parts: Parts): Promise<Reply> {
+  if (isStopping(parts)) return MOVED;
+  const owned = await parts.ownedTeams.take(team);
+  if (owned === undefined) return MOVED;
+  return { continueWith: (rest) => parts.router.deliver(asClient(rest, client), owned, from) };
+}
+
+async function runCall({ name, request }: RequestOf<"call">, parts: Parts): Promise<Reply> {
+  if (isStopping(parts)) return MOVED;
+  const owned = await parts.ownedTeams.take(request.id, { creates: name === "add" });
+  if (owned === undefined) return MOVED;
+  return (await parts.owners.callHere(name, request, owned)) ?? MOVED;
+}
+
+async function openToClient(
+  { client, from }: RequestOf<"open">,
+  { transport, router }: Parts,
+): Promise<Reply> {
+  const channel = await transport.open(fromHex(client.peer) as PubKey, client.protocol, { isDirect: true });
+  return { result: channel.route, continueWith: (rest) => router.forward(channel, rest, from) };
+}
+
+/** A hello names the customers whose limits the operator has just changed. A regular one names none. */
+async function answerHello({ accounts: changed }: RequestOf<"hello">, parts: Parts): Promise<Reply> {
+  if (changed.length > 0) {
+    await parts.accounts.learn(changed);
+    parts.teams.noteLimits();
+  }
+  return { result: parts.transport.addresses() };
+}
+
+function isStopping({ teams }: Parts): boolean {
+  return teams.signal.aborted;
 }

@@ -1,4 +1,10 @@
-/** A channel on a stream of HTTP/2, with bounded queues in both directions. */
+/**
+ * A `Channel` on one stream of HTTP/2. The processes of a fleet use such *links* for their requests to each other, and to
+ * forward the channels of clients.
+ *
+ * Both directions have bounded queues: `send` waits while the stream's buffer is full, and the stream is paused while too
+ * many received frames are unread. So a slow client slows down its sender, and fills no memory.
+ */
 import type { Http2Stream } from "node:http2";
 import { LatticeError, type PubKey } from "@lattice/model";
 import {
@@ -12,27 +18,31 @@ import {
 } from "@lattice/net";
 import { LINGER_MS } from "../limits.ts";
 
+/** How often a link that this side has closed checks whether it is still needed. */
+const LINGER_CHECK_MS = 3 * LINGER_MS;
+
 export class StreamLink implements Channel {
   readonly peer: PubKey;
   readonly protocol = "link";
   readonly outbound: boolean;
   readonly frames: FrameInbox;
   readonly #stream: Http2Stream;
+  readonly #decoder = new FrameDecoder();
+  /** `send` and `close` wait here until the stream has written more, or has ended. */
   readonly #room = new Room();
 
   constructor(stream: Http2Stream, { peer, outbound }: Pick<Channel, "peer" | "outbound">) {
-    const decoder = new FrameDecoder();
     this.peer = peer;
     this.outbound = outbound;
     this.#stream = stream;
-    this.frames = new FrameInbox({ onTaken: () => this.#steer(), onReader: () => this.#steer() });
-    stream.on("data", (chunk: Buffer) => {
-      decoder.push(chunk);
-      for (let frame; (frame = decoder.next());) this.frames.push(frame);
-      if (decoder.violation === undefined) this.#steer();
-      else this.abort();
+    this.frames = new FrameInbox({
+      onTaken: () => this.#pauseOrResume(),
+      onReader: () => this.#pauseOrResume(),
     });
+
+    stream.on("data", (chunk: Buffer) => this.#receive(chunk));
     for (const event of ["drain", "finish", "close"]) stream.on(event, () => this.#room.changed());
+    // The frames of a channel end without an error, also if it breaks.
     for (const event of ["end", "error", "close"]) stream.on(event, () => this.frames.end());
     stream.on("aborted", () => stream.destroy());
   }
@@ -46,9 +56,10 @@ export class StreamLink implements Channel {
     const bytes = encodeFrame(frame);
     if (this.closed) throw new LatticeError("closed", "the channel is closed");
     stream.write(bytes);
+
     while (stream.writableLength >= SEND_QUEUE_BYTES_MAX && !stream.destroyed) await this.#room.wait();
-    if (stream.destroyed && !stream.writableFinished)
-      throw new LatticeError("closed", "the connection was lost");
+    const hasLostData = stream.destroyed && !stream.writableFinished;
+    if (hasLostData) throw new LatticeError("closed", "the connection was lost");
   }
 
   async close(): Promise<void> {
@@ -59,6 +70,7 @@ export class StreamLink implements Channel {
 
   abort(): void {
     this.frames.drop();
+    // With an error, the other side sees a reset instead of a normal end.
     this.#stream.destroy(new Error("the channel was aborted"));
   }
 
@@ -66,15 +78,33 @@ export class StreamLink implements Channel {
     return this.close();
   }
 
-  /** The client behind the link may never read the rest, or never close its side. */
-  #endAndLinger(): void {
-    const isAwaited = (): boolean => this.#stream.writableFinished && this.frames.reader === "reading";
-    const timer = setInterval(() => isAwaited() || this.abort(), 3 * LINGER_MS).unref();
-    this.#stream.once("close", () => clearInterval(timer)).end();
+  #receive(chunk: Buffer): void {
+    const decoder = this.#decoder;
+    decoder.push(chunk);
+    for (let frame = decoder.next(); frame !== undefined; frame = decoder.next()) this.frames.push(frame);
+
+    if (decoder.violation === undefined) this.#pauseOrResume();
+    else this.abort();
   }
 
-  #steer(): void {
-    if (this.frames.reader !== "left" && this.frames.unreadBytes >= UNREAD_BYTES_MAX) this.#stream.pause();
+  /**
+   * Closes this side. The client behind the link may never read the rest, or never close its own side. So the link is aborted
+   * after a while, unless all is sent and this process still reads from it.
+   */
+  #endAndLinger(): void {
+    const abortUnlessNeeded = (): void => {
+      const isNeeded = this.#stream.writableFinished && this.frames.reader === "reading";
+      if (!isNeeded) this.abort();
+    };
+    const timer = setInterval(abortUnlessNeeded, LINGER_CHECK_MS).unref();
+    this.#stream.once("close", () => clearInterval(timer));
+    this.#stream.end();
+  }
+
+  /** Once the reader has left, nobody takes frames, so the stream must flow to reach its end. */
+  #pauseOrResume(): void {
+    const isInboxFull = this.frames.reader !== "left" && this.frames.unreadBytes >= UNREAD_BYTES_MAX;
+    if (isInboxFull) this.#stream.pause();
     else this.#stream.resume();
   }
 }

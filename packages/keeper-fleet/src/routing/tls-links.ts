@@ -1,18 +1,32 @@
-/** `Links` as streams of HTTP/2, over TLS 1.3 with a pre-shared key that follows from the keeper's private key. */
+/**
+ * The real `Links`: the channels between the processes of a fleet, which is a keeper on several machines.
+ *
+ * Each link is a stream of HTTP/2, so all links from one process to another share a connection. That runs over TLS 1.3 with
+ * a pre-shared key, which is derived from the keeper's private key. So both sides prove that they belong to the same
+ * keeper, and the operator needs no certificates.
+ */
 import { hkdfSync } from "node:crypto";
 import { once } from "node:events";
-import { connect, createSecureServer, type ClientHttp2Session, type Http2Session } from "node:http2";
+import {
+  connect,
+  createSecureServer,
+  type ClientHttp2Session,
+  type Http2SecureServer,
+  type Http2Session,
+  type ServerHttp2Stream,
+} from "node:http2";
 import type { AddressInfo, Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { LatticeError, signerFromSeed, systemErrorName } from "@lattice/model";
+import { LatticeError, signerFromSeed, systemErrorName, type PubKey } from "@lattice/model";
 import type { Channel } from "@lattice/net";
 import { LEASE_MS, PING_MS } from "../limits.ts";
 import type { Links } from "./links.ts";
 import { StreamLink } from "./stream-link.ts";
 
-/** OpenSSL uses such a key only with SHA-256. */
+/** OpenSSL uses a pre-shared key only with a cipher that hashes with SHA-256. */
 const TLS = { minVersion: "TLSv1.3", ciphers: "TLS_AES_128_GCM_SHA256" } as const;
-/** One session carries the channels of thousands of clients, so the limits against hostile peers would be too low. */
+const PSK_BYTES = 32;
+/** One session carries the channels of thousands of clients, so Node's default limits against hostile peers would be too low. */
 const HTTP2 = {
   maxSessionMemory: 4_096,
   peerMaxConcurrentStreams: 1 << 20,
@@ -21,80 +35,145 @@ const HTTP2 = {
   maxSessionInvalidFrames: 1 << 30,
   settings: { initialWindowSize: 256 << 10 },
 } as const;
+/** All streams of a session share this window of flow control. */
 const SESSION_WINDOW_BYTES = 16 << 20;
+/** A URL omits this port. */
+const HTTPS_PORT = 443;
 
+/** Listens for the other processes. `seed` is the keeper's private key. Port 0 means any free one. */
 export async function openTlsLinks(
   seed: Uint8Array,
   { host, port }: { host: string; port: number },
 ): Promise<Links> {
-  const psk = Buffer.from(hkdfSync("sha256", seed, "", "lattice/keeper-link/1", 32));
-  const peer = signerFromSeed(seed).publicKey;
-  const sessions = new Map<string, ClientHttp2Session>();
-  const sockets = new Set<Socket>();
-  const note = <Each extends Socket>(socket: Each): Each => {
-    sockets.add(socket);
-    return socket.on("close", () => sockets.delete(socket));
-  };
-  let accept = (link: Channel): void => link.abort();
-  // It has no certificate, so a handshake without the key fails.
-  const server = createSecureServer({ ...TLS, ...HTTP2, handshakeTimeout: LEASE_MS, pskCallback: () => psk });
-  server.on("connection", note).on("session", watch);
-  server.on("stream", (stream) => {
-    const link = new StreamLink(stream, { peer, outbound: false });
-    if (!stream.closed) stream.respond();
-    accept(link);
-  });
-  await once(server.listen(port, host), "listening").catch((cause: unknown) => {
-    const why = systemErrorName(cause);
-    const text = `cannot listen for other processes on ${host}:${port} (${why}): give an address of this machine with a free port`;
-    throw new LatticeError(why === "EADDRINUSE" ? "in-use" : "invalid-argument", text, { cause });
-  });
-  const dial = (address: string): ClientHttp2Session => {
-    const session = connect(`https://${address}`, {
-      ...HTTP2,
-      createConnection: (url) => note(connectWith(psk, url)),
-    });
-    sessions.set(address, watch(session));
-    return session.on("close", () => sessions.get(address) === session && sessions.delete(address));
-  };
+  const links = new TlsLinks(seed);
+  const address = await links.listen(host, port);
   return {
-    address: `${host.includes(":") ? `[${host}]` : host}:${(server.address() as AddressInfo).port}`,
-    handle: (handler) => void (accept = handler),
-    async open(address) {
-      if (!server.listening) throw new LatticeError("closed", "the keeper has stopped");
-      const known = sessions.get(address);
-      const session = known?.closed === false && !known.destroyed ? known : dial(address);
-      return new StreamLink(session.request({ ":method": "POST" }), { peer, outbound: true });
-    },
-    async close() {
-      server.close();
-      for (const socket of sockets) socket.destroy();
-    },
+    address,
+    handle: (accept) => links.handle(accept),
+    open: (other) => links.open(other),
+    close: () => links.close(),
   };
 }
 
-function connectWith(psk: Buffer, { hostname, port }: URL): Socket {
+class TlsLinks {
+  readonly #psk: Buffer;
+  /** All processes have the keeper's identity, so this is the peer of every link. */
+  readonly #keeper: PubKey;
+  readonly #server: Http2SecureServer;
+  /** The sessions that this process has dialed. */
+  readonly #sessionByAddress = new Map<string, ClientHttp2Session>();
+  /** The sockets in both directions, which `close` destroys. */
+  readonly #sockets = new Set<Socket>();
+  #accept = (link: Channel): void => link.abort();
+
+  constructor(seed: Uint8Array) {
+    this.#psk = Buffer.from(hkdfSync("sha256", seed, "", "lattice/keeper-link/1", PSK_BYTES));
+    this.#keeper = signerFromSeed(seed).publicKey;
+    // The server has no certificate, so a handshake without the key fails.
+    this.#server = createSecureServer({
+      ...TLS,
+      ...HTTP2,
+      handshakeTimeout: LEASE_MS,
+      pskCallback: () => this.#psk,
+    });
+    this.#server.on("connection", (socket: Socket) => this.#track(socket));
+    this.#server.on("session", superviseSession);
+    this.#server.on("stream", (stream) => this.#acceptStream(stream));
+  }
+
+  /** Resolves with the address that the others must dial. */
+  async listen(host: string, port: number): Promise<string> {
+    await once(this.#server.listen(port, host), "listening").catch((cause: unknown) => {
+      const why = systemErrorName(cause);
+      const text = `cannot listen for other processes on ${host}:${port} (${why}): give an address of this machine with a free port`;
+      throw new LatticeError(why === "EADDRINUSE" ? "in-use" : "invalid-argument", text, { cause });
+    });
+
+    const isIpv6 = host.includes(":");
+    const boundPort = (this.#server.address() as AddressInfo).port;
+    return `${isIpv6 ? `[${host}]` : host}:${boundPort}`;
+  }
+
+  handle(accept: (link: Channel) => void): void {
+    this.#accept = accept;
+  }
+
+  /** Does not wait for the connection. If that fails, the link ends. */
+  async open(address: string): Promise<Channel> {
+    if (!this.#server.listening) throw new LatticeError("closed", "the keeper has stopped");
+    const known = this.#sessionByAddress.get(address);
+    const isUsable = known !== undefined && !known.closed && !known.destroyed;
+    const session = isUsable ? known : this.#dial(address);
+    return new StreamLink(session.request({ ":method": "POST" }), { peer: this.#keeper, outbound: true });
+  }
+
+  async close(): Promise<void> {
+    this.#server.close();
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  #acceptStream(stream: ServerHttp2Stream): void {
+    const link = new StreamLink(stream, { peer: this.#keeper, outbound: false });
+    // HTTP/2 needs the headers of a response before any data. The other side may have aborted the stream already.
+    if (!stream.closed) stream.respond();
+    this.#accept(link);
+  }
+
+  #dial(address: string): ClientHttp2Session {
+    const createConnection = (url: URL): Socket => {
+      const socket = connectWithKey(this.#psk, url);
+      this.#track(socket);
+      return socket;
+    };
+    const session = connect(`https://${address}`, { ...HTTP2, createConnection });
+    superviseSession(session);
+
+    this.#sessionByAddress.set(address, session);
+    session.on("close", () => {
+      // A newer session may have replaced this one.
+      if (this.#sessionByAddress.get(address) === session) this.#sessionByAddress.delete(address);
+    });
+    return session;
+  }
+
+  #track(socket: Socket): void {
+    this.#sockets.add(socket);
+    socket.on("close", () => this.#sockets.delete(socket));
+  }
+}
+
+function connectWithKey(psk: Buffer, { hostname, port }: URL): Socket {
   return connectTls({
     ...TLS,
+    // A URL has brackets around an IPv6 address.
     host: hostname.replace(/^\[|\]$/g, ""),
-    port: Number(port || 443),
+    port: Number(port || HTTPS_PORT),
     ALPNProtocols: ["h2"],
     rejectUnauthorized: true,
     pskCallback: () => ({ psk, identity: "keeper" }),
-    // A server with a certificate has not proved that it has the key.
+    // A server can ignore the key and show a certificate instead. Even a valid one does not prove that it is this keeper.
     checkServerIdentity: (_, { raw }) => (raw === undefined ? undefined : new Error("it is not this keeper")),
   });
 }
 
-/** Ends a session whose peer is silent. It counts beats instead of time, so that a pause of this process does not count. */
-function watch<Session extends Http2Session>(session: Session): Session {
-  let missedCount = 0;
-  const timer = setInterval(() => {
-    if (++missedCount * PING_MS >= LEASE_MS) session.destroy();
-    if (!session.destroyed) session.ping((error) => error === null && (missedCount = 0));
-  }, PING_MS).unref();
-  session.once("remoteSettings", () => session.destroyed || session.setLocalWindowSize(SESSION_WINDOW_BYTES));
-  // Its streams end too, and their users report that.
-  session.on("error", () => undefined).on("close", () => clearInterval(timer));
-  return session;
+/** Widens the window of a new session, and ends the session if its peer falls silent. */
+function superviseSession(session: Http2Session): void {
+  // Silence is counted in pings instead of time, so that a pause of this process does not count.
+  let unansweredCount = 0;
+  const ping = (): void => {
+    unansweredCount += 1;
+    if (unansweredCount * PING_MS >= LEASE_MS) session.destroy();
+    if (session.destroyed) return;
+    session.ping((error) => {
+      if (error === null) unansweredCount = 0;
+    });
+  };
+  const timer = setInterval(ping, PING_MS).unref();
+
+  session.once("remoteSettings", () => {
+    if (!session.destroyed) session.setLocalWindowSize(SESSION_WINDOW_BYTES);
+  });
+  // After an error the session's streams end too, and their users report that.
+  session.on("error", () => undefined);
+  session.on("close", () => clearInterval(timer));
 }

@@ -1,0 +1,90 @@
+/**
+ * The regular checks that each process of a fleet makes of its *engines*: PostgreSQL and the bucket. They find a database
+ * that was restored from a backup, a bucket that this process cannot reach, and a database that has lost its standby.
+ *
+ * They also keep the *pulse* going. That is a counter in both engines, so a database that has gone back in time has a lower
+ * one than the bucket. The first process that finds the pulse older than `PULSE_MS` raises it.
+ */
+import type { Restored } from "@lattice/keeper";
+import { LatticeError, type Clock, type Log } from "@lattice/model";
+import type { Engines } from "./engines/engines.ts";
+import { durabilityWarnings } from "./engines/prepare-engines.ts";
+import { advancePulse, MARK_KEY, readOverview, type Overview } from "./engines/pulse.ts";
+import { PULSE_MS } from "./limits.ts";
+import type { Outages } from "./outages.ts";
+
+interface EngineMonitorOptions extends Engines {
+  readonly clock: Clock;
+  readonly log?: Log | undefined;
+  readonly outages: Outages;
+  /** Called for each restore that is new to this process. The first check also reports one from before the start. */
+  readonly onRestore: () => void;
+}
+
+export class EngineMonitor {
+  readonly #options: EngineMonitorOptions;
+  /** Undefined until the database has answered once. */
+  #overview: Overview | undefined;
+  /** It begins as false, because the start has its own warning. */
+  #wasDurable = false;
+
+  constructor(options: EngineMonitorOptions) {
+    this.#options = options;
+  }
+
+  /** The last time that the data went back, if it ever has. */
+  get restored(): Restored | undefined {
+    return this.#overview?.restored ?? undefined;
+  }
+
+  /** The sums over the teams of all processes, as of the last pulse. */
+  get totals(): Overview["totals"] | undefined {
+    return this.#overview?.totals;
+  }
+
+  /** Rejects if the database fails. A failure of the bucket is noted as an outage instead. */
+  async check(): Promise<void> {
+    const { database, log, onRestore } = this.#options;
+    const knownRestore = this.restored;
+    const overview = await readOverview(database);
+    this.#overview = overview;
+
+    const { restored } = this;
+    if (restored !== undefined && restored.atMs !== knownRestore?.atMs) {
+      log?.("info", "the database was restored, and lacks later writes until members send them", {
+        from: new Date(restored.fromMs).toISOString(),
+      });
+      onRestore();
+    }
+
+    await this.#checkBucket(overview);
+  }
+
+  /** Warns when the database stops being durable. A failover often leaves it without a standby. */
+  async checkDurability(): Promise<void> {
+    const [text] = await durabilityWarnings(this.#options.database);
+    if (this.#wasDurable && text !== undefined) this.#options.log?.("warn", "warning", { text });
+    this.#wasDurable = text === undefined;
+  }
+
+  /**
+   * Uses the bucket even if no pulse is due, because the key or the route of this process may have failed while others keep
+   * the pulse going. During an outage it always raises the pulse, so that only a write can end the outage.
+   */
+  async #checkBucket({ pulseMs }: Overview): Promise<void> {
+    const { bucket, clock, outages } = this.#options;
+    try {
+      const isPulseDue = Math.abs(clock.now() - pulseMs) >= PULSE_MS || outages.failureCountOf("bucket") > 0;
+      // A request to a silent bucket fails only after all its attempts, so the outage is noted sooner.
+      const cancelAlarm = clock.after(PULSE_MS, () =>
+        outages.noteFailure("bucket", `${bucket.name} does not answer: check its server`),
+      );
+      const request = isPulseDue ? advancePulse(this.#options, clock.now()) : bucket.get(MARK_KEY);
+      await request.finally(cancelAlarm);
+      outages.noteSuccess("bucket");
+    } catch (error) {
+      if (LatticeError.from(error).details["engine"] !== "bucket") throw error;
+      outages.noteFailure("bucket", error);
+    }
+  }
+}
