@@ -1,4 +1,10 @@
-/** The seam between a complete keeper and where it has its teams: in its directory, or in the engines of several machines. */
+/**
+ * The interface between `openKeeper` and the *backend* in which a keeper has its teams. There are two: `directoryBackend` for
+ * one process with its own directory, and `fleetBackend` for several processes that share PostgreSQL and a bucket.
+ *
+ * A backend starts in two steps. Its function first checks the options and the directory, before any key is made, so that a
+ * wrong setup gets no new identity. It returns a `StartBackend`, which runs once the keys and the transport exist.
+ */
 import type { Metric } from "@lattice/http/metrics";
 import type { BackupReport, Keeper, KeeperFigures, KeeperOptions } from "@lattice/keeper";
 import type { Reason } from "@lattice/model";
@@ -6,23 +12,31 @@ import type { OpenedParts } from "../opened-parts.ts";
 import type { KeeperKeys } from "./keeper-keys.ts";
 
 export interface BackendOptions {
+  /** The keeper's data directory, which this process has locked. */
   readonly directory: string;
+  /** The backend adds what it opens. That is closed in reverse order when the keeper stops, or if its start fails. */
   readonly opened: OpenedParts;
+  /** The backend adds the problems that do not prevent the start. */
   readonly warnings: Reason[];
-  /** Without this, a start that fails removes the directory and the keys that it has made. */
+  /** Unless this was called, a start that fails removes the directory and the keys that it has made. */
   readonly keepDirectory: () => void;
 }
 
-/** A startBackend is checked before any key is made, and then starts the keeper. */
 export type StartBackend = (options: Omit<KeeperOptions, "disk">, keys: KeeperKeys) => Promise<Backend>;
 
+/** A keeper that runs, with all that differs between the backends. */
 export interface Backend {
   readonly keeper: Keeper;
+  /** In a fleet, the totals are those of all processes, unlike those of `keeper.figures()`. */
   figures(): KeeperFigures;
+  /** The free space on the local disk. */
   freeBytes(): number;
+  /** Makes a backup now. Rejects if the keeper has no directory for backups. */
   backUp(): Promise<BackupReport>;
-  state?(): { readonly isReady: boolean; readonly outage: string | undefined };
+  /** Whether the process should get connections, and which server fails. Default: it is ready, and nothing fails. */
+  health?(): { readonly isReady: boolean; readonly outage: string | undefined };
+  /** The metrics that only this backend has. */
   metrics?(): Metric[];
-  /** Called when the start has succeeded. */
-  keep?(): void;
+  /** Called when the whole start has succeeded. */
+  noteStarted?(): void;
 }

@@ -1,4 +1,10 @@
-/** Lets the operator's commands reach a running keeper: each is a POST of its arguments, over a socket in the keeper's directory. */
+/**
+ * Lets the operator's commands, such as suspending a customer, reach a keeper that runs in another process. `serveControl` is
+ * the keeper's end, and `reachKeeper` the command's.
+ *
+ * They talk HTTP over a socket in the keeper's directory. A call is a POST to `/<operation>` with its arguments as a JSON
+ * array, and gets an `Answer`. There is no password: only the keeper's user may use the socket.
+ */
 import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { createServer, request, type IncomingMessage } from "node:http";
@@ -10,74 +16,62 @@ import type { KeeperOperations } from "./keeper-operations.ts";
 
 const CONTROL_SOCKET = "keeper.sock";
 
-type Name = keyof KeeperOperations;
-type Answer = { result?: unknown; code?: string; message?: string };
+type OperationName = keyof KeeperOperations;
 
-/** The caller must own the directory. Returns what ends it. */
+/** It has `code` and `message` if the operation has failed, and otherwise its `result`, if any. */
+interface Answer {
+  readonly result?: unknown;
+  readonly code?: string;
+  readonly message?: string;
+}
+
+/** The caller must hold the lock of the directory. Resolves with a function that stops serving. */
 export async function serveControl(directory: string, operations: KeeperOperations): Promise<() => void> {
-  const path = checkedSocketPath(join(directory, CONTROL_SOCKET));
-  const answer = async (asked: IncomingMessage): Promise<Answer> => {
-    try {
-      const name = asked.url!.slice(1);
-      const args = (await json(asked)) as unknown[];
-      if (!Object.hasOwn(operations, name))
-        throw new LatticeError("unimplemented", "the keeper is older than this command: restart it");
-      return { result: await (operations[name as Name] as (...given: unknown[]) => unknown)(...args) };
-    } catch (error) {
-      const { code, message } = LatticeError.from(error);
-      return { code, message };
-    }
+  const path = socketPathIn(directory);
+  const server = createServer((incoming, response) => {
+    void runOperation(incoming, operations).then((answer) => response.end(JSON.stringify(answer)));
+  });
+  const listen = async (address: string): Promise<void> => {
+    await once(server.listen(address), "listening");
   };
-  const server = createServer(
-    (asked, response) => void answer(asked).then((each) => response.end(JSON.stringify(each))),
-  );
   const close = (): void => {
     server.close().closeAllConnections();
     rmSync(path, { force: true });
   };
+
+  // A keeper that has crashed leaves its socket behind.
   rmSync(path, { force: true });
-  // `claimSocket` needs a block of the disk, but a full one is when an operator needs these commands.
-  await system
-    .createSocket(path, async (address) => void (await once(server.listen(address), "listening")))
-    .catch((error: unknown) => {
-      close();
-      throw error;
-    });
-  // Another user may have connected before it was private.
+  // This avoids `claimSocket`, which needs a free block of the disk. An operator needs these commands most when that is full.
+  await system.createSocket(path, listen).catch((error: unknown) => {
+    close();
+    throw error;
+  });
+  // Another user may have connected before the socket was made private.
   server.closeAllConnections();
   return close;
 }
 
+/** Never rejects. */
+async function runOperation(incoming: IncomingMessage, operations: KeeperOperations): Promise<Answer> {
+  try {
+    const name = incoming.url!.slice("/".length);
+    const args = (await json(incoming)) as unknown[];
+    if (!Object.hasOwn(operations, name))
+      throw new LatticeError("unimplemented", "the keeper is older than this command: restart it");
+    const result = await (operations[name as OperationName] as (...given: unknown[]) => unknown)(...args);
+    return { result };
+  } catch (error) {
+    const { code, message } = LatticeError.from(error);
+    return { code, message };
+  }
+}
+
 /** The operations of the keeper that runs in this directory. Each throws `unavailable` if none does. */
 export function reachKeeper(directory: string): KeeperOperations {
-  const call = async (name: string, args: readonly unknown[]): Promise<unknown> => {
-    const asking = request({
-      socketPath: system.socketAddress(checkedSocketPath(join(directory, CONTROL_SOCKET))),
-      method: "POST",
-      path: `/${name}`,
-      agent: false,
-    });
-    let answer: Answer;
-    try {
-      const [response] = (await once(asking.end(JSON.stringify(args)), "response")) as [IncomingMessage];
-      answer = (await json(response)) as Answer;
-    } catch (cause) {
-      if (["EACCES", "EPERM"].includes(systemErrorName(cause)!))
-        throw new LatticeError(
-          "permission-denied",
-          `no permission to use ${directory}: run this as the keeper's user`,
-          { cause },
-        );
-      throw new LatticeError("unavailable", `no keeper runs in ${directory}: start it first`, { cause });
-    }
-    const { result, code, message = "" } = answer;
-    if (code === undefined) return result;
-    throw new LatticeError(isErrorCode(code) ? code : "internal", message);
-  };
   const method =
-    <Result>(name: Name) =>
+    <Result>(name: OperationName) =>
     (...args: unknown[]): Promise<Result> =>
-      call(name, args) as Promise<Result>;
+      callKeeper(directory, name, args) as Promise<Result>;
   return {
     accounts: method("accounts"),
     teams: method("teams"),
@@ -90,4 +84,47 @@ export function reachKeeper(directory: string): KeeperOperations {
     verify: method("verify"),
     backUp: method("backUp"),
   };
+}
+
+async function callKeeper(
+  directory: string,
+  name: OperationName,
+  args: readonly unknown[],
+): Promise<unknown> {
+  const outgoing = request({
+    socketPath: system.socketAddress(socketPathIn(directory)),
+    method: "POST",
+    path: `/${name}`,
+    // Each call has its own connection, which ends with it.
+    agent: false,
+  });
+
+  let answer: Answer;
+  try {
+    outgoing.end(JSON.stringify(args));
+    const [response] = (await once(outgoing, "response")) as [IncomingMessage];
+    answer = (await json(response)) as Answer;
+  } catch (cause) {
+    throw explainNoAnswer(directory, cause);
+  }
+
+  const { result, code, message = "" } = answer;
+  if (code === undefined) return result;
+  // A keeper of a newer release may send a code that this one does not know.
+  throw new LatticeError(isErrorCode(code) ? code : "internal", message);
+}
+
+function explainNoAnswer(directory: string, cause: unknown): LatticeError {
+  const name = systemErrorName(cause);
+  if (name === "EACCES" || name === "EPERM")
+    return new LatticeError(
+      "permission-denied",
+      `no permission to use ${directory}: run this as the keeper's user`,
+      { cause },
+    );
+  return new LatticeError("unavailable", `no keeper runs in ${directory}: start it first`, { cause });
+}
+
+function socketPathIn(directory: string): string {
+  return checkedSocketPath(join(directory, CONTROL_SOCKET));
 }

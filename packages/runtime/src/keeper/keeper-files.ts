@@ -1,4 +1,10 @@
-/** The files at the top of a keeper's directory. `KeeperDirectory` has the rest. */
+/**
+ * The files at the top of a keeper's directory: their names, the lock, and the file with the keeper's address. The teams below
+ * are the business of `KeeperDirectory`.
+ *
+ * A token, with which an admin adds the keeper to a team, includes that address. The keeper writes the file at each start, so
+ * that other programs can make tokens without asking it.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { replaceFile, type KeeperAddress } from "@lattice/keeper";
@@ -6,54 +12,64 @@ import { advice, fromHex, LatticeError, reason, toHex, type PubKey } from "@latt
 import { claimDirectory, type ClaimedDirectory } from "@lattice/storage";
 import { KEEPER_IDENTITY_FILE } from "../data-directory.ts";
 
-/** Signs tokens. A service that signs people up needs only this and `ADDRESS_FILE`. */
+/** The private key that signs tokens. A service that signs people up needs only this and `ADDRESS_FILE`. */
 export const TOKEN_KEY_FILE = "token.key";
+/** The keeper's public key and its network addresses. */
 export const ADDRESS_FILE = "keeper.json";
-/** A sealed copy of both keys. */
+/** A copy of the keeper's identity and of the key for tokens, with a checksum. */
 export const KEYS_FILE = "keys.json";
 
+/**
+ * Creates the directory if necessary, and locks it. Unless the caller calls `keep`, releasing the lock removes the keys and the
+ * address that were created meanwhile, so that a failed start leaves nothing behind.
+ */
 export function lockKeeperDirectory(directory: string): ClaimedDirectory {
-  if (existsSync(join(directory, "meta.db")))
+  // A keeper has such a database only within each team.
+  const belongsToNode = existsSync(join(directory, "meta.db"));
+  if (belongsToNode)
     throw new LatticeError(
       "failed-precondition",
       reason`${directory} belongs to a node, and a keeper needs its own: ${advice("other-directory", "choose another directory")}`,
     );
+
   const contents = [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE, ADDRESS_FILE];
   return claimDirectory({ directory, lock: "lattice.lock", whatToDo: "stop it first", contents });
 }
 
 export function writeAddress(directory: string, address: KeeperAddress): Promise<void> {
-  return replaceFile(join(directory, ADDRESS_FILE), textOf(address));
+  return replaceFile(join(directory, ADDRESS_FILE), encodeAddress(address));
 }
 
-/** Returns one line if it had to. */
+/** Writes the file again unless it has this address. Returns one line for the operator if it had to, and otherwise none. */
 export async function repairAddress(directory: string, address: KeeperAddress): Promise<string[]> {
   const path = join(directory, ADDRESS_FILE);
-  if (existsSync(path) && readFileSync(path, "utf8") === textOf(address)) return [];
+  if (existsSync(path) && readFileSync(path, "utf8") === encodeAddress(address)) return [];
   await writeAddress(directory, address);
   return [`${path} was damaged or missing, and is written again: tokens from that time may not work`];
 }
 
-function textOf({ identity, addresses }: KeeperAddress): string {
-  return `${JSON.stringify({ identity: toHex(identity), addresses })}
-`;
-}
-
-/** As of the keeper's last start. */
+/** Returns the address as of the keeper's last start. Throws if no keeper has run in the directory. */
 export function readAddress(directory: string): KeeperAddress {
+  const path = join(directory, ADDRESS_FILE);
   try {
-    const stored = JSON.parse(readFileSync(join(directory, ADDRESS_FILE), "utf8")) as Record<string, unknown>;
-    return {
-      identity: fromHex(stored["identity"] as string) as PubKey,
-      addresses: [...(stored["addresses"] as string[])],
-    };
+    return decodeAddress(readFileSync(path, "utf8"));
   } catch (cause) {
     throw new LatticeError(
       "failed-precondition",
-      existsSync(join(directory, ADDRESS_FILE))
-        ? `${join(directory, ADDRESS_FILE)} is damaged: verify the running keeper, or start it again`
+      existsSync(path)
+        ? `${path} is damaged: verify the running keeper, or start it again`
         : `no keeper has run in ${directory}: start one there first`,
       { cause },
     );
   }
+}
+
+function encodeAddress({ identity, addresses }: KeeperAddress): string {
+  return `${JSON.stringify({ identity: toHex(identity), addresses })}\n`;
+}
+
+function decodeAddress(text: string): KeeperAddress {
+  const stored = JSON.parse(text) as { identity: string; addresses: string[] };
+  // Spreading the addresses throws if the file has none.
+  return { identity: fromHex(stored.identity) as PubKey, addresses: [...stored.addresses] };
 }

@@ -1,4 +1,10 @@
-/** Loads the two keys of a keeper. They are plain bytes, so a sealed copy tells damage from the truth, and mends it. */
+/**
+ * Loads, repairs and backs up the two private keys of a keeper: its identity, by which its teams know it, and the key that
+ * signs its tokens. A lost identity cannot be replaced. The operator may replace the other key, to void all tokens.
+ *
+ * Each key is a file of plain random bytes, so a damaged one looks like another valid key. Therefore `keys.json` has a *sealed*
+ * copy of both: one with a checksum and a spare. That copy shows damage, and repairs it.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { backupsIn, readSealed, writeSealed } from "@lattice/keeper";
@@ -9,60 +15,72 @@ import { KEEPER_IDENTITY_FILE } from "../data-directory.ts";
 import { ADDRESS_FILE, KEYS_FILE, readAddress, TOKEN_KEY_FILE } from "./keeper-files.ts";
 
 export interface KeeperKeys {
+  /** The private key of the keeper's identity. */
   readonly seed: Uint8Array;
+  /** The private key that signs tokens. */
   readonly tokenSeed: Uint8Array;
 }
 
-/** Makes them in a new directory. Throws rather than let a keeper start as another. */
+/** The content of `KEYS_FILE`: each key in hex, by the name of its file. */
+type SealedKeys = Readonly<Record<string, string | undefined>>;
+
+/** Creates the keys in a new directory, and adds to `warnings`. Throws rather than let a keeper start with another identity. */
 export function loadKeys(directory: string, warnings: Reason[]): KeeperKeys {
   warnings.push(...repairKeys(directory));
-  const [seed, tokenSeed] = [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE].map((name) =>
-    loadIdentitySeed(join(directory, name)),
-  );
-  const before = readSealed(join(directory, KEYS_FILE)).value?.[TOKEN_KEY_FILE];
-  if (before !== undefined && before !== toHex(tokenSeed!))
+  const seed = loadIdentitySeed(join(directory, KEEPER_IDENTITY_FILE));
+  const tokenSeed = loadIdentitySeed(join(directory, TOKEN_KEY_FILE));
+
+  const formerTokenKey = readSealedKeys(directory)?.[TOKEN_KEY_FILE];
+  if (formerTokenKey !== undefined && formerTokenKey !== toHex(tokenSeed))
     warnings.push(
       `${TOKEN_KEY_FILE} was missing or replaced, so all earlier tokens are void: give out new ones`,
     );
-  return { seed: seed!, tokenSeed: tokenSeed! };
+  return { seed, tokenSeed };
 }
 
-/** Returns one line for each key that it has restored. Throws if the identity is lost. */
+/** Restores damaged keys from the sealed copy, and returns one line for each. Throws if the identity is lost. */
 export function repairKeys(directory: string): string[] {
-  const sealed = readSealed(join(directory, KEYS_FILE)).value as Record<string, string> | undefined;
-  const path = join(directory, KEEPER_IDENTITY_FILE);
-  if (sealed === undefined && !isOwnKey(directory, readIdentitySeed(path)))
+  const sealed = readSealedKeys(directory);
+  const identityPath = join(directory, KEEPER_IDENTITY_FILE);
+  if (sealed === undefined && !identityFits(directory, readIdentitySeed(identityPath)))
     throw new LatticeError(
       "failed-precondition",
-      `${path} is damaged or missing, and its teams know no other keeper: restore it from the backup, or choose an empty directory`,
+      `${identityPath} is damaged or missing, and its teams know no other keeper: restore it from the backup, or choose an empty directory`,
     );
-  return [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE].flatMap((name) => {
-    const file = join(directory, name);
-    const seed = fromHex(sealed?.[name] ?? "")!;
-    const found = existsSync(file) ? readFileSync(file) : undefined;
-    if (seed.length === 0 || (found !== undefined && equalBytes(found, seed))) return [];
-    // The operator deletes or replaces the key for tokens to void them all.
-    if (name === TOKEN_KEY_FILE && (found === undefined || isAnotherKey(found, seed))) return [];
-    replaceFile(file, seed);
-    return `${file} was damaged or missing, and is restored from ${KEYS_FILE}: check the disk`;
-  });
+
+  const lines: string[] = [];
+  for (const name of [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE]) {
+    const path = join(directory, name);
+    const found = existsSync(path) ? readFileSync(path) : undefined;
+    const sealedHex = sealed?.[name];
+    if (!sealedHex) continue;
+
+    const seed = fromHex(sealedHex)!;
+    const isIntact = found !== undefined && equalBytes(found, seed);
+    if (isIntact) continue;
+    // The operator deletes or replaces the key for tokens on purpose, to void them all.
+    if (name === TOKEN_KEY_FILE && (found === undefined || isAnotherKey(found, seed))) continue;
+
+    replaceFile(path, seed);
+    lines.push(`${path} was damaged or missing, and is restored from ${KEYS_FILE}: check the disk`);
+  }
+  return lines;
 }
 
-/** Changes no file. Undefined if there is none. */
+/**
+ * Returns the key for tokens, from the sealed copy if its own file is damaged. Undefined if there is none. It changes no file,
+ * so the keeper may run meanwhile.
+ */
 export function readTokenSeed(directory: string): Uint8Array | undefined {
   const path = join(directory, TOKEN_KEY_FILE);
-  const sealed = readSealed(join(directory, KEYS_FILE)).value?.[TOKEN_KEY_FILE] as string | undefined;
-  const isSame =
-    sealed !== undefined && existsSync(path) && !isAnotherKey(readFileSync(path), fromHex(sealed)!);
-  return isSame ? fromHex(sealed) : readIdentitySeed(path);
+  const sealedHex = readSealedKeys(directory)?.[TOKEN_KEY_FILE];
+  if (sealedHex === undefined || !existsSync(path)) return readIdentitySeed(path);
+
+  const sealedSeed = fromHex(sealedHex)!;
+  return isAnotherKey(readFileSync(path), sealedSeed) ? readIdentitySeed(path) : sealedSeed;
 }
 
-/** Damage leaves much of a key as it was, or fills it with few values. */
-function isAnotherKey(found: Uint8Array, seed: Uint8Array): boolean {
-  const others = new Set(found.filter((byte, at) => byte !== seed[at]));
-  return found.length === seed.length && others.size > seed.length / 2;
-}
-
+/** Writes the sealed copy, unless it is sound and has these keys. */
 export async function sealKeys(directory: string, { seed, tokenSeed }: KeeperKeys): Promise<void> {
   const path = join(directory, KEYS_FILE);
   const keys = { [KEEPER_IDENTITY_FILE]: toHex(seed), [TOKEN_KEY_FILE]: toHex(tokenSeed) };
@@ -70,32 +88,54 @@ export async function sealKeys(directory: string, { seed, tokenSeed }: KeeperKey
   if (isDamaged || JSON.stringify(value) !== JSON.stringify(keys)) await writeSealed(path, keys);
 }
 
-/** Throws if the backup is that of another keeper, whose teams this one would replace. */
+/**
+ * Copies the keys into another directory: a backup, or the target of an import or an export. Throws if that belongs to another
+ * keeper, whose teams this one would replace.
+ */
 export async function backUpKeys(directory: string, keys: KeeperKeys): Promise<void> {
-  if (
-    existsSync(join(directory, KEEPER_IDENTITY_FILE)) &&
-    !equalBytes(loadKeys(directory, []).seed, keys.seed)
-  )
+  const hasIdentity = existsSync(join(directory, KEEPER_IDENTITY_FILE));
+  if (hasIdentity && !equalBytes(loadKeys(directory, []).seed, keys.seed))
     throw new LatticeError(
       "failed-precondition",
       `${directory} has the backup of another keeper: choose another directory`,
     );
-  const files = { [KEEPER_IDENTITY_FILE]: keys.seed, [TOKEN_KEY_FILE]: keys.tokenSeed };
-  // No generation may bring back a key for tokens that has leaked.
+
+  // The backup's earlier generations get the keys too, so that no restore brings back a key for tokens that has leaked.
   for (const backup of backupsIn(directory)) {
-    for (const [name, seed] of Object.entries(files))
-      if (!existsSync(join(backup, name)) || !equalBytes(readFileSync(join(backup, name)), seed))
-        replaceFile(join(backup, name), seed);
+    writeIfDifferent(join(backup, KEEPER_IDENTITY_FILE), keys.seed);
+    writeIfDifferent(join(backup, TOKEN_KEY_FILE), keys.tokenSeed);
     await sealKeys(backup, keys);
   }
 }
 
-function isOwnKey(directory: string, seed: Uint8Array | undefined): boolean {
-  if (seed === undefined) return ![ADDRESS_FILE, "teams"].some((name) => existsSync(join(directory, name)));
+function writeIfDifferent(path: string, seed: Uint8Array): void {
+  if (!existsSync(path) || !equalBytes(readFileSync(path), seed)) replaceFile(path, seed);
+}
+
+function readSealedKeys(directory: string): SealedKeys | undefined {
+  return readSealed(join(directory, KEYS_FILE)).value as SealedKeys | undefined;
+}
+
+/**
+ * Tells a new key from a damaged copy of `seed`. A new one differs in nearly all bytes, and those have many values. Damage
+ * leaves much of a key as it was, fills it with few values, or changes its length.
+ */
+function isAnotherKey(found: Uint8Array, seed: Uint8Array): boolean {
+  const differingValues = new Set(found.filter((byte, at) => byte !== seed[at]));
+  return found.length === seed.length && differingValues.size > seed.length / 2;
+}
+
+/** Judges an identity without the sealed copy. It must match the keeper's address, and may be missing only in a new directory. */
+function identityFits(directory: string, seed: Uint8Array | undefined): boolean {
+  if (seed === undefined) {
+    const hasKeeperRun = [ADDRESS_FILE, "teams"].some((name) => existsSync(join(directory, name)));
+    return !hasKeeperRun;
+  }
+
   try {
     return equalBytes(readAddress(directory).identity, signerFromSeed(seed).publicKey);
   } catch {
-    // A backup has no address.
+    // There is no address to compare with, as in a backup.
     return true;
   }
 }

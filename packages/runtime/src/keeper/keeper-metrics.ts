@@ -1,4 +1,10 @@
-/** Serves the metrics and the health of a keeper. They name no team and no account. */
+/**
+ * The HTTP server through which a keeper is monitored. It has no authentication, so its answers name no team and no customer.
+ *
+ *   /ready    whether a proxy should send connections to this process
+ *   /health   whether the operator must act, and why
+ *   /metrics  numbers, in the format of Prometheus
+ */
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -12,52 +18,93 @@ import {
 } from "@lattice/http/metrics";
 import type { KeeperFigures } from "@lattice/keeper";
 import { LatticeError, systemErrorName } from "@lattice/model";
+import { SECOND_MS } from "@lattice/model/internal/time-units";
 import { VERSION } from "../version.ts";
 import type { Backend } from "./backend.ts";
 import type { KeeperLoad } from "./load/keeper-load.ts";
 
+interface Answer {
+  readonly status: number;
+  readonly text: string;
+}
+
+interface Sources {
+  readonly backend: Backend;
+  readonly load: KeeperLoad;
+  readonly processMetrics: ProcessMetrics;
+}
+
+const OK: Answer = { status: 200, text: "ok\n" };
+
+/** Port 0 means any free one. */
 export async function serveKeeperMetrics(
-  keeper: Backend,
+  backend: Backend,
   { host = "127.0.0.1", port, load }: { host?: string; port: number; load: KeeperLoad },
 ): Promise<{ url: string; close(): void }> {
-  const ofProcess = new ProcessMetrics();
-  const answer = (path: string): [status: number, text: string] => {
-    const { isReady = true, outage } = keeper.state?.() ?? {};
-    if (path === "/ready") return isReady ? [200, "ok\n"] : [503, `${outage ?? "it has no lease"}\n`];
-    const figures = keeper.figures();
-    if (path === "/metrics")
-      return [
-        200,
-        formatMetrics([
-          ...keeperMetrics(figures, keeper.freeBytes()),
-          ...(keeper.metrics?.() ?? []),
-          ...load.metrics(),
-          ...ofProcess.metrics(),
-        ]),
-      ];
-    if (path !== "/health") return [404, "use /metrics, /health or /ready\n"];
-    if (outage !== undefined) return [503, `${outage}\n`];
-    if (figures.isDiskFull) return [503, "the disk is full or gone\n"];
-    if (load.overload !== undefined) return [503, `overloaded, because ${load.overload}\n`];
-    return figures.damagedTeamCount === 0 ? [200, "ok\n"] : [503, "a team is damaged: see the log\n"];
-  };
+  const processMetrics = new ProcessMetrics();
   const server = createServer(({ url = "" }, response) => {
-    const [status, text] = answer(url.split("?")[0]!);
+    const [path] = url.split("?");
+    const { status, text } = answerFor(path!, { backend, load, processMetrics });
     response.writeHead(status, { "content-type": METRICS_TYPE }).end(text);
   });
   const close = (): void => {
-    ofProcess[Symbol.dispose]();
+    processMetrics[Symbol.dispose]();
     server.close().closeAllConnections();
   };
+
   await once(server.listen(port, host), "listening").catch((cause: unknown) => {
     close();
-    const text = `cannot serve metrics on ${host}:${port} (${systemErrorName(cause)}): choose another address`;
-    throw new LatticeError(systemErrorName(cause) === "EADDRINUSE" ? "in-use" : "invalid-argument", text, {
-      cause,
-    });
+    const why = systemErrorName(cause);
+    const text = `cannot serve metrics on ${host}:${port} (${why}): choose another address`;
+    throw new LatticeError(why === "EADDRINUSE" ? "in-use" : "invalid-argument", text, { cause });
   });
-  const bound = (server.address() as AddressInfo).port;
-  return { url: `http://${host.includes(":") ? `[${host}]` : host}:${bound}/metrics`, close };
+
+  const isIpv6 = host.includes(":");
+  const boundPort = (server.address() as AddressInfo).port;
+  return { url: `http://${isIpv6 ? `[${host}]` : host}:${boundPort}/metrics`, close };
+}
+
+function answerFor(path: string, sources: Sources): Answer {
+  switch (path) {
+    case "/ready":
+      return readiness(sources);
+    case "/health":
+      return health(sources);
+    case "/metrics":
+      return { status: 200, text: formatMetrics(allMetrics(sources)) };
+    default:
+      return { status: 404, text: "use /metrics, /health or /ready\n" };
+  }
+}
+
+/** A keeper with one process is always ready. One of several processes needs its lease, which it renews in their database. */
+function readiness({ backend }: Sources): Answer {
+  const { isReady = true, outage } = backend.health?.() ?? {};
+  return isReady ? OK : unavailable(outage ?? "it has no lease");
+}
+
+/** Names only the first problem. */
+function health({ backend, load }: Sources): Answer {
+  const outage = backend.health?.().outage;
+  const { isDiskFull, damagedTeamCount } = backend.figures();
+  if (outage !== undefined) return unavailable(outage);
+  if (isDiskFull) return unavailable("the disk is full or gone");
+  if (load.overload !== undefined) return unavailable(`overloaded, because ${load.overload}`);
+  if (damagedTeamCount > 0) return unavailable("a team is damaged: see the log");
+  return OK;
+}
+
+function unavailable(problem: string): Answer {
+  return { status: 503, text: `${problem}\n` };
+}
+
+function allMetrics({ backend, load, processMetrics }: Sources): Metric[] {
+  return [
+    ...keeperMetrics(backend.figures(), backend.freeBytes()),
+    ...(backend.metrics?.() ?? []),
+    ...load.metrics(),
+    ...processMetrics.metrics(),
+  ];
 }
 
 function keeperMetrics(figures: KeeperFigures, freeBytes: number): Metric[] {
@@ -79,7 +126,7 @@ function keeperMetrics(figures: KeeperFigures, freeBytes: number): Metric[] {
     gauge(
       "lattice_keeper_backup_timestamp_seconds",
       "Start of the last backup without an error, or 0.",
-      figures.backupMs / 1000,
+      figures.backupMs / SECOND_MS,
     ),
     gauge(
       "lattice_keeper_backup_stalled",

@@ -1,9 +1,16 @@
-/** What an operator can ask of a running keeper. */
+/**
+ * What an operator can ask of a running keeper. `openKeeper` returns these operations, and also serves them on a socket for
+ * the operator's commands. So all arguments and results are plain JSON.
+ *
+ * An *account* here is a customer: the teams that share a quota. The operator gives a customer *tokens*, with which admins add
+ * the keeper to their teams. A token's *grant* names the account and its limits.
+ */
 import {
   decodeGrant,
   decodeKeeperToken,
   type AccountFigures,
   type BackupReport,
+  type Grant,
   type KeeperAddress,
   type Limits,
   type TeamProblem,
@@ -13,26 +20,26 @@ import type { Backend } from "./backend.ts";
 import { repairAddress } from "./keeper-files.ts";
 import { keptTeamOf, type KeptTeam } from "./keeper-teams.ts";
 import { assertAccountName, checkedLimits } from "./keeper-token.ts";
-import { verifyOwnFiles } from "./own-files.ts";
+import { problemOfKeeper, verifyOwnFiles } from "./own-files.ts";
 
 export interface KeeperOperations {
-  /** Those that have a team. */
+  /** Lists the accounts that have a team, with their limits and their use. */
   accounts(): Promise<AccountFigures[]>;
   teams(): Promise<KeptTeam[]>;
-  /** They hold until the account uses a token that is made later. */
+  /** Overrides the limits of an account, until it uses a token that is made later. */
   setLimits(account: string, limits: Partial<Limits>): Promise<void>;
-  /** Its members can still read, remove somebody and recover. */
+  /** Refuses the writes of an account's teams. Their members can still read, remove somebody and recover. */
   suspend(account: string): Promise<void>;
   resume(account: string): Promise<void>;
-  /** Deletes its teams, also from the backup, and voids its tokens. Resolves with their ids. */
+  /** Deletes an account's teams, also from the backup, and voids its tokens. Resolves with the ids of the teams. */
   deleteAccount(account: string): Promise<string[]>;
-  /** The start of the id is enough. Only a later token adds that team again. */
+  /** Deletes one team. The start of its id is enough. Only a later token adds that team again. */
   deleteTeam(account: string, id: string): Promise<string[]>;
   /** Voids one token, or all that an account has so far. Their teams stay. Resolves with the account. */
   revoke(tokenOrAccount: string): Promise<string>;
-  /** Reads all files, and begins the repair of damaged teams. Resolves with nothing if all are whole. */
+  /** Reads all files, and begins the repair of damaged teams. Resolves with an empty list if all are whole. */
   verify(): Promise<TeamProblem[]>;
-  /** Backs up all teams now, and keeps that as a generation. */
+  /** Backs up all teams now, and keeps that as a generation: a copy that later backups do not replace. */
   backUp(): Promise<BackupReport>;
 }
 
@@ -51,6 +58,7 @@ export function operationsOf(
     },
     async setLimits(account, limits) {
       checkOptions("setLimits", limits, { quotaBytes: "number?", teamCountMax: "number?" });
+      // Only the check is needed: a limit that is not given must not get its default.
       checkedLimits(limits);
       await operator.setLimits(account, limits);
     },
@@ -58,20 +66,32 @@ export function operationsOf(
     resume: (account) => operator.setSuspended(account, false),
     deleteAccount: (account) => operator.delete(account),
     deleteTeam: (account, id) => operator.delete(account, id),
-    async revoke(text) {
-      const token = decodeKeeperToken(text);
-      if (token === undefined) assertAccountName(text);
-      else if (!equalBytes(token.identity, address.identity) || token.grant.length === 0)
-        throw new LatticeError("invalid-argument", "this keeper has not made that token");
-      const revoked = token === undefined ? { account: text } : decodeGrant(token.grant);
+    async revoke(tokenOrAccount) {
+      const revoked = grantOrAccountIn(tokenOrAccount, address);
       await operator.revoke(revoked);
       return revoked.account;
     },
-    verify: async () => [
-      ...(await repairAddress(directory, address)).map((text) => ({ team: "", text })),
-      ...(await verifyOwnFiles(directory)),
-      ...(await keeper.verify()),
-    ],
+    async verify() {
+      const addressLines = await repairAddress(directory, address);
+      const ownProblems = await verifyOwnFiles(directory);
+      const teamProblems = await keeper.verify();
+      return [...addressLines.map(problemOfKeeper), ...ownProblems, ...teamProblems];
+    },
     backUp: () => backend.backUp(),
   };
+}
+
+/** A text that is not a token is taken as the name of an account. */
+function grantOrAccountIn(text: string, { identity }: KeeperAddress): Grant | { account: string } {
+  const token = decodeKeeperToken(text);
+  if (token === undefined) {
+    assertAccountName(text);
+    return { account: text };
+  }
+
+  // A keeper's bare address has the form of a token too.
+  const hasGrant = token.grant.length > 0;
+  if (!equalBytes(token.identity, identity) || !hasGrant)
+    throw new LatticeError("invalid-argument", "this keeper has not made that token");
+  return decodeGrant(token.grant);
 }

@@ -1,3 +1,9 @@
+/**
+ * Lists the teams of a keeper for its operator. The keeper has a *record* of each team, with all that it must know while the
+ * team is closed. A `KeptTeam` is the public part of that record.
+ *
+ * `keeperTeams` reads the records from a directory, and needs no running keeper. A running one answers with the same type.
+ */
 import { readRecords, type TeamRecord } from "@lattice/keeper";
 import { assertNotOfFleet } from "./fleet/fleet-options.ts";
 import { readAddress } from "./keeper-files.ts";
@@ -5,23 +11,29 @@ import { readAddress } from "./keeper-files.ts";
 export interface KeptTeam {
   /** The genesis hash of its root, which names its directory. */
   readonly id: string;
+  /** The customer that pays for it. */
   readonly account: string;
-  /** While it is open, these two can be a little behind. */
+  /** While the team is open, this and `bytes` can be a little behind. */
   readonly storeCount: number;
   readonly bytes: number;
   /** When it was last open. */
   readonly activeMs: number;
   readonly isOpen: boolean;
-  /** When it removed the keeper, was destroyed, or lost its last host. It is dropped 30 days later. */
+  /** When it removed the keeper or was destroyed, or, for a guest, since when no team pays for it. It is dropped 30 days later. */
   readonly releasedMs: number | undefined;
-  /** Set if it is the account of a person in one of this customer's teams. */
+  /** Set if it is a *guest*: the account of a person, which the keeper holds for one of this customer's teams. */
   readonly isGuest?: true;
 }
 
-/** Lists the teams in a keeper's directory, and those whose records are unusable. The keeper may run meanwhile. For one with a database, use `reachKeeper`. */
+/**
+ * Lists the teams in a keeper's directory, with a warning for each whose record is unusable. The keeper may run meanwhile.
+ * For a keeper with a database, use `reachKeeper`.
+ */
 export function keeperTeams(dataDirectory: string): { teams: KeptTeam[]; warnings: string[] } {
+  // This throws if no keeper has run there, so that a wrong path does not look like a keeper without teams.
   readAddress(dataDirectory);
   assertNotOfFleet(dataDirectory);
+
   const warnings: string[] = [];
   const records = readRecords(dataDirectory, (id, why) =>
     warnings.push(`the record of team ${id} is unusable: ${why}`),
@@ -29,24 +41,15 @@ export function keeperTeams(dataDirectory: string): { teams: KeptTeam[]; warning
   return { teams: records.map(keptTeamOf), warnings };
 }
 
-export function keptTeamOf({
-  id,
-  grant: { account },
-  stores,
-  bytes,
-  activeMs,
-  isOpen,
-  ...rest
-}: TeamRecord): KeptTeam {
-  const releasedMs = rest.releasedMs ?? rest.hostlessMs;
+export function keptTeamOf(record: TeamRecord): KeptTeam {
   return {
-    id,
-    account,
-    storeCount: stores.length,
-    bytes,
-    activeMs,
-    isOpen,
-    releasedMs,
-    ...(rest.isGuest && { isGuest: true }),
+    id: record.id,
+    account: record.grant.account,
+    storeCount: record.stores.length,
+    bytes: record.bytes,
+    activeMs: record.activeMs,
+    isOpen: record.isOpen,
+    releasedMs: record.releasedMs ?? record.hostlessMs,
+    ...(record.isGuest && { isGuest: true }),
   };
 }

@@ -1,3 +1,10 @@
+/**
+ * Makes the *tokens* with which admins add a keeper to their teams, and checks the limits that an operator gives.
+ *
+ * A token has the keeper's address and a signed *grant*, which names an *account* and its limits. An account here is a
+ * customer: all teams that are added with its tokens share one quota. Making a token only reads files of the keeper, and
+ * registers nothing, so a service that signs people up can do it on another machine.
+ */
 import { makeToken } from "@lattice/keeper";
 import { checkOptions, LatticeError, signerFromSeed } from "@lattice/model";
 import { DAY_MS } from "@lattice/model/internal/time-units";
@@ -7,28 +14,40 @@ import { readTokenSeed } from "./keeper-keys.ts";
 const DEFAULT_QUOTA_BYTES = 1 << 30;
 const DEFAULT_TEAM_COUNT = 10;
 const DEFAULT_LIFE_MS = 30 * DAY_MS;
+/** With this bound, the time of expiry is still a safe integer. */
+const LIFE_MS_MAX = 2 ** 52;
+/** A grant has 32 bits for this number. */
+const TEAM_COUNT_MAX = 2 ** 32 - 1;
+/** Matches 1 to 64 characters, none of which is a control character. */
+const ACCOUNT_NAME = /^[^\p{Cc}]{1,64}$/u;
 
 export interface KeeperTokenOptions {
-  /** That of the keeper, or one with copies of its `keeper.json` and `token.key`. */
+  /** The keeper's directory, or one with copies of its `keeper.json` and `token.key`. */
   readonly dataDirectory: string;
   /** All teams that are added with tokens of one account share its limits. The latest token that is used sets them. */
   readonly account: string;
-  /** Default: 1 GiB. */
+  /** How much all teams of the account may store together. Default: 1 GiB. */
   readonly quotaBytes?: number;
-  /** Default: 10. */
+  /** How many teams the account may have. Default: 10. */
   readonly teamCountMax?: number;
-  /** How long the token can add teams. Those stay afterwards. Default: 30 days. */
+  /** How long the token can add teams. The teams stay afterwards. Default: 30 days. */
   readonly expiresInMs?: number;
 }
 
 /** Returns a token with which admins can add the keeper to their teams. The keeper may run meanwhile. */
 export function keeperToken(options: KeeperTokenOptions): string {
-  const limits = { quotaBytes: "number?", teamCountMax: "number?", expiresInMs: "number?" } as const;
-  checkOptions("keeperToken", options, { dataDirectory: "string", account: "string", ...limits });
+  checkOptions("keeperToken", options, {
+    dataDirectory: "string",
+    account: "string",
+    quotaBytes: "number?",
+    teamCountMax: "number?",
+    expiresInMs: "number?",
+  });
   const { dataDirectory, account, expiresInMs = DEFAULT_LIFE_MS } = options;
   const { quotaBytes, teamCountMax } = checkedLimits(options);
   assertAccountName(account);
-  assertCount("the lifetime of a token", expiresInMs, 2 ** 52);
+  assertCount("the lifetime of a token", expiresInMs, LIFE_MS_MAX);
+
   const address = readAddress(dataDirectory);
   const seed = readTokenSeed(dataDirectory);
   if (seed === undefined)
@@ -36,6 +55,7 @@ export function keeperToken(options: KeeperTokenOptions): string {
       "failed-precondition",
       `${dataDirectory} lacks ${TOKEN_KEY_FILE}: copy it from the keeper`,
     );
+
   const issuedMs = Date.now();
   const grant = { account, quotaBytes, teamCountMax, issuedMs, expiresMs: issuedMs + expiresInMs };
   return makeToken(address, { grant, tokenKey: signerFromSeed(seed) });
@@ -47,19 +67,19 @@ export function keeperAddress(dataDirectory: string): string {
 }
 
 export function assertAccountName(account: string): void {
-  if (!/^[^\p{Cc}]{1,64}$/u.test(account))
+  if (!ACCOUNT_NAME.test(account))
     throw new LatticeError("invalid-argument", "an account needs a name of 1 to 64 characters, in one line");
 }
 
 type Limits = Pick<KeeperTokenOptions, "quotaBytes" | "teamCountMax">;
 
-/** Returns the limits of an account, with their defaults. */
+/** Returns the limits of an account, with their defaults. Throws if one is invalid. */
 export function checkedLimits({
   quotaBytes = DEFAULT_QUOTA_BYTES,
   teamCountMax = DEFAULT_TEAM_COUNT,
 }: Limits): Required<Limits> {
   assertCount("the quota", quotaBytes, Number.MAX_SAFE_INTEGER);
-  assertCount("the number of teams", teamCountMax, 2 ** 32 - 1);
+  assertCount("the number of teams", teamCountMax, TEAM_COUNT_MAX);
   return { quotaBytes, teamCountMax };
 }
 

@@ -1,7 +1,12 @@
-/** Checks the directory of a keeper, or a backup. */
+/**
+ * Checks all files of a keeper, or of its backup, for damage and losses. An operator runs this, for example before a restore.
+ *
+ * If a keeper runs in the directory, it is asked to do the check itself, and then also begins to repair its teams. Otherwise the
+ * files are read here. That repairs only the keeper's own small files, such as its keys.
+ */
 import { existsSync } from "node:fs";
 import { join, relative, sep } from "node:path";
-import { findDamage, findMissing, readRecords, type TeamProblem } from "@lattice/keeper";
+import { findDamage, findMissing, readRecords, type TeamProblem, type TeamRecord } from "@lattice/keeper";
 import { LatticeError } from "@lattice/model";
 import { KEEPER_IDENTITY_FILE } from "../data-directory.ts";
 import { isOfFleet } from "./fleet/fleet-options.ts";
@@ -9,19 +14,28 @@ import { reachKeeper } from "./keeper-control.ts";
 import { KEYS_FILE, lockKeeperDirectory } from "./keeper-files.ts";
 import { verifyOwnFiles } from "./own-files.ts";
 
-/** A keeper that runs there does it itself, and begins the repairs. The `team` of a problem is empty if it concerns all. */
+/** Resolves with the problems that it has found. The `team` of a problem is empty if it concerns the whole keeper. */
 export async function verifyKeeper(dataDirectory: string): Promise<TeamProblem[]> {
-  if (![KEEPER_IDENTITY_FILE, KEYS_FILE, "teams"].some((name) => existsSync(join(dataDirectory, name))))
+  // Any of these is enough, because damage may have taken the others.
+  const isOfKeeper = [KEEPER_IDENTITY_FILE, KEYS_FILE, "teams"].some((name) =>
+    existsSync(join(dataDirectory, name)),
+  );
+  if (!isOfKeeper)
     throw new LatticeError(
       "failed-precondition",
       `no keeper has run in ${dataDirectory}: choose its directory, or that of a backup`,
     );
+
   try {
     return await reachKeeper(dataDirectory).verify();
   } catch (error) {
-    if (LatticeError.from(error).code !== "unavailable" || isOfFleet(dataDirectory)) throw error;
+    const isStopped = LatticeError.from(error).code === "unavailable";
+    // A keeper of several processes has its teams in a database, so only a running process can check them.
+    if (!isStopped || isOfFleet(dataDirectory)) throw error;
   }
+
   const lock = lockKeeperDirectory(dataDirectory);
+  // Otherwise releasing the lock would remove a key that the check has restored.
   lock.keep();
   try {
     return await verifyFiles(dataDirectory);
@@ -32,19 +46,29 @@ export async function verifyKeeper(dataDirectory: string): Promise<TeamProblem[]
 
 async function verifyFiles(directory: string): Promise<TeamProblem[]> {
   const problems = await verifyOwnFiles(directory);
-  const teams = join(directory, "teams");
-  for (const { path, text } of await findDamage(teams, { withFiles: true }))
-    problems.push({ team: relative(teams, path).split(sep)[0]!, text });
+
+  const teamsFolder = join(directory, "teams");
+  for (const { path, text } of await findDamage(teamsFolder, { withFiles: true })) {
+    const [team] = relative(teamsFolder, path).split(sep);
+    problems.push({ team: team!, text });
+  }
+
+  // `verifyOwnFiles` has reported the records that are unusable.
   const records = readRecords(directory, () => undefined);
   for (const { id: team } of records)
-    problems.push(...(await findMissing(join(teams, team))).map((text) => ({ team, text })));
-  for (const { id: team, damagedMs, isChecked } of records)
-    if (damagedMs !== undefined)
-      problems.push({ team, text: "it was damaged, and waits for its members to send what is lost" });
-    else if (isChecked !== true)
-      problems.push({
-        team,
-        text: "it is from release 0.3, and has no checksums: start the keeper, and verify again",
-      });
+    for (const text of await findMissing(join(teamsFolder, team))) problems.push({ team, text });
+
+  for (const record of records) {
+    const text = problemNotedIn(record);
+    if (text !== undefined) problems.push({ team: record.id, text });
+  }
   return problems;
+}
+
+/** A team's record shows two problems that no check of its files can find. */
+function problemNotedIn({ damagedMs, isChecked }: TeamRecord): string | undefined {
+  if (damagedMs !== undefined) return "it was damaged, and waits for its members to send what is lost";
+  if (isChecked !== true)
+    return "it is from release 0.3, and has no checksums: start the keeper, and verify again";
+  return undefined;
 }

@@ -1,35 +1,50 @@
-/** The messages between a keeper and the process that works on its backup. */
+/**
+ * The messages between a keeper and the child process that does all work on its backup. The work is in a process of its own
+ * because the backup's disk may hang, and that must not block the keeper.
+ *
+ * The keeper sends a `Call`, and the child answers it with a "result" `Report`. Copying a database takes further steps,
+ * because the keeper may have it open and write to it:
+ *
+ *   child:  "hold"       asks for a copy
+ *   keeper: `copyFiles`  has the child copy the files, and keeps their pages as they are meanwhile
+ *   keeper: `endHold`    says that the copy is complete, or why it has failed
+ */
 import type { BackupFolder } from "@lattice/keeper";
 import { LatticeError, reasonOf, type ErrorCode, type Reason } from "@lattice/model";
 import type { copyLmdbFiles } from "@lattice/storage";
 import type { KeeperKeys } from "../keeper-keys.ts";
 
+/** The child offers the methods of a backup, and a few of its own. */
 export interface BackupCalls extends Omit<BackupFolder, "isStalled" | "check"> {
-  /** Locks the backup, and gives it the keys. It must succeed before any other call. */
+  /** Locks the backup in `to` for the keeper in `from`, and gives it the keys. It must succeed before any other call. */
   open(from: string, to: string, keys: KeeperKeys): Promise<void>;
-  /** Without `isKept`, it removes the keys that `open` has added. */
+  /** Unlocks the backup. Without `isKept`, it also removes the keys that `open` has added, as after a failed start. */
   release(isKept: boolean): Promise<void>;
+  /** This is `BackupFolder.check` without its signal, which cannot be sent to another process. */
   check(id: string): Promise<string[]>;
-  /** These two answer a `hold`. */
   copyFiles: typeof copyLmdbFiles;
+  /** `to` names the hold. */
   endHold(to: string, failure: Failure | undefined): Promise<void>;
 }
 
 export type CallName = keyof BackupCalls;
 
 export interface Call {
+  /** The result repeats this number. */
   readonly id: number;
   readonly name: CallName;
   readonly args: unknown[];
 }
 
 export type Report =
+  /** The child is still working, so its disk does not hang. */
   | { readonly kind: "progress" }
-  /** Asks the keeper to keep the pages of a database as they are, and to have it copied meanwhile. */
+  /** The child needs a copy of the database `from` at the path `to`. */
   | { readonly kind: "hold"; readonly from: string; readonly to: string }
   | { readonly kind: "result"; readonly id: number; readonly value?: unknown; readonly failure?: Failure };
 
-export type Failure = readonly [ErrorCode, Reason];
+/** An error as it is sent: the arguments of `new LatticeError`. */
+export type Failure = readonly [code: ErrorCode, reason: Reason];
 
 export function failureOf(error: unknown): Failure {
   return [LatticeError.from(error).code, reasonOf(error)];

@@ -1,4 +1,10 @@
-/** The child process that works on a backup, from its start to its end. It is killed when it has work and makes no progress. */
+/**
+ * The keeper's side of the child process that does all work on its backup: starts that process, sends it calls, and watches it.
+ *
+ * A call on a hung disk or network mount blocks its thread and cannot be cancelled, but a process can be killed. The child
+ * reports progress while it works. If it has calls and stays silent, its disk first counts as *slow*, and then as *hung*,
+ * which ends it. One instance stands for one process. `WatchedBackup` starts the next.
+ */
 import { fork, type ChildProcess } from "node:child_process";
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -7,30 +13,37 @@ import { LatticeError } from "@lattice/model";
 import { copyLmdbStorage } from "@lattice/storage";
 import { failureOf, type BackupCalls, type CallName, type Report } from "./backup-calls.ts";
 
-/** Silence is counted in ticks, so that a pause of the keeper itself does not count. */
+/** Silence is counted in ticks instead of time, so that a pause of the keeper itself does not count. */
 const TICK_MS = 250;
 const SLOW_MS = 2_000;
 const HUNG_MS = 10_000;
-/** What the program may take more to load. */
+/** The additional silence that is allowed before the child's first report, while it loads its code. */
 const LOAD_MS = 60_000;
 
+/** Whether this code runs from its TypeScript sources, as in tests. The child then does too. */
 const isSource = import.meta.url.endsWith(".ts");
 
 export class BackupProcess {
   readonly #child: ChildProcess;
   readonly #onFault: (why: string) => LatticeError;
-  readonly #pending = new Map<number, PromiseWithResolvers<unknown>>();
-  readonly #impatient = new Set<() => void>();
+  readonly #pendingById = new Map<number, PromiseWithResolvers<unknown>>();
+  /** These are called when the disk is slow; see `finishesSoon`. */
+  readonly #slowListeners = new Set<() => void>();
   readonly #timer: NodeJS.Timeout;
-  #callCount = 0;
+  #nextCallId = 0;
+  /** How long the child has had calls without sending a report. It starts below zero, to allow for `LOAD_MS`. */
   #silentMs = -LOAD_MS;
   #silentMsMax = HUNG_MS;
-  #end: LatticeError | undefined;
+  /** Set once the child was killed or has ended. All later calls reject with it. */
+  #endError: LatticeError | undefined;
 
-  /** A process that is killed stays until its disk lets it go. */
+  /** Resolves when the child is gone. That can be long after it was killed, because a hung disk can hold a process. */
   readonly exited: Promise<unknown>;
 
-  /** `onFault` is called once if the process hangs or ends, and returns the error for all calls. */
+  /**
+   * `onFault` is called once if the child hangs or ends by itself. It gets words that continue "the backup …", and returns the
+   * error for all calls.
+   */
   constructor(onFault: (why: string) => LatticeError) {
     // The flags of a program that embeds a keeper, such as its loaders, are not meant for this process.
     const { NODE_OPTIONS: _options, ...env } = process.env;
@@ -38,9 +51,12 @@ export class BackupProcess {
     this.#child = fork(programPath(), {
       execArgv: isSource ? ["--conditions=@lattice/source"] : [],
       env,
+      // Calls include bytes and `undefined`, which JSON would not keep.
       serialization: "advanced",
       stdio: ["ignore", "ignore", "ignore", "ipc"],
-    }).on("message", (report: Report) => this.#take(report));
+    });
+    this.#child.on("message", (report: Report) => this.#receive(report));
+
     this.#timer = setInterval(() => this.#tick(), TICK_MS);
     this.exited = new Promise((resolve) => this.#child.on("exit", resolve).on("error", resolve));
     void this.exited.then(() => this.fail("has lost its process"));
@@ -50,70 +66,96 @@ export class BackupProcess {
     name: Name,
     ...args: Parameters<BackupCalls[Name]>
   ): ReturnType<BackupCalls[Name]> {
-    const id = this.#callCount++;
+    const id = this.#nextCallId;
+    this.#nextCallId += 1;
     const result = Promise.withResolvers<unknown>();
-    if (this.#end === undefined) this.#pending.set(id, result);
-    else result.reject(this.#end);
-    // If this fails, the end of the process rejects the call.
+    if (this.#endError === undefined) this.#pendingById.set(id, result);
+    else result.reject(this.#endError);
+
+    // If sending fails, the end of the process rejects the call.
     if (this.#child.connected) this.#child.send({ id, name, args }, () => undefined);
     return result.promise as ReturnType<BackupCalls[Name]>;
   }
 
-  /** Resolves with false as soon as the disk is slow. The work then goes on. */
+  /** Resolves with true when `work` has succeeded, or with false as soon as the disk is slow. The work then goes on. */
   async finishesSoon(work: Promise<unknown>): Promise<boolean> {
     const slow = Promise.withResolvers<boolean>();
     const onSlow = (): void => slow.resolve(false);
-    this.#impatient.add(onSlow);
+    this.#slowListeners.add(onSlow);
     return await Promise.race([work.then(() => true), slow.promise]).finally(() =>
-      this.#impatient.delete(onSlow),
+      this.#slowListeners.delete(onSlow),
     );
   }
 
-  /** From now on, a slow disk counts as one that hangs. */
+  /** From now on, a slow disk counts as hung. A keeper that stops calls this, so that it need not wait long. */
   hurry(): void {
     this.#silentMsMax = SLOW_MS;
   }
 
+  /** Reports a fault to `onFault`, and kills the child. Does nothing if the child has ended already. */
   fail(why: string): void {
-    if (this.#end === undefined) this.kill(this.#onFault(why));
+    if (this.#endError === undefined) this.kill(this.#onFault(why));
   }
 
-  /** This is as safe as a crash, and no step of an abandoned call can follow. */
+  /**
+   * Kills the child, and rejects its calls. The backup survives that as it survives a crash, and no further step of an abandoned
+   * call can follow.
+   */
   kill(error: LatticeError): void {
-    this.#end ??= error;
+    this.#endError ??= error;
     clearInterval(this.#timer);
     this.#child.kill("SIGKILL");
+    // A child that its disk still holds must not keep the keeper from exiting.
     this.#child.unref();
     this.#child.channel?.unref();
-    for (const { reject } of this.#pending.values()) reject(error);
-    this.#pending.clear();
+
+    for (const { reject } of this.#pendingById.values()) reject(error);
+    this.#pendingById.clear();
   }
 
   #tick(): void {
-    if (this.#pending.size === 0) return;
+    if (this.#pendingById.size === 0) return;
     this.#silentMs += TICK_MS;
-    if (this.#silentMs >= SLOW_MS) for (const onSlow of this.#impatient) onSlow();
+    if (this.#silentMs >= SLOW_MS) for (const onSlow of this.#slowListeners) onSlow();
     if (this.#silentMs >= this.#silentMsMax) this.fail("does not answer");
   }
 
-  #take(report: Report): void {
+  #receive(report: Report): void {
     this.#silentMs = 0;
-    if (report.kind === "hold" && this.#end === undefined) void this.#hold(report);
-    if (report.kind !== "result") return;
-    const result = this.#pending.get(report.id);
-    this.#pending.delete(report.id);
-    if (report.failure === undefined) result?.resolve(report.value);
-    else result?.reject(new LatticeError(...report.failure));
+    switch (report.kind) {
+      case "progress":
+        break;
+      case "hold":
+        if (this.#endError === undefined) void this.#holdAndCopy(report);
+        break;
+      case "result":
+        this.#settle(report);
+    }
   }
 
-  async #hold({ from, to }: { from: string; to: string }): Promise<void> {
+  #settle({ id, value, failure }: Extract<Report, { kind: "result" }>): void {
+    const result = this.#pendingById.get(id);
+    this.#pendingById.delete(id);
+    if (failure === undefined) result?.resolve(value);
+    else result?.reject(new LatticeError(...failure));
+  }
+
+  /**
+   * Only the process that has a database open can keep its pages unchanged during a copy. So the keeper does that part, and the
+   * child, which has asked for the copy, writes the files.
+   */
+  async #holdAndCopy({ from, to }: { from: string; to: string }): Promise<void> {
     const copying = copyLmdbStorage(from, to, (...args) => this.call("copyFiles", ...args));
-    // If the process has ended, the call that needs this copy has failed too.
-    await this.call("endHold", to, await copying.then(() => undefined, failureOf)).catch(() => undefined);
+    const failure = await copying.then(() => undefined, failureOf);
+    // If the child has ended, the call that needs this copy has failed too.
+    await this.call("endHold", to, failure).catch(() => undefined);
   }
 }
 
-/** A program's own bundler may have moved this code out of its package. */
+/**
+ * Finds the child's script. It is beside this file in the sources, and may be one folder up in a bundle. A program's own bundler
+ * may have moved this code out of its package, so that package is the last resort.
+ */
 function programPath(): string {
   const name = `keeper-backup.${isSource ? "ts" : "js"}`;
   const near = [".", ".."]

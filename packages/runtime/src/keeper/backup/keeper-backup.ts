@@ -1,4 +1,10 @@
-/** The program that alone touches a keeper's backup. A thread would share the keeper's pool for files, and could not be killed. */
+/**
+ * The script of the child process that alone touches a keeper's backup. `BackupProcess` starts it, and sends it calls, which
+ * mostly go to a `DirectoryBackup`.
+ *
+ * The backup's disk may hang. A thread would then use up the keeper's pool of threads for files, and could not be killed.
+ * This process can: it reports progress while it works, and the keeper kills it when the reports stop.
+ */
 import { createHook } from "node:async_hooks";
 import { DirectoryBackup } from "@lattice/keeper";
 import { LatticeError } from "@lattice/model";
@@ -7,59 +13,77 @@ import { lockKeeperDirectory } from "../keeper-files.ts";
 import { backUpKeys } from "../keeper-keys.ts";
 import { failureOf, type BackupCalls, type Call, type Failure, type Report } from "./backup-calls.ts";
 
+/** The least time between a report and the next report of progress. */
 const PROGRESS_MS = 200;
+/** Matches the types of Node's asynchronous resources that show work: a call on a file, or the next step of a check. */
+const WORK_RESOURCE = /^FSREQ|^Immediate$/;
 
-const holds = new Map<string, (failure: Failure | undefined) => void>();
+/** For each copy of a database that waits for the keeper: what ends that wait. */
+const endHoldByTarget = new Map<string, (failure: Failure | undefined) => void>();
+/** The call `open` sets these two. */
 let lock: ClaimedDirectory | undefined;
 let backup: DirectoryBackup | undefined;
-let reportedMs = 0;
+let lastReportMs = 0;
 
-const own: Omit<BackupCalls, keyof DirectoryBackup> = {
+/** The calls that are not methods of `DirectoryBackup`. */
+const ownCalls: Omit<BackupCalls, keyof DirectoryBackup> = {
   async open(from, to, keys) {
     lock = lockKeeperDirectory(to);
     await backUpKeys(to, keys);
-    backup = new DirectoryBackup(from, to, copyHeld);
+    backup = new DirectoryBackup(from, to, copyThroughKeeper);
   },
+  /** Without `isKept`, the keeper has failed to start, and the lock removes what `open` has created. */
   async release(isKept) {
     if (isKept) lock?.keep();
     lock?.release();
   },
   copyFiles: copyLmdbFiles,
-  endHold: async (to, failure) => holds.get(to)?.(failure),
+  endHold: async (to, failure) => endHoldByTarget.get(to)?.(failure),
 };
 
-// Work that goes on keeps starting calls on files, or steps of a check.
+// A timer would go on while a call on the disk hangs. But only work that advances keeps starting new calls.
 createHook({
   init(_, type) {
-    if (/^FSREQ|^Immediate$/.test(type) && performance.now() - reportedMs >= PROGRESS_MS)
+    if (WORK_RESOURCE.test(type) && performance.now() - lastReportMs >= PROGRESS_MS)
       report({ kind: "progress" });
   },
 }).enable();
+
 process.on("message", (call: Call) => void answer(call));
-// A normal exit would wait for the calls that hang.
+// The keeper is gone. A normal exit would wait for the calls that hang.
 process.on("disconnect", () => process.kill(process.pid, "SIGKILL"));
 // A terminal and systemd signal all processes at once, but the keeper needs this one until it has stopped.
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => undefined);
+
+// This first report tells the keeper that the code has loaded.
 report({ kind: "progress" });
 
 async function answer({ id, name, args }: Call): Promise<void> {
-  const target = (name in own ? own : backup) as BackupCalls;
+  const target = (name in ownCalls ? ownCalls : backup) as BackupCalls;
   try {
-    report({ kind: "result", id, value: await Reflect.apply(target[name], target, args) });
+    const value: unknown = await Reflect.apply(target[name], target, args);
+    report({ kind: "result", id, value });
   } catch (error) {
     report({ kind: "result", id, failure: failureOf(error) });
   }
 }
 
-async function copyHeld(from: string, to: string): Promise<void> {
+/**
+ * Copies a database that the keeper may have open. The keeper *holds* it, so that its pages stay as they are, calls
+ * `copyFiles` here, and then calls `endHold`.
+ */
+async function copyThroughKeeper(from: string, to: string): Promise<void> {
   report({ kind: "hold", from, to });
-  const failure = await new Promise<Failure | undefined>((resolve) => void holds.set(to, resolve));
-  holds.delete(to);
+  const ended = Promise.withResolvers<Failure | undefined>();
+  endHoldByTarget.set(to, ended.resolve);
+
+  const failure = await ended.promise;
+  endHoldByTarget.delete(to);
   if (failure !== undefined) throw new LatticeError(...failure);
 }
 
 function report(message: Report): void {
-  reportedMs = performance.now();
+  lastReportMs = performance.now();
   // An error means that the keeper is gone, which ends this process.
   process.send!(message, () => undefined);
 }

@@ -1,42 +1,70 @@
-/** The removals and the changes of terms that the backup has missed. They outlast a restart, because a restore must not undo them. */
+/**
+ * The urgent changes that a keeper still *owes* its backup, because the backup's disk was slow or hung when they happened.
+ *
+ * Most data can wait for the next hourly backup. But a restore must not bring back a deleted team or a removed member, nor
+ * undo a decision of the operator. So `WatchedBackup` notes each such change here until the backup has it. The list is a
+ * file in the keeper's own directory, and outlasts a restart.
+ */
 import { join } from "node:path";
 import { readSealed, writeSealed } from "@lattice/keeper";
 
-export type Change = readonly [call: "spread" | "remove", name: string];
+/** A call on the backup, in the form in which it is saved. */
+export type Change =
+  /** Copies a small file of the keeper, such as its list of removed members, into the backup and its earlier generations. */
+  | readonly [call: "spread", fileName: string]
+  /** Deletes a team from all of them. */
+  | readonly [call: "remove", teamId: string];
 
 export class OwedChanges {
   readonly #path: string;
-  readonly #changes = new Map<string, Change>();
-  #saved: string;
-  #saving: Promise<void> = Promise.resolve();
+  readonly #changeByKey = new Map<string, Change>();
+  /** The keys of the changes that the file has, as one text. */
+  #savedKeys: string;
+  #lastSave: Promise<void> = Promise.resolve();
 
   constructor(directory: string) {
     this.#path = join(directory, "owed-to-backup.json");
-    for (const change of (readSealed(this.#path).value?.["items"] ?? []) as Change[]) this.add(change);
-    this.#saved = this.all().join();
+    const saved = (readSealed(this.#path).value?.["items"] ?? []) as Change[];
+    for (const change of saved) this.add(change);
+    this.#savedKeys = keysOf(this.all());
   }
 
   all(): Change[] {
-    return [...this.#changes.values()];
+    return [...this.#changeByKey.values()];
   }
 
+  /** Replaces an equal change. Only `save` writes the file. */
   add(change: Change): void {
-    this.#changes.set(change.join(), change);
+    this.#changeByKey.set(keyOf(change), change);
   }
 
-  /** A later change of the same file stays. */
+  /** Removes this very object. An equal change that was added since stays, because its file may have changed again. */
   delete(change: Change): void {
-    if (this.#changes.get(change.join()) === change) this.#changes.delete(change.join());
+    const key = keyOf(change);
+    if (this.#changeByKey.get(key) === change) this.#changeByKey.delete(key);
   }
 
-  /** Never rejects. */
+  /** Writes the file if the list has changed. Saves take turns, and never reject. */
   save(): Promise<void> {
-    const save = async (): Promise<void> => {
-      const items = this.all();
-      if (items.join() !== this.#saved) await writeSealed(this.#path, { items });
-      this.#saved = items.join();
-    };
     // A full disk must not stop a removal. The changes stay in memory, and the next call tries again.
-    return (this.#saving = this.#saving.then(save).catch(() => undefined));
+    this.#lastSave = this.#lastSave.then(() => this.#write()).catch(() => undefined);
+    return this.#lastSave;
   }
+
+  async #write(): Promise<void> {
+    const items = this.all();
+    const keys = keysOf(items);
+    if (keys === this.#savedKeys) return;
+
+    await writeSealed(this.#path, { items });
+    this.#savedKeys = keys;
+  }
+}
+
+function keyOf(change: Change): string {
+  return change.join();
+}
+
+function keysOf(changes: readonly Change[]): string {
+  return changes.map(keyOf).join();
 }

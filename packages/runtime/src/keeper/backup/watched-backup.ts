@@ -1,9 +1,13 @@
 /**
- * A backup whose disk may hang. Service.
+ * The backup of a keeper, on a disk or mount that may hang. The keeper must go on serving then. Service.
  *
- *   opening ──► working ──► stalled: the process is killed, and all calls fail at once
- *      ▲                       │
- *      └───── after a pause ───┘
+ * A child process does all work on that disk, and is killed if it makes no progress. This class passes calls to it, and
+ * starts the next process after a pause. Calls fail at once unless the backup is `working`, except for urgent changes such
+ * as removals. Those are *owed*: they are saved, and follow when the backup works again.
+ *
+ *   opening ──► working ── the process hangs or ends ──► stalled ◄── `opening` is slow, or fails late
+ *                  ▲                                        │
+ *                  └──── a process has opened the backup ───┘
  */
 import { addAbortListener } from "node:events";
 import { resolve } from "node:path";
@@ -13,144 +17,178 @@ import type { KeeperKeys } from "../keeper-keys.ts";
 import { BackupProcess } from "./backup-process.ts";
 import { OwedChanges, type Change } from "./owed-changes.ts";
 
-/** The pause doubles until the next generation is made. */
+/** The pause before a new process doubles each time, until the backup has completed a generation. */
 const PAUSE_MS_MIN = 1_000;
 const PAUSE_MS_MAX = 300_000;
 
+const NO_ANSWER = "does not answer";
+
 interface WatchedBackupOptions {
+  /** The keeper's own directory. */
   readonly directory: string;
   readonly backupDirectory: string | undefined;
   readonly keys: KeeperKeys;
   readonly log: Log | undefined;
 }
 
+/** In the states with an `error`, calls throw that. */
+type BackupState =
+  | { readonly name: "opening"; readonly error: LatticeError }
+  | { readonly name: "working" }
+  /** `why` continues "the backup …", and is in the log already. */
+  | { readonly name: "stalled"; readonly error: LatticeError; readonly why: string };
+
+/** How far the keeper that uses the backup is. This is independent of the backup's own state. */
+type KeeperPhase =
+  | { readonly name: "starting" }
+  | { readonly name: "running"; readonly onRecovery: () => void }
+  | { readonly name: "stopping"; readonly hasStarted: boolean };
+
 export class WatchedBackup implements BackupFolder {
   readonly #options: WatchedBackupOptions;
   readonly #owed: OwedChanges;
-  /** These damaged teams may lack files that only the backup has, so no copy may replace that. */
-  readonly #unfilled = new Set<string>();
+  /** The damaged teams whose `refill` has not succeeded. They may lack files that only the backup has. */
+  readonly #unrefilledTeams = new Set<string>();
+  #state: BackupState;
+  #keeper: KeeperPhase = { name: "starting" };
+  /** The latest process, which may have ended. `open` starts the first. */
   #process!: BackupProcess;
-  /** Undefined while it is working. */
-  #stall: LatticeError | undefined;
-  /** The last problem in the log. */
-  #logged: string | undefined;
   #pauseMs = PAUSE_MS_MIN;
-  /** Set once the keeper has started. */
-  #onBack: (() => void) | undefined;
-  #isStopping = false;
 
   private constructor(options: WatchedBackupOptions) {
     this.#options = options;
     this.#owed = new OwedChanges(options.directory);
-    this.#stall = this.#errorOf("does not answer");
+    this.#state = { name: "opening", error: this.#errorOf(NO_ANSWER) };
   }
 
-  /** Undefined without a directory. Throws if that is unusable, but does not wait for one that is slow to say so. */
+  /**
+   * Resolves with undefined if there is no `backupDirectory`, and throws if that is unusable. It does not wait for a slow disk
+   * to find that out: the backup then begins as `stalled`.
+   */
   static async open(options: WatchedBackupOptions): Promise<WatchedBackup | undefined> {
     if (options.backupDirectory === undefined) return undefined;
+
     const backup = new WatchedBackup(options);
-    const opening = backup.#open();
+    const opening = backup.#startProcess();
     const isOpen = await backup.#process.finishesSoon(opening).catch(async (error: unknown) => {
       await backup.close();
       throw error;
     });
-    if (!isOpen) backup.#noteStall("does not answer");
-    backup.#watch(opening);
+
+    if (!isOpen) backup.#stall(NO_ANSWER);
+    backup.#endProcessIfFails(opening);
     return backup;
   }
 
+  /** Whether calls fail at once. */
   get isStalled(): boolean {
-    return this.#stall !== undefined;
+    return this.#state.name !== "working";
   }
 
-  /** The keeper has started. `onBack` is called at the end of each stall. */
-  keep({ onBack }: { onBack: () => void }): void {
-    this.#onBack = onBack;
+  /** The keeper has started. From now on, `onRecovery` is called at the end of each stall. */
+  noteStarted({ onRecovery }: { onRecovery: () => void }): void {
+    this.#keeper = { name: "running", onRecovery };
   }
 
-  /** The keeper begins to stop. */
-  hurry(): void {
-    this.#isStopping = true;
+  /** The keeper begins to stop. No new process starts, and a disk that is merely slow is no longer waited for. */
+  noteStopping(): void {
+    this.#keeper = { name: "stopping", hasStarted: this.#hasKeeperStarted };
     this.#process.hurry();
   }
 
+  /** If the keeper has never started, this removes what the opening has added to the backup's directory. */
   async close(): Promise<void> {
-    this.hurry();
-    // The lock also ends with the process.
-    await this.#process.call("release", this.#onBack !== undefined).catch(() => undefined);
+    this.noteStopping();
+    // If this fails, the backup's lock still ends with the process.
+    await this.#process.call("release", this.#hasKeeperStarted).catch(() => undefined);
     this.#process.kill(new LatticeError("closed", "the keeper has stopped: try again"));
     await this.#owed.save();
   }
 
   async has(id: string): Promise<boolean> {
-    return await this.#working.call("has", id);
+    return await this.#workingProcess().call("has", id);
   }
 
   async copy(id: string, how: { readonly sharesNothing: boolean }): Promise<void> {
-    const working = this.#working;
-    if (this.#unfilled.delete(id))
+    const working = this.#workingProcess();
+    // Such a copy would replace files that only the backup has. `corrupt` makes the keeper repair and refill the team again.
+    const lacksRefill = this.#unrefilledTeams.delete(id);
+    if (lacksRefill)
       throw new LatticeError("corrupt", "it was repaired without the backup, and is repaired again");
     await working.call("copy", id, how);
   }
 
   async copyTerms(): Promise<void> {
-    await this.#working.call("copyTerms");
+    await this.#workingProcess().call("copyTerms");
   }
 
   async noteComplete(sinceMs: number): Promise<void> {
-    await this.#working.call("noteComplete", sinceMs);
+    await this.#workingProcess().call("noteComplete", sinceMs);
   }
 
-  /** A stall must not keep the team's own files from being repaired. */
+  /** A stalled backup reports no damage instead of failing, so that the team's own files are still repaired. */
   async check(id: string, signal: AbortSignal): Promise<string[]> {
     if (this.isStalled || signal.aborted) return [];
+
+    // The signal cannot reach the process, so it only ends the wait.
     const stopped = Promise.withResolvers<never>();
     using _ = addAbortListener(signal, () => stopped.reject(signal.reason));
     return await Promise.race([this.#process.call("check", id), stopped.promise]);
   }
 
   async teams(): Promise<string[]> {
-    return await this.#working.call("teams");
+    return await this.#workingProcess().call("teams");
   }
 
+  /** Gives a damaged team the files that it lacks. */
   async refill(id: string): Promise<void> {
-    this.#unfilled.add(id);
-    await this.#working.call("refill", id);
-    this.#unfilled.delete(id);
+    this.#unrefilledTeams.add(id);
+    await this.#workingProcess().call("refill", id);
+    this.#unrefilledTeams.delete(id);
   }
 
   async fetch(name: string, to: string): Promise<void> {
-    await this.#working.call("fetch", name, resolve(to));
+    await this.#workingProcess().call("fetch", name, resolve(to));
   }
 
+  /** Deletes a team from the backup and its earlier generations. */
   remove(id: string): Promise<void> {
     return this.#change(["remove", id]);
   }
 
+  /** Copies a small file that a restore must not set back, such as the list of removed members, into all generations. */
   spread(name: string): Promise<void> {
     return this.#change(["spread", name]);
   }
 
   async generationMs(): Promise<number> {
-    return await this.#working.call("generationMs");
+    return await this.#workingProcess().call("generationMs");
   }
 
   async addGeneration(nowMs: number): Promise<string> {
-    const generation = await this.#working.call("addGeneration", nowMs);
+    const generation = await this.#workingProcess().call("addGeneration", nowMs);
     this.#pauseMs = PAUSE_MS_MIN;
     return generation;
   }
 
-  get #working(): BackupProcess {
-    if (this.#stall !== undefined) throw this.#stall;
+  get #hasKeeperStarted(): boolean {
+    const keeper = this.#keeper;
+    return keeper.name === "stopping" ? keeper.hasStarted : keeper.name === "running";
+  }
+
+  /** Throws unless the backup is `working`. */
+  #workingProcess(): BackupProcess {
+    if (this.#state.name !== "working") throw this.#state.error;
     return this.#process;
   }
 
+  /** Waits for the backup only while its disk is fast. Otherwise it resolves once the change is saved as owed. */
   async #change(change: Change): Promise<void> {
     this.#owed.add(change);
     try {
       if (!this.isStalled) await this.#process.finishesSoon(this.#deliver(change));
     } catch (error) {
+      // If a stall has caused the error, the change is delivered after that.
       if (!this.isStalled) throw error;
     } finally {
       await this.#owed.save();
@@ -158,56 +196,70 @@ export class WatchedBackup implements BackupFolder {
   }
 
   async #deliver(change: Change): Promise<void> {
-    await this.#process.call(...change);
+    const [call, argument] = change;
+    await this.#process.call(call, argument);
     this.#owed.delete(change);
     await this.#owed.save();
   }
 
-  #open(): Promise<void> {
+  /** Resolves when the new process has opened the backup. */
+  #startProcess(): Promise<void> {
     const { directory, backupDirectory, keys } = this.#options;
-    this.#process = new BackupProcess((why) => this.#noteStall(why));
-    void this.#process.exited.then(() => this.#openLater());
-    return this.#process.call("open", directory, backupDirectory!, keys).then(() => this.#resume());
+    this.#process = new BackupProcess((why) => this.#stall(why));
+    // The next process starts only when this one is gone, so that they do not pile up on a hung disk.
+    void this.#process.exited.then(() => this.#restartLater());
+    return this.#process.call("open", directory, backupDirectory!, keys).then(() => this.#beginWorking());
   }
 
-  #resume(): void {
-    const { log } = this.#options;
-    if (this.#isStopping) return;
-    if (this.#logged !== undefined) log?.("info", "the backup answers again");
-    this.#stall = this.#logged = undefined;
-    for (const change of this.#owed.all())
-      this.#deliver(change).catch((error: unknown) => {
-        if (!this.isStalled)
-          log?.("warn", "cannot write to the backup", { text: LatticeError.from(error).message });
-      });
-    this.#onBack?.();
-  }
-
-  #openLater(): void {
-    const open = (): void => {
-      try {
-        if (!this.#isStopping) this.#watch(this.#open());
-      } catch (error) {
-        this.#noteStall(`has no process (${LatticeError.from(error).message})`);
-        this.#openLater();
-      }
-    };
-    setTimeout(open, this.#pauseMs).unref();
-    this.#pauseMs = Math.min(2 * this.#pauseMs, PAUSE_MS_MAX);
-  }
-
-  #watch(opening: Promise<void>): void {
+  /** Ending the process stalls the backup, and leads to the next attempt. */
+  #endProcessIfFails(opening: Promise<void>): void {
     opening.catch((error: unknown) =>
       this.#process.fail(`is unusable (${LatticeError.from(error).message})`),
     );
   }
 
-  #noteStall(why: string): LatticeError {
-    this.#stall = this.#errorOf(why);
-    if (this.#logged !== why)
-      this.#options.log?.("warn", "the keeper goes on without its backup", { text: this.#stall.message });
-    this.#logged = why;
-    return this.#stall;
+  #restartLater(): void {
+    setTimeout(() => this.#restart(), this.#pauseMs).unref();
+    this.#pauseMs = Math.min(2 * this.#pauseMs, PAUSE_MS_MAX);
+  }
+
+  #restart(): void {
+    if (this.#keeper.name === "stopping") return;
+    try {
+      this.#endProcessIfFails(this.#startProcess());
+    } catch (error) {
+      // The system has refused to start a process.
+      this.#stall(`has no process (${LatticeError.from(error).message})`);
+      this.#restartLater();
+    }
+  }
+
+  /** Enters `working`, and sends the changes that the backup has missed. */
+  #beginWorking(): void {
+    const { log } = this.#options;
+    const keeper = this.#keeper;
+    if (keeper.name === "stopping") return;
+
+    if (this.#state.name === "stalled") log?.("info", "the backup answers again");
+    this.#state = { name: "working" };
+
+    for (const change of this.#owed.all())
+      this.#deliver(change).catch((error: unknown) => {
+        // A new stall has its own warning. In both cases the change stays owed.
+        if (!this.isStalled)
+          log?.("warn", "cannot write to the backup", { text: LatticeError.from(error).message });
+      });
+    if (keeper.name === "running") keeper.onRecovery();
+  }
+
+  /** Enters `stalled`, and returns the error for all calls. Attempts that fail for the same reason are logged only once. */
+  #stall(why: string): LatticeError {
+    const isLogged = this.#state.name === "stalled" && this.#state.why === why;
+    const error = this.#errorOf(why);
+    this.#state = { name: "stalled", error, why };
+    if (!isLogged)
+      this.#options.log?.("warn", "the keeper goes on without its backup", { text: error.message });
+    return error;
   }
 
   #errorOf(why: string): LatticeError {

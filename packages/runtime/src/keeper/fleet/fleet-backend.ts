@@ -1,4 +1,10 @@
-/** The startBackend of a keeper whose truth is in a database and a bucket. Its directory has only the keys and a cache. */
+/**
+ * The backend of `openKeeper` for a *fleet*: a keeper of several processes, whose teams are in its *engines*, PostgreSQL and a
+ * bucket. The directory of each process has only the keys and a cache. This file loads only if the options name a database.
+ *
+ * `fleetBackend` first refuses each setup in which teams would seem lost, or in which the process would make new keys for a
+ * keeper that has some. The function that it returns then starts the process.
+ */
 import { join } from "node:path";
 import { counter, gauge, type Metric } from "@lattice/http/metrics";
 import { readRecords } from "@lattice/keeper";
@@ -7,69 +13,91 @@ import {
   KeeperProcess,
   openTlsLinks,
   prepareEngines,
+  type Engines,
   type FleetFigures,
 } from "@lattice/keeper-fleet";
 import { advice, LatticeError, reason } from "@lattice/model";
-import type { StartBackend, BackendOptions } from "../backend.ts";
+import type { Backend, BackendOptions, StartBackend } from "../backend.ts";
 import { FLEET_FILE, isOfFleet, markAsOfFleet, type FleetOptions } from "./fleet-options.ts";
 import { assertHasKeys, openEngines, publicKeysOf } from "./open-engines.ts";
+
+/** A server can listen on these, but they name no machine that others could dial. */
+const WILDCARD_HOSTS = ["0.0.0.0", "::", ""];
+
+const NO_BACKUP = reason`this keeper's teams are in a database: back that up, or ${advice("keeper-export", "export them")}`;
 
 export async function fleetBackend(
   fleet: FleetOptions,
   { directory, opened, warnings, keepDirectory }: BackendOptions,
 ): Promise<StartBackend> {
   const { peer = { host: "127.0.0.1", port: 0 } } = fleet;
-  if (["0.0.0.0", "::", ""].includes(peer.host))
+  if (WILDCARD_HOSTS.includes(peer.host))
     throw new LatticeError(
       "invalid-argument",
       `other processes cannot reach ${peer.host}: give the private address of this machine as its peer address`,
     );
-  const hasTeams = readRecords(directory, () => undefined).length > 0;
-  if (hasTeams && !isOfFleet(directory))
+
+  // An import into the old keeper's own directory leaves its teams there, and marks it as that of a fleet.
+  const hasLocalTeams = readRecords(directory, () => undefined).length > 0;
+  if (hasLocalTeams && !isOfFleet(directory))
     throw new LatticeError(
       "failed-precondition",
       reason`${directory} has teams of its own: ${advice("keeper-import", "start it without a database, or import it")}`,
     );
+
   const engines = openEngines(fleet);
   opened.add(() => engines.database.close());
+  await assertEnginesFit(directory, engines);
+  if (hasLocalTeams)
+    warnings.push(
+      `${join(directory, "teams")} is no longer used, and keeps what teams erase: delete it if its import had no problem`,
+    );
+
+  return async (options, keys) => {
+    const links = await openTlsLinks(keys.seed, peer);
+    opened.add(() => links.close());
+
+    // From now on the database knows these keys, so a start that fails must not remove them.
+    keepDirectory();
+    const engineWarnings = await prepareEngines(engines, publicKeysOf(keys), options.clock.now());
+    warnings.push(...engineWarnings);
+    await markAsOfFleet(directory);
+
+    const running = new KeeperProcess({ ...options, ...engines, links, directory: join(directory, "cache") });
+    opened.add(() => running.close());
+    await running.start();
+    return backendOf(running);
+  };
+}
+
+async function assertEnginesFit(directory: string, engines: Engines): Promise<void> {
   const known = await findKeeper(engines);
-  if (known === undefined && isOfFleet(directory))
+  if (known === undefined) {
+    if (!isOfFleet(directory)) return;
     throw new LatticeError(
       "failed-precondition",
       `${engines.database.name} is empty, but this keeper has had teams: check both URLs, or delete ${join(directory, FLEET_FILE)} to begin without them`,
     );
-  if (known?.awaitsImport === true)
+  }
+
+  if (known.awaitsImport)
     throw new LatticeError(
       "failed-precondition",
       reason`the last import was interrupted or came from a backup, so it lacks writes: ${advice("keeper-final-import", "stop the old keeper, and import its directory")}`,
     );
-  if (known !== undefined) assertHasKeys(directory, engines);
-  if (hasTeams)
-    warnings.push(
-      `${join(directory, "teams")} is no longer used, and keeps what teams erase: delete it if its import had no problem`,
-    );
-  return async (options, keys) => {
-    const links = await openTlsLinks(keys.seed, peer);
-    opened.add(() => links.close());
-    // From now on the database knows these keys, so a start that fails must not remove them.
-    keepDirectory();
-    warnings.push(...(await prepareEngines(engines, publicKeysOf(keys), options.clock.now())));
-    await markAsOfFleet(directory);
-    const running = new KeeperProcess({ ...options, ...engines, links, directory: join(directory, "cache") });
-    opened.add(() => running.close());
-    await running.start();
-    return {
-      keeper: running.keeper,
-      figures: () => running.figures(),
-      freeBytes: () => running.freeBytes(),
-      state: () => running.fleetFigures(),
-      metrics: () => metricsOf(running.fleetFigures()),
-      backUp: () => Promise.reject(new LatticeError("failed-precondition", NO_BACKUP)),
-    };
-  };
+  assertHasKeys(directory, engines);
 }
 
-const NO_BACKUP = reason`this keeper's teams are in a database: back that up, or ${advice("keeper-export", "export them")}`;
+function backendOf(running: KeeperProcess): Backend {
+  return {
+    keeper: running.keeper,
+    figures: () => running.figures(),
+    freeBytes: () => running.freeBytes(),
+    health: () => running.fleetFigures(),
+    metrics: () => metricsOf(running.fleetFigures()),
+    backUp: () => Promise.reject(new LatticeError("failed-precondition", NO_BACKUP)),
+  };
+}
 
 function metricsOf(figures: FleetFigures): Metric[] {
   return [

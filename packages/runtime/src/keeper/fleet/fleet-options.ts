@@ -1,10 +1,15 @@
-/** The options of a keeper on several machines. Nothing here loads the code for that. */
+/**
+ * The options of a *fleet*, and the file that marks a data directory as belonging to one. A fleet is a keeper of several
+ * processes, whose teams are in its *engines*: PostgreSQL and an S3 bucket.
+ *
+ * Every keeper needs this file, so it imports nothing from `@lattice/keeper-fleet`, which loads only for a fleet.
+ */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { replaceFile } from "@lattice/keeper";
 import { advice, LatticeError, reason } from "@lattice/model";
 
-/** Where a keeper on several machines has its truth (docs/run/keeper-fleet.md). */
+/** Where a keeper on several machines has its teams (docs/run/keeper-fleet.md). */
 export interface KeeperEngines {
   /** `postgres://USER:PASSWORD@HOST/NAME` */
   readonly database: string;
@@ -14,7 +19,7 @@ export interface KeeperEngines {
     readonly accessKeyId: string;
     readonly secretAccessKey: string;
     readonly sessionToken?: string | undefined;
-    /** Default: that in the name of the host, or us-east-1. */
+    /** Default: the region in the name of the host, or us-east-1. */
     readonly region?: string | undefined;
   };
 }
@@ -25,12 +30,12 @@ export interface FleetOptions extends KeeperEngines {
 }
 
 export interface MoveOptions extends KeeperEngines {
-  /** That of a process. An import puts the keys there, and an export takes them from there. */
+  /** The data directory of one process. An import puts the keys there, and an export takes them from there. */
   readonly dataDirectory: string;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** It marks the directory of a process whose teams are in a database. */
+/** This file marks the directory of a process whose teams are in a database. Its content does not matter. */
 export const FLEET_FILE = "fleet.json";
 
 export function isOfFleet(directory: string): boolean {
@@ -41,7 +46,10 @@ export async function markAsOfFleet(directory: string): Promise<void> {
   if (!isOfFleet(directory)) await replaceFile(join(directory, FLEET_FILE), "{}\n");
 }
 
-/** Without its engines, such a process would seem to have lost all teams, and would confirm writes that the others never see. */
+/**
+ * Throws if the directory belongs to a fleet. Used without its engines, it would seem to have lost all teams, and a keeper on
+ * it would confirm writes that the other processes never see.
+ */
 export function assertNotOfFleet(directory: string): void {
   if (!isOfFleet(directory)) return;
   const text = reason`the teams of ${directory} are in a database: ${advice("keeper-engines", "start the keeper with its database and its bucket")}`;

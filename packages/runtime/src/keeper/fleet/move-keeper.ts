@@ -1,10 +1,16 @@
-/** Moves a keeper between a directory and the engines of several machines (docs/run/grow-a-keeper.md). */
+/**
+ * The public calls that move a keeper between the directory of one process and the *engines* that several processes share:
+ * PostgreSQL and a bucket. docs/run/grow-a-keeper.md has the steps.
+ *
+ * Both load their implementation only when they are called, so that other programs do not load the drivers for those servers.
+ */
 import type { TeamProblem } from "@lattice/keeper";
 import type { MoveOptions } from "./fleet-options.ts";
 
 export interface MovedKeeper {
-  /** Those that have arrived whole. Each person's account counts as one. */
+  /** How many teams have arrived whole. Each person's account counts as one. */
   readonly teamCount: number;
+  /** The teams that are missing or incomplete, and why. */
   readonly problems: readonly TeamProblem[];
   /** Whether the source may have later writes. */
   readonly isBackup: boolean;
@@ -12,16 +18,19 @@ export interface MovedKeeper {
 
 /**
  * Copies a stopped keeper, or a generation of its backup, into the engines. A repetition copies only what has changed.
- * After a backup, no process starts until the keeper itself is imported, unless `isFinal` says that it is lost.
+ * After the import of a backup, no process starts until the keeper itself is imported, unless `isFinal` says that it is
+ * lost. `unchangedCount` says how many teams an earlier import had copied already.
  */
 export async function importKeeper(
   source: string,
   options: MoveOptions & { readonly isFinal?: boolean },
 ): Promise<MovedKeeper & { readonly unchangedCount: number }> {
-  return await (await import("./move-teams.ts")).moveIn(source, options);
+  const { importTeams } = await import("./move-teams.ts");
+  return await importTeams(source, options);
 }
 
 /** Writes a directory on which one process can start. If processes run meanwhile, it lacks their later writes, and `isBackup` is set. */
 export async function exportKeeper(target: string, options: MoveOptions): Promise<MovedKeeper> {
-  return await (await import("./move-teams.ts")).moveOut(target, options);
+  const { exportTeams } = await import("./move-teams.ts");
+  return await exportTeams(target, options);
 }

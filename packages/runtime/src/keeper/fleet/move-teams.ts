@@ -1,4 +1,10 @@
-/** Implements `importKeeper` and `exportKeeper`. */
+/**
+ * Implements `importKeeper` and `exportKeeper`, which move a keeper between the directory of one process and a *fleet*: several
+ * processes, with their teams in PostgreSQL and a bucket (the *engines*).
+ *
+ * `@lattice/keeper-fleet` copies the teams. This file refuses moves that would mix two keepers, locks the directories, and
+ * moves the keys, so that the keeper has the same identity afterwards.
+ */
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import {
@@ -16,30 +22,37 @@ import { backUpKeys, loadKeys } from "../keeper-keys.ts";
 import { isOfFleet, markAsOfFleet, type MoveOptions } from "./fleet-options.ts";
 import { assertHasKeys, openEngines, publicKeysOf } from "./open-engines.ts";
 
-export async function moveIn(
+/** `dataDirectory` becomes the directory of the fleet's first process. It may be `source` itself. */
+export async function importTeams(
   source: string,
   { dataDirectory: directory, signal, isFinal = false, ...given }: MoveOptions & { isFinal?: boolean },
 ): Promise<MoveReport & { isBackup: boolean }> {
-  if (!hasKey(source) || (isOfFleet(source) && !existsSync(join(source, "teams"))))
+  const isInPlace = resolve(source) === resolve(directory);
+  // A directory that was imported in place belongs to a fleet, but still has its teams, and can be imported again.
+  if (!hasKey(source) || (isOfFleet(source) && !hasTeamsFolder(source)))
     throw refusal(
       `${source} has no keeper with its teams: choose the directory of one, or a generation of its backup`,
     );
-  if (resolve(source) !== resolve(directory) && existsSync(join(directory, "teams")))
+  if (!isInPlace && hasTeamsFolder(directory))
     throw refusal(`${directory} has teams of its own: choose an empty data directory`);
-  using _source = locked(source);
-  using _own = resolve(source) === resolve(directory) ? undefined : locked(directory);
+
+  using _sourceLock = locked(source);
+  using _ownLock = isInPlace ? undefined : locked(directory);
   await using engines = openEngines(given);
   const keys = loadKeys(source, []);
+  const publicKeys = publicKeysOf(keys);
   const known = await findKeeper(engines);
+
   if (hasKey(directory) && !equalBytes(loadKeys(directory, []).seed, keys.seed))
     throw refusal(`${directory} has the keys of another keeper: choose an empty data directory`);
-  if (known !== undefined && known.identity !== publicKeysOf(keys).identity)
+  if (known !== undefined && known.identity !== publicKeys.identity)
     throw refusal(
       `${engines.database.name} has another keeper, and keepers cannot be merged: give an empty database and an empty bucket`,
     );
   if (known !== undefined && known.processCount > 0)
     throw refusal(`the keeper runs on ${engines.database.name}: stop all its processes first`);
-  await prepareEngines(engines, publicKeysOf(keys), clock.now());
+
+  await prepareEngines(engines, publicKeys, clock.now());
   const report = await importDirectory(source, {
     ...engines,
     clock,
@@ -48,31 +61,45 @@ export async function moveIn(
     directory: join(directory, "cache"),
   });
   await backUpKeys(directory, keys);
-  // After a problem, the old keeper must be able to start, and repair it.
-  if (resolve(source) !== resolve(directory) || (report.problems.length === 0 && !report.isBackup))
-    await markAsOfFleet(directory);
+
+  // The mark keeps a keeper without engines from starting. After a problem, the old keeper must still start to repair it.
+  const isComplete = report.problems.length === 0 && !report.isBackup;
+  if (!isInPlace || isComplete) await markAsOfFleet(directory);
   return report;
 }
 
-/** The keys come last, so that no keeper starts on a part of the teams. */
-export async function moveOut(
+/** `dataDirectory` is the directory of one of the fleet's processes, and provides the keys. */
+export async function exportTeams(
   target: string,
   { dataDirectory: directory, signal, ...given }: MoveOptions,
 ): Promise<MoveReport & { isBackup: boolean }> {
-  if (existsSync(target) && readdirSync(target).some((name) => name !== "lost+found"))
-    throw refusal(`${target} is not empty: choose a new directory`);
+  if (!isEmpty(target)) throw refusal(`${target} is not empty: choose a new directory`);
+
   await using engines = openEngines(given);
   const known = await findKeeper(engines);
   if (known === undefined) throw refusal(`${engines.database.name} has no keeper: check its URL`);
+
   assertHasKeys(directory, engines);
   const keys = loadKeys(directory, []);
+  const { identity, tokenKey } = publicKeysOf(keys);
+  if (identity !== known.identity || tokenKey !== known.tokenKey) throw otherKeys(engines.database);
+
+  using _targetLock = locked(target);
+  // Processes that run meanwhile take writes that the export lacks.
   const isBackup = known.processCount > 0;
-  if (publicKeysOf(keys).identity !== known.identity || publicKeysOf(keys).tokenKey !== known.tokenKey)
-    throw otherKeys(engines.database);
-  using _ = locked(target);
   const report = await exportDirectory(resolve(target), { ...engines, clock, signal, directory, isBackup });
+  // The keys come last, so that no keeper starts on a part of the teams.
   await backUpKeys(target, keys);
   return { ...report, isBackup };
+}
+
+/** The root of a new file system counts as empty, although it has `lost+found`. */
+function isEmpty(directory: string): boolean {
+  return !existsSync(directory) || readdirSync(directory).every((name) => name === "lost+found");
+}
+
+function hasTeamsFolder(directory: string): boolean {
+  return existsSync(join(directory, "teams"));
 }
 
 function hasKey(directory: string): boolean {
@@ -81,6 +108,7 @@ function hasKey(directory: string): boolean {
 
 function locked(directory: string): Disposable {
   const lock = lockKeeperDirectory(directory);
+  // Otherwise releasing the lock would remove the keys that were written meanwhile.
   lock.keep();
   return { [Symbol.dispose]: () => lock.release() };
 }

@@ -1,3 +1,9 @@
+/**
+ * What the start of a fleet's process, an import and an export have in common. A *fleet* is a keeper of several processes, and
+ * its *engines* are the PostgreSQL database and the S3 bucket that hold its teams.
+ *
+ * The database knows the public halves of the keeper's two keys. Each process has the private ones in its own directory.
+ */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { otherKeys, Postgres, S3Bucket, type Engines } from "@lattice/keeper-fleet";
@@ -7,6 +13,7 @@ import { TOKEN_KEY_FILE } from "../keeper-files.ts";
 import { repairKeys, type KeeperKeys } from "../keeper-keys.ts";
 import type { KeeperEngines } from "./fleet-options.ts";
 
+/** Checks the options, but does not connect yet. Disposing of the result closes the connections to the database. */
 export function openEngines({ database, bucket, bucketKeys }: KeeperEngines): Engines & AsyncDisposable {
   checkOptions(
     "fleet",
@@ -19,17 +26,19 @@ export function openEngines({ database, bucket, bucketKeys }: KeeperEngines): En
     sessionToken: "string?",
     region: "string?",
   });
+
   const engines = { bucket: new S3Bucket(bucket, bucketKeys), database: new Postgres(database) };
   return { ...engines, [Symbol.asyncDispose]: () => engines.database.close() };
 }
 
-/** A process must not make new keys for a keeper that has some. */
+/** Throws unless the directory has both keys. For a keeper that exists, this must precede `loadKeys`, which would make new ones. */
 export function assertHasKeys(directory: string, { database }: Engines): void {
   repairKeys(directory);
-  if (![KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE].every((name) => existsSync(join(directory, name))))
-    throw otherKeys(database);
+  const hasBoth = [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE].every((name) => existsSync(join(directory, name)));
+  if (!hasBoth) throw otherKeys(database);
 }
 
+/** Returns the public keys in hex, as the database has them. */
 export function publicKeysOf({ seed, tokenSeed }: KeeperKeys): { identity: string; tokenKey: string } {
   return {
     identity: toHex(signerFromSeed(seed).publicKey),

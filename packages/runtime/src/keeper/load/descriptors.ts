@@ -1,14 +1,24 @@
-/** How many stores a keeper can have open within the process's limit of file descriptors. */
+/**
+ * Calculates how many stores a keeper can have open within its process's limit of file descriptors. This is one of the limits
+ * from which the keeper decides whether it has room to open another team.
+ *
+ * Each open store needs a few descriptors all the time. It needs more while LMDB has its two database files mapped, but only
+ * a limited number of files are mapped at once.
+ */
 
-/** For connections, the chunks of files, and the process itself. It is half of a low limit. */
+/** These are set aside for connections, the chunks of files, and the process itself, but never more than half of the limit. */
 const RESERVE_COUNT = 5_500;
 /** A log that is in use holds its journal and its lock. */
 const PER_STORE_COUNT = 2;
-/** LMDB takes three more for each of a store's two files, but has at most 256 files open. */
-const PER_MAPPED_STORE_COUNT = 8;
-const MAPPED_COUNT_MAX = 3 * 256;
+const PER_MAPPED_FILE_COUNT = 3;
+/** A store has two database files: its log and its state. */
+const PER_MAPPED_STORE_COUNT = PER_STORE_COUNT + 2 * PER_MAPPED_FILE_COUNT;
+const MAPPED_FILES_MAX = 256;
 
-export function openStoresMax(limit: number): number {
-  const budget = limit - Math.min(RESERVE_COUNT, limit / 2);
-  return Math.floor(Math.max(budget / PER_MAPPED_STORE_COUNT, (budget - MAPPED_COUNT_MAX) / PER_STORE_COUNT));
+export function openStoresMax(descriptorLimit: number): number {
+  const budget = descriptorLimit - Math.min(RESERVE_COUNT, descriptorLimit / 2);
+  // Each of these numbers is safe by itself, so the larger one holds.
+  const ifAllAreMapped = budget / PER_MAPPED_STORE_COUNT;
+  const ifMappingIsAtItsLimit = (budget - MAPPED_FILES_MAX * PER_MAPPED_FILE_COUNT) / PER_STORE_COUNT;
+  return Math.floor(Math.max(ifAllAreMapped, ifMappingIsAtItsLimit));
 }

@@ -1,4 +1,10 @@
-/** Sizes a keeper for its machine, and reports when that is not enough. Service. */
+/**
+ * Sizes a keeper for its machine, and tells the operator when that machine is not enough. Service.
+ *
+ * It gives the keeper its limit of open stores. It also takes a sample every few seconds: the keeper is *overloaded* if it has
+ * no room for another team, or if its one thread is nearly always busy. The log, the health check and the metrics show that.
+ * Connections that the transport refuses are counted and logged here too.
+ */
 import { counter, gauge, type Metric } from "@lattice/http/metrics";
 import type { KeeperFigures, KeeperOptions } from "@lattice/keeper";
 import { advice, reason, say, systemClock, type Log, type Reason, type Wording } from "@lattice/model";
@@ -6,11 +12,12 @@ import type { ConnectionRefusal } from "@lattice/net";
 import { ThisMachine, type Machine } from "./machine.ts";
 import type { Room } from "./room.ts";
 
-const LOOK_MS = 5_000;
-/** The thread's load is the mean of so many looks, so that a burst does not count. A refusal is remembered as long. */
-const LOOK_COUNT = 6;
+const SAMPLE_MS = 5_000;
+/** The thread's load is the mean of this many samples, so that a burst does not count. A lack of room is remembered as long. */
+const SAMPLE_COUNT = 6;
+/** The thread is saturated if it is busy for this share of the time. */
 const SATURATED_SHARE = 0.9;
-/** Strangers must not fill the log. */
+/** Each kind of refusal is logged at most this often, because strangers must not fill the log. */
 const REFUSAL_LOG_MS = 60_000;
 
 const NO_ROOM: Readonly<Record<Room["limit"], Reason>> = {
@@ -25,7 +32,15 @@ const REFUSED: Readonly<Record<ConnectionRefusal["limit"], Reason>> = {
     "too many connections are open or starting, so some are refused: if this lasts, give the keeper fewer teams",
 };
 
-interface Watched {
+interface Sample {
+  /** The share of the time since the previous sample in which the thread was busy. */
+  readonly threadShare: number;
+  /** How often a team or a store has found no room since the keeper's start. */
+  readonly noRoomCount: number;
+}
+
+interface WatchedKeeper {
+  /** `load` is the share of the room for teams that is in use. */
   figures(): Pick<KeeperFigures, "load" | "noRoomCount">;
 }
 
@@ -37,17 +52,20 @@ interface KeeperLoadOptions {
 export class KeeperLoad {
   readonly #options: KeeperLoadOptions;
   readonly #machine: Machine;
+  /** The refused connections, by the limit that they have met: the one for each host, or the one for all. */
   readonly #refusals = { host: { count: 0, loggedMs: -Infinity }, total: { count: 0, loggedMs: -Infinity } };
-  /** Oldest first. */
-  #looks = Array.from({ length: LOOK_COUNT }, () => ({ threadShare: 0, noRoomCount: 0 }));
-  #limit: Room["limit"] = "memory";
+  /** The latest samples, oldest first. */
+  #samples: Sample[] = Array.from({ length: SAMPLE_COUNT }, () => ({ threadShare: 0, noRoomCount: 0 }));
+  /** The limit that allowed the fewest stores when the keeper last asked. */
+  #tightestLimit: Room["limit"] = "memory";
   #overload: string | undefined;
 
+  /** The options for the keeper. It needs no limit of teams, because each team counts as a store too. */
   readonly limits: Pick<KeeperOptions, "openTeamsMax" | "openStoresMax"> = {
     openTeamsMax: Infinity,
     openStoresMax: (openCount) => {
       const { limit, storeCount } = this.#machine.room(openCount);
-      this.#limit = limit;
+      this.#tightestLimit = limit;
       return storeCount;
     },
   };
@@ -57,18 +75,18 @@ export class KeeperLoad {
     this.#machine = machine;
   }
 
-  /** What is short, and what to do. Undefined if nothing is. */
+  /** Why the keeper is overloaded, and what to do. Undefined if it is not. */
   get overload(): string | undefined {
     return this.#overload;
   }
 
-  /** Returns a function that stops it. */
-  watch(keeper: Watched): () => void {
-    const look = (): void => {
-      this.#look(keeper);
-      cancel = systemClock.after(LOOK_MS, look);
+  /** Starts taking samples. Returns a function that stops that. */
+  watch(keeper: WatchedKeeper): () => void {
+    const sample = (): void => {
+      this.#takeSample(keeper);
+      cancel = systemClock.after(SAMPLE_MS, sample);
     };
-    let cancel = systemClock.after(LOOK_MS, look);
+    let cancel = systemClock.after(SAMPLE_MS, sample);
     const stopMachine = this.#machine.watch();
     return () => {
       cancel();
@@ -81,7 +99,9 @@ export class KeeperLoad {
     const refusals = this.#refusals[limit];
     const nowMs = systemClock.now();
     refusals.count += 1;
+    // The clock may have been set back.
     if (Math.abs(nowMs - refusals.loggedMs) < REFUSAL_LOG_MS) return;
+
     refusals.loggedMs = nowMs;
     log?.("warn", say(REFUSED[limit], wording), { host, count: refusals.count });
   }
@@ -96,7 +116,7 @@ export class KeeperLoad {
       gauge(
         "lattice_keeper_thread_load_ratio",
         "Share of the last 30 seconds in which the thread was busy.",
-        this.#threadShare,
+        this.#meanThreadShare,
       ),
       counter(
         "lattice_keeper_refused_connections_total",
@@ -106,19 +126,26 @@ export class KeeperLoad {
     ];
   }
 
-  get #threadShare(): number {
-    return this.#looks.reduce((sum, { threadShare }) => sum + threadShare, 0) / LOOK_COUNT;
+  get #meanThreadShare(): number {
+    return this.#samples.reduce((sum, { threadShare }) => sum + threadShare, 0) / SAMPLE_COUNT;
   }
 
-  #look(keeper: Watched): void {
-    const { log, wording } = this.#options;
+  #takeSample(keeper: WatchedKeeper): void {
     const { load, noRoomCount } = keeper.figures();
-    // A large team can lack room while a small one would fit.
-    const isFull = load >= 1 || noRoomCount > this.#looks[0]!.noRoomCount;
-    this.#looks = [...this.#looks.slice(1), { threadShare: this.#machine.threadShare(), noRoomCount }];
-    const ofThread = this.#threadShare >= SATURATED_SHARE ? SATURATED : undefined;
-    const text = isFull ? say(NO_ROOM[this.#limit], wording) : ofThread;
+    // A large team can lack room while the load is below 1, because a small one would still fit.
+    const hasLackedRoom = noRoomCount > this.#samples[0]!.noRoomCount;
+    const isFull = load >= 1 || hasLackedRoom;
+    this.#samples = [...this.#samples.slice(1), { threadShare: this.#machine.threadShare(), noRoomCount }];
+
+    if (isFull) this.#setOverload(say(NO_ROOM[this.#tightestLimit], this.#options.wording));
+    else if (this.#meanThreadShare >= SATURATED_SHARE) this.#setOverload(SATURATED);
+    else this.#setOverload(undefined);
+  }
+
+  #setOverload(text: string | undefined): void {
+    const { log } = this.#options;
     if (text === this.#overload) return;
+
     this.#overload = text;
     if (text === undefined) log?.("info", "the keeper is no longer overloaded");
     else log?.("warn", "the keeper is overloaded", { text });

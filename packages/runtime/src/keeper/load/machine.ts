@@ -1,4 +1,10 @@
-/** Reads the limits of this process, and how much of them it uses. */
+/**
+ * Reads the limits of a keeper's process, and how much of them it uses. `KeeperLoad` decides from this how many stores may be
+ * open, and whether the keeper is overloaded. Its tests replace the `Machine`.
+ *
+ * Memory is measured after each full garbage collection. Resident memory would be a poor measure: it includes garbage and
+ * mapped files, and hardly falls when teams close.
+ */
 import { totalmem } from "node:os";
 import { constants, performance, PerformanceObserver, type PerformanceEntry } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
@@ -6,40 +12,43 @@ import { system } from "@lattice/system";
 import { roomWithin, type ProcessLimits, type Room, type Use } from "./room.ts";
 
 export interface Machine {
+  /** Returns how many stores fit. `openCount` is how many are open now, and is noted for the next measurement. */
   room(openCount: number): Room;
   /** The share of the time since the last call in which the thread was busy. */
   threadShare(): number;
-  /** Returns a function that stops it. */
+  /** Starts measuring the memory. Returns a function that stops that. */
   watch(): () => void;
 }
 
 export class ThisMachine implements Machine {
   readonly #limits: ProcessLimits = {
+    // `constrainedMemory` is the limit of a container, or 0 if none is known.
     memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
     heapBytes: getHeapStatistics().heap_size_limit,
     descriptorCount: system.descriptorLimit() ?? Infinity,
   };
   #openCount = 0;
-  #use: Use = { heapBytes: 0, bufferBytes: 0, openCount: 0 };
-  #thread = performance.eventLoopUtilization();
+  /** Until the first full collection, nothing counts as used. */
+  #lastUse: Use = { heapBytes: 0, bufferBytes: 0, openCount: 0 };
+  #lastUtilization = performance.eventLoopUtilization();
 
   room(openCount: number): Room {
     this.#openCount = openCount;
-    return roomWithin(this.#limits, this.#use);
+    return roomWithin(this.#limits, this.#lastUse);
   }
 
   threadShare(): number {
-    const before = this.#thread;
-    this.#thread = performance.eventLoopUtilization();
-    return performance.eventLoopUtilization(this.#thread, before).utilization || 0;
+    const before = this.#lastUtilization;
+    this.#lastUtilization = performance.eventLoopUtilization();
+    // The share is NaN if no time has passed.
+    return performance.eventLoopUtilization(this.#lastUtilization, before).utilization || 0;
   }
 
-  /** Resident memory is a poor measure: it includes garbage and mapped files, and hardly falls when teams close. */
   watch(): () => void {
     const observer = new PerformanceObserver((list) => {
       if (!list.getEntries().some(isFullCollection)) return;
       const { used_heap_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
-      this.#use = { heapBytes, bufferBytes, openCount: this.#openCount };
+      this.#lastUse = { heapBytes, bufferBytes, openCount: this.#openCount };
     });
     observer.observe({ entryTypes: ["gc"] });
     return () => observer.disconnect();

@@ -1,10 +1,16 @@
-/** How many stores a keeper can have open within the limits of its process. A team counts as one store more. Pure. */
+/**
+ * Calculates how many stores a keeper can have open within the memory, the heap and the file descriptors of its process. The
+ * keeper asks before it opens a team or a store, and closes idle teams or refuses if there is no room. Pure.
+ *
+ * A team counts as one store more than it has. The calculation assumes small stores, unless the last measurement shows that
+ * the open ones take more.
+ */
 import { openStoresMax } from "./descriptors.ts";
 
 export interface Room {
-  /** The tightest one. */
+  /** The limit that allows the fewest stores. */
   readonly limit: "memory" | "heap" | "descriptors";
-  /** With the open ones. */
+  /** How many stores fit, including those that are open. */
   readonly storeCount: number;
 }
 
@@ -17,42 +23,62 @@ export interface ProcessLimits {
 /** What was in use after a full garbage collection. */
 export interface Use {
   readonly heapBytes: number;
+  /** The memory outside the heap that V8 knows of, such as buffers. */
   readonly bufferBytes: number;
+  /** How many stores were open. */
   readonly openCount: number;
 }
 
 interface Cost {
+  /** What a keeper without open stores takes. */
   readonly baseBytes: number;
-  /** For a small store, with its share of a connection; see `pnpm bench online`. */
+  /** What a small store takes, with its share of a connection. `pnpm bench online` measures it. */
   readonly storeBytes: number;
-  /** The rest of the limit is for bursts and garbage. */
-  readonly share: number;
+  /** The share of the limit that may be planned. The rest is for bursts and garbage. */
+  readonly usableShare: number;
 }
 
-/** The base includes the two processes for pages. */
-const MEMORY: Cost = { baseBytes: 300e6, storeBytes: 300e3, share: 0.9 };
-const HEAP: Cost = { baseBytes: 45e6, storeBytes: 100e3, share: 0.75 };
-/** Garbage and native objects take about as much as the live heap. */
+/** The base includes the two child processes that serve the connections of browsers. */
+const MEMORY: Cost = { baseBytes: 300e6, storeBytes: 300e3, usableShare: 0.9 };
+const HEAP: Cost = { baseBytes: 45e6, storeBytes: 100e3, usableShare: 0.75 };
+/** Each byte of live heap takes about this much memory, because of garbage and native objects. */
 const RESIDENT_FACTOR = 2;
 /** V8's limit includes up to this much for young objects, where no team can stay. */
 const YOUNG_BYTES_MAX = 192 << 20;
-/** The largest team. A keeper with too little memory still tries to serve it. */
+/** This is enough for one team with the most stores allowed. A keeper with too little memory still tries to serve that. */
 const STORE_COUNT_MIN = 65;
 
-/** Stores count as small, unless `use` shows that the open ones take more. */
 export function roomWithin(limits: ProcessLimits, { heapBytes, bufferBytes, openCount }: Use): Room {
-  const within = ({ baseBytes, storeBytes, share }: Cost, bytes: { limit: number; used: number }): number => {
-    const usable = share * bytes.limit;
-    const { used } = bytes;
-    const measured = used > usable ? (openCount * usable) / used : openCount + (usable - used) / storeBytes;
-    return Math.floor(Math.max(STORE_COUNT_MIN, Math.min((usable - baseBytes) / storeBytes, measured)));
-  };
   const residentBytes = MEMORY.baseBytes + RESIDENT_FACTOR * (heapBytes - HEAP.baseBytes) + bufferBytes;
-  const oldBytes = Math.max(limits.heapBytes - YOUNG_BYTES_MAX, limits.heapBytes / 3);
+  const inMemory = storesWithin(MEMORY, {
+    limitBytes: limits.memoryBytes,
+    usedBytes: residentBytes,
+    openCount,
+  });
+
+  // Subtracting the maximum would leave nothing of a small heap, so at least a third counts.
+  const oldSpaceBytes = Math.max(limits.heapBytes - YOUNG_BYTES_MAX, limits.heapBytes / 3);
+  const inHeap = storesWithin(HEAP, { limitBytes: oldSpaceBytes, usedBytes: heapBytes, openCount });
+
   const rooms: Room[] = [
-    { limit: "memory", storeCount: within(MEMORY, { limit: limits.memoryBytes, used: residentBytes }) },
-    { limit: "heap", storeCount: within(HEAP, { limit: oldBytes, used: heapBytes }) },
+    { limit: "memory", storeCount: inMemory },
+    { limit: "heap", storeCount: inHeap },
     { limit: "descriptors", storeCount: openStoresMax(limits.descriptorCount) },
   ];
-  return rooms.sort((a, b) => a.storeCount - b.storeCount)[0]!;
+  const [tightest] = rooms.sort((a, b) => a.storeCount - b.storeCount);
+  return tightest!;
+}
+
+function storesWithin(
+  { baseBytes, storeBytes, usableShare }: Cost,
+  { limitBytes, usedBytes, openCount }: { limitBytes: number; usedBytes: number; openCount: number },
+): number {
+  const usableBytes = usableShare * limitBytes;
+  const ifAllAreSmall = (usableBytes - baseBytes) / storeBytes;
+  // Above the limit, the open stores are scaled down to fit. Below it, small stores can fill the rest.
+  const byMeasurement =
+    usedBytes > usableBytes
+      ? (openCount * usableBytes) / usedBytes
+      : openCount + (usableBytes - usedBytes) / storeBytes;
+  return Math.floor(Math.max(STORE_COUNT_MIN, Math.min(ifAllAreSmall, byMeasurement)));
 }
