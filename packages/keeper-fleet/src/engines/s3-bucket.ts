@@ -85,13 +85,13 @@ export class S3Bucket implements Bucket {
 
   /** Resolves with the body of the answer, or with undefined if there is no such object. */
   async #request(method: Method, path: string, body?: Uint8Array): Promise<Uint8Array | undefined> {
-    for (let count = 1; ; count++) {
+    for (let attempt = 1; ; attempt++) {
       try {
         return await this.#attempt(method, path, body);
       } catch (cause) {
         const error = cause instanceof LatticeError ? cause : this.#error(networkFailureOf(cause as Error));
-        if (error.code !== "unavailable" || count === BUCKET_ATTEMPTS_MAX) throw error;
-        await setTimeout(RETRY_MS * 2 ** count);
+        if (error.code !== "unavailable" || attempt === BUCKET_ATTEMPTS_MAX) throw error;
+        await setTimeout(RETRY_MS * 2 ** attempt);
       }
     }
   }
@@ -107,6 +107,7 @@ export class S3Bucket implements Bucket {
     }).sign();
 
     const signal = AbortSignal.timeout(BUCKET_WAIT_MS);
+    // A request is signed for its host, so a redirect is reported instead of followed.
     const response = await fetch(url, { method, headers, body, signal, redirect: "manual" });
     const bytes = new Uint8Array(await response.arrayBuffer());
     if (response.ok) return bytes;

@@ -101,7 +101,7 @@ export class Housekeeping {
     const isInUse = isPinned || teams.open.has(id) || teams.isBusy(id);
     if (isInUse) return false;
 
-    // A team has no record if it was taken for a request to add it, and that request has failed.
+    // A team without a record has nothing worth caching. That happens if a request to add it has failed.
     return registry.get(id) === undefined || clock.now() - usedMs >= keepMs;
   }
 

@@ -5,9 +5,9 @@
  * All that is added to `opened` is closed in reverse order.
  */
 import { Keeper, KeeperDirectory } from "@lattice/keeper";
+import type { BackendOptions, StartBackend } from "./backend.ts";
 import { WatchedBackup } from "./backup/watched-backup.ts";
 import { assertNotOfFleet } from "./fleet/fleet-options.ts";
-import type { StartBackend, BackendOptions } from "./backend.ts";
 
 export function directoryBackend(
   backupDirectory: string | undefined,

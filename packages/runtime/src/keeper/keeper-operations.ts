@@ -28,7 +28,7 @@ export interface KeeperOperations {
   teams(): Promise<KeptTeam[]>;
   /** Overrides the limits of an account, until it uses a token that is made later. */
   setLimits(account: string, limits: Partial<Limits>): Promise<void>;
-  /** Refuses the writes of an account's teams. Their members can still read, remove somebody and recover. */
+  /** Stops an account's writes, newcomers and new teams. Its members can still read, remove somebody and recover. */
   suspend(account: string): Promise<void>;
   resume(account: string): Promise<void>;
   /** Deletes an account's teams, also from the backup, and voids its tokens. Resolves with the ids of the teams. */

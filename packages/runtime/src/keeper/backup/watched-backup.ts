@@ -5,9 +5,10 @@
  * starts the next process after a pause. Calls fail at once unless the backup is `working`, except for urgent changes such
  * as removals. Those are *owed*: they are saved, and follow when the backup works again.
  *
- *   opening ──► working ── the process hangs or ends ──► stalled ◄── `opening` is slow, or fails late
- *                  ▲                                        │
- *                  └──── a process has opened the backup ───┘
+ *   opening ──► working   the first process has opened the backup
+ *   opening ──► stalled   that process is slow, or has ended
+ *   working ──► stalled   the process hangs or ends
+ *   stalled ──► working   the slow process or a new one has opened the backup
  */
 import { addAbortListener } from "node:events";
 import { resolve } from "node:path";
@@ -17,7 +18,10 @@ import type { KeeperKeys } from "../keeper-keys.ts";
 import { BackupProcess } from "./backup-process.ts";
 import { OwedChanges, type Change } from "./owed-changes.ts";
 
-/** The pause before a new process doubles each time, until the backup has completed a generation. */
+/**
+ * The pause before a new process doubles each time. An opening that succeeds does not reset it. Only a new *generation*
+ * does, which is a dated copy of all teams.
+ */
 const PAUSE_MS_MIN = 1_000;
 const PAUSE_MS_MAX = 300_000;
 
@@ -38,7 +42,7 @@ type BackupState =
   /** `why` continues "the backup …", and is in the log already. */
   | { readonly name: "stalled"; readonly error: LatticeError; readonly why: string };
 
-/** How far the keeper that uses the backup is. This is independent of the backup's own state. */
+/** The phase of the keeper that uses the backup. It is independent of the backup's own state. */
 type KeeperPhase =
   | { readonly name: "starting" }
   | { readonly name: "running"; readonly onRecovery: () => void }
@@ -111,7 +115,7 @@ export class WatchedBackup implements BackupFolder {
 
   async copy(id: string, how: { readonly sharesNothing: boolean }): Promise<void> {
     const working = this.#workingProcess();
-    // Such a copy would replace files that only the backup has. `corrupt` makes the keeper repair and refill the team again.
+    // Without a refill, the copy would replace files that only the backup has. `corrupt` makes the keeper repair the team again.
     const lacksRefill = this.#unrefilledTeams.delete(id);
     if (lacksRefill)
       throw new LatticeError("corrupt", "it was repaired without the backup, and is repaired again");
@@ -147,6 +151,7 @@ export class WatchedBackup implements BackupFolder {
     this.#unrefilledTeams.delete(id);
   }
 
+  /** Copies a database out of the backup, for a repair. */
   async fetch(name: string, to: string): Promise<void> {
     await this.#workingProcess().call("fetch", name, resolve(to));
   }
