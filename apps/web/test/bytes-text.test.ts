@@ -1,5 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { shortHex } from "@lattice/model/internal/short-form";
+import { toHex } from "@lattice/model/internal/bytes";
 import {
   BYTES_FORMS,
   bytesLine,
@@ -8,7 +10,7 @@ import {
   readBytes,
   writeBytes,
 } from "../src/text/bytes-text.ts";
-import { fromHex, shortHex, toHex } from "../src/text/hex.ts";
+import { fromTypedHex } from "../src/text/hex.ts";
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 
@@ -60,7 +62,7 @@ describe("hex", () => {
   it("is decoded to the original bytes", () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
-        expect(fromHex(toHex(bytes))).toEqual(bytes);
+        expect(fromTypedHex(toHex(bytes))).toEqual(bytes);
       }),
     );
   });

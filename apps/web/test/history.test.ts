@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { toHex } from "@lattice/model/internal/bytes";
 import { EdgeIndex } from "../src/history/edge-index.ts";
 import { layoutHistory, parentsOf } from "../src/history/layout.ts";
 import { neighbour } from "../src/history/neighbours.ts";
@@ -14,7 +15,6 @@ import {
   xColumn,
   zoomed,
 } from "../src/history/viewport.ts";
-import { toHex } from "../src/text/hex.ts";
 import { anySteps, idOf, logOf } from "./dag.ts";
 
 describe("the layout of a history", () => {

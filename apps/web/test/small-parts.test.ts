@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { daemon } from "@lattice/proto";
 import { describe, expect, it } from "vitest";
 import { advice, LatticeError, reason } from "@lattice/model/errors";
+import { hlcToMs } from "@lattice/model/internal/hlc";
 import { problemText } from "../src/connection/call-problem.ts";
 import { RUN_COUNT_MAX, withEntries } from "../src/log/entry-run.ts";
 import type { LogEntry } from "../src/log/log-messages.ts";
@@ -12,7 +13,7 @@ import { areAllBack, withPlainError } from "../src/stores/sync-failures.ts";
 import { initialOf } from "../src/text/initial.ts";
 import { countOf, countText, sizeText } from "../src/text/numbers.ts";
 import { shownText } from "../src/text/shown-text.ts";
-import { agoText, durationText, hlcToMs, timeText } from "../src/text/times.ts";
+import { agoText, durationText, timeText } from "../src/text/times.ts";
 import { withoutMiddle } from "../src/text/without-middle.ts";
 
 it("takes the first letter or digit of a name as its initial", () => {

@@ -85,9 +85,14 @@ export function copyBytes(bytes: Uint8Array): Uint8Array {
   return out;
 }
 
+/** The two digits of each byte, for browsers, which have no `Buffer`. */
+const HEX_PAIRS = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
+
 export function toHex(bytes: Uint8Array): string {
   if (hasBuffer) return Buffer.from(bytes).toString("hex");
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  let text = "";
+  for (const byte of bytes) text += HEX_PAIRS[byte]!;
+  return text;
 }
 
 /** Returns undefined unless the text is an even number of hex digits. */

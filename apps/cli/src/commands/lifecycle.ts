@@ -1,13 +1,13 @@
 /** The commands that archive or destroy a store, or remove it from this node. */
 import { counted, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
 import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import type { Flag } from "../line/flags.ts";
 import { phraseFlags, wantsPhrase } from "../people/phrase-flags.ts";
 import { alignRows } from "../print/table.ts";
 import { oneLine } from "../print/text.ts";
-import { shortHex } from "../print/value.ts";
 import { ancestry, dataOf, isInUse } from "../session/store-family.ts";
 import { storeHex, storeKey } from "../session/store-key.ts";
 import { explainOldNode } from "../compat/old-node.ts";

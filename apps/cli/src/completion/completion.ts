@@ -4,6 +4,7 @@
 import { helpOf } from "@lattice/rpc/reflecting";
 import type { daemon } from "@lattice/proto";
 import type { FieldInfo } from "@protobuf-ts/runtime";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { COMMANDS, findCommand } from "../commands/registry.ts";
 import { lineFlagsOf, type Command } from "../commands/command.ts";
 import { positionalFields } from "../fields/arguments.ts";
@@ -17,7 +18,6 @@ import { knownValues } from "./known-values.ts";
 import { memberCandidates, type MemberKind } from "./member-candidates.ts";
 import { COLOR_CHOICES } from "../print/paint.ts";
 import { escapeText } from "../print/text.ts";
-import { shortHex } from "../print/value.ts";
 import type { Session } from "../session/session.ts";
 import { SHELLS } from "./shell-scripts.ts";
 import { ancestry } from "../session/store-family.ts";

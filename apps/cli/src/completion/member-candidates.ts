@@ -1,8 +1,8 @@
 /** Completes the names of people, and of this person's other devices. */
 import type { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { byPerson } from "../people/member-lines.ts";
 import { escapeText } from "../print/text.ts";
-import { shortHex } from "../print/value.ts";
 import type { Candidate } from "./candidate.ts";
 
 export type MemberKind = "member" | "former-member" | "device" | "keeper";

@@ -8,11 +8,10 @@ import { lacksMethod } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
 import { errorText } from "../errors.ts";
 import { oneLine } from "../print/text.ts";
-import { shortHex } from "../print/value.ts";
 import { storeKey } from "../session/store-key.ts";
 import { packageVersion } from "../version.ts";
 import { ok, problem, warning, type Finding } from "@lattice/model/internal/finding";
-import { shortForm } from "@lattice/model/internal/short-form";
+import { shortForm, shortHex } from "@lattice/model/internal/short-form";
 import { system } from "@lattice/system";
 import { labelOf, toFinding } from "./steps.ts";
 

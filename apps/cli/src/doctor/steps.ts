@@ -1,7 +1,7 @@
 /** Turns the steps of a node's diagnosis into findings. Their texts can quote other members. */
 import type { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { oneLine } from "../print/text.ts";
-import { shortHex } from "../print/value.ts";
 import { ok, type Finding } from "@lattice/model/internal/finding";
 
 /** Shows all steps of what was asked about, and only the faults of the rest. */

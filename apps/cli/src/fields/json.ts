@@ -25,8 +25,8 @@ import {
 } from "@lattice/rpc/reflecting";
 import { ScalarType, type FieldInfo } from "@protobuf-ts/runtime";
 import { didYouMean, fromHex, toHex } from "@lattice/model";
+import { decodeUtf8 } from "@lattice/model/internal/untrusted-text";
 import { UsageError } from "../errors.ts";
-import { decodeUtf8 } from "../print/text.ts";
 import { longValue, oneofMember, type MessageType } from "./message.ts";
 import { enumName, enumNames, fieldSpellings } from "./names.ts";
 import { parseFloating, parseInteger } from "./numbers.ts";

@@ -1,11 +1,11 @@
 /** Formats the keepers of a store. */
 import { counted, sizeText, toHex } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { plainPaint } from "../print/paint.ts";
 import type { RenderOptions } from "../print/reply.ts";
 import { alignRows } from "../print/table.ts";
 import { escapeText } from "../print/text.ts";
-import { shortHex } from "../print/value.ts";
 
 export function keeperLines(keepers: readonly daemon.Keeper[], options: RenderOptions): string[] {
   if (keepers.length === 0) return [];

@@ -1,6 +1,7 @@
 /** Runs `peer keep`. */
 import { counted, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
 import type { CommandArguments } from "../commands/command.ts";
 import { writeToRoot } from "../commands/root-write.ts";
 import { explainOldNode } from "../compat/old-node.ts";
@@ -8,7 +9,6 @@ import { labelOf } from "../doctor/steps.ts";
 import type { Context } from "../line/context.ts";
 import { parseMomentMs } from "../line/moment.ts";
 import { oneLine } from "../print/text.ts";
-import { shortHex } from "../print/value.ts";
 import { storeKey } from "../session/store-key.ts";
 
 export async function keepWrites(context: Context, args: CommandArguments): Promise<void> {

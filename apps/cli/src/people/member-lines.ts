@@ -1,11 +1,12 @@
 /** Formats the members of a store, with the devices of each person together. */
 import { counted, toHex } from "@lattice/model";
 import { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { plainPaint } from "../print/paint.ts";
 import { renderReply, type RenderOptions } from "../print/reply.ts";
 import { alignRows } from "../print/table.ts";
 import { escapeText } from "../print/text.ts";
-import { formatTime, shortHex } from "../print/value.ts";
+import { formatTime } from "../print/value.ts";
 import type { MessageType } from "../fields/message.ts";
 
 type Member = Pick<daemon.Peer, "peer" | "name" | "person" | "sinceMs">;

@@ -1,10 +1,11 @@
 /** Formats the reply of `explain`: the concurrent writes and how to resolve them. */
 import type { daemon } from "@lattice/proto";
 import { hlcToMs } from "@lattice/model";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { plainPaint, type Paint } from "./paint.ts";
 import { alignRows } from "./table.ts";
 import { oneLine } from "./text.ts";
-import { bytesText, peerName, shortHex, type BytesForm } from "./value.ts";
+import { bytesText, peerName, type BytesForm } from "./value.ts";
 
 export interface ExplanationOptions {
   readonly bytes?: BytesForm;

@@ -1,11 +1,12 @@
 /** Formats the reply of `store files`. */
 import { counted, sizeText } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { plainPaint } from "./paint.ts";
 import type { RenderOptions } from "./reply.ts";
 import { alignRows } from "./table.ts";
 import { escapeText } from "./text.ts";
-import { bytesText, shortHex } from "./value.ts";
+import { bytesText } from "./value.ts";
 
 export function fileLines(reply: daemon.ListFilesReply, options: RenderOptions): string[] {
   const { paint = plainPaint } = options;

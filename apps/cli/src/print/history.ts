@@ -1,12 +1,13 @@
 /** Formats intentions as a list, as a graph, or one in full. */
 import { daemon } from "@lattice/proto";
 import { toHex } from "@lattice/model";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { drawGraph } from "./graph.ts";
 import { paintLanes, plainPaint } from "./paint.ts";
 import { renderBlock, type RenderOptions } from "./reply.ts";
 import { alignRows } from "./table.ts";
 import { escapeText } from "./text.ts";
-import { peerName, shortHex } from "./value.ts";
+import { peerName } from "./value.ts";
 
 const MS_PER_HLC_BITS = 16n;
 

@@ -1,10 +1,10 @@
 /** Shows a change of a role, and what a revocation keeps and cuts. */
 import { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { labelOf } from "../doctor/steps.ts";
 import type { Paint } from "./paint.ts";
 import { alignRows } from "./table.ts";
 import { oneLine } from "./text.ts";
-import { shortHex } from "./value.ts";
 
 export interface RoleChangeOptions {
   /** 0 for none. */

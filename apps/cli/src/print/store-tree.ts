@@ -1,8 +1,8 @@
 import type { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { storeHex } from "../session/store-key.ts";
 import { alignRows } from "./table.ts";
 import { escapeText } from "./text.ts";
-import { shortHex } from "./value.ts";
 
 /**
  * Returns one line per store, with children below their parents. A store with an unknown parent is shown as a

@@ -2,6 +2,7 @@
  * Makes text safe to print. Names, values and messages come from other nodes, and must not move the cursor,
  * change colors or imitate other output.
  */
+import { decodeUtf8, escapeCode } from "@lattice/model/internal/untrusted-text";
 
 // C0 and C1 controls, line and paragraph separators, and characters that change the direction of text.
 const UNSAFE = /[\u0000-\u001f\u007f-\u009f\u2028\u2029\u202a-\u202e\u2066-\u2069]/;
@@ -9,17 +10,6 @@ const UNSAFE_ALL = new RegExp(UNSAFE, "g");
 const UNSAFE_BUT_LAYOUT = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u2028\u2029\u202a-\u202e\u2066-\u2069]/;
 
 const ESCAPES: Readonly<Record<string, string>> = { "\n": "\\n", "\t": "\\t", "\r": "\\r" };
-
-const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-
-/** Returns undefined if the bytes are not UTF-8. Encoding the text gives exactly these bytes. */
-export function decodeUtf8(bytes: Uint8Array): string | undefined {
-  try {
-    return decoder.decode(bytes);
-  } catch {
-    return undefined;
-  }
-}
 
 /** Like `decodeUtf8`, but also returns undefined for control characters, except line breaks and tabs. */
 export function decodePrintable(bytes: Uint8Array): string | undefined {
@@ -35,10 +25,6 @@ export function escapeText(text: string): string {
 /** Returns JSON on one line. It escapes the unsafe characters that JSON would allow. */
 export function jsonText(value: unknown): string {
   return escapeText(JSON.stringify(value));
-}
-
-export function escapeCode(character: string): string {
-  return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 
 /** Like `escapeText`, but replaces line breaks by spaces. */

@@ -10,19 +10,13 @@ import {
   valueOf,
 } from "@lattice/rpc/reflecting";
 import { ScalarType, type FieldInfo } from "@protobuf-ts/runtime";
-import { hlcToMs, ID_BYTES, sizeText, toHex } from "@lattice/model";
-import { shortForm } from "@lattice/model/internal/short-form";
+import { hlcToMs, sizeText, toHex } from "@lattice/model";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { wordOfValue } from "../fields/json-words.ts";
 import { elementToJson, isObject, type Json } from "../fields/json.ts";
 import { briefFieldsOf, enumName } from "../fields/names.ts";
 import { enumLabel } from "./labels.ts";
 import { decodePrintable, escapeText } from "./text.ts";
-
-/**
- * An intention's id starts with a timestamp. Shortened ids omit it, because it is similar for all recent
- * intentions.
- */
-const ID_TIME_BYTES = 8;
 
 /** Returns the name of the member with this key, if it is known. */
 export type NameOf = (key: Uint8Array) => string | undefined;
@@ -52,11 +46,6 @@ const TEXT_CHARACTERS_MAX = 4 * SHOWN_CHARACTERS;
 
 /** How to show bytes that are not ids. `text` falls back to hex if they are not printable. */
 export type BytesForm = "text" | "hex" | "base64";
-
-export function shortHex(bytes: Uint8Array): string {
-  const distinct = bytes.length === ID_BYTES ? bytes.subarray(ID_TIME_BYTES) : bytes;
-  return shortForm(distinct);
-}
 
 /** The name of a member, or else the start of its key. */
 export function peerName({ name, peer }: { name: string; peer: Uint8Array }): string {

@@ -1,8 +1,9 @@
 /** The names of a store's members, to show in place of their keys. It asks the node only if a reply has an author. */
 import type { LatticeClient } from "@lattice/rpc";
 import { LatticeError, toHex } from "@lattice/model";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { escapeText } from "../print/text.ts";
-import { shortHex, type NameOf } from "../print/value.ts";
+import { type NameOf } from "../print/value.ts";
 
 export class AuthorNames {
   readonly #client: LatticeClient;

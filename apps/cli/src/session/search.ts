@@ -1,8 +1,9 @@
 /** Runs a method that searches keys and values. It can take seconds, so people see each result as soon as it is found. */
 import { counted, hlcToMs, sizeText } from "@lattice/model";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { alignRows } from "../print/table.ts";
 import { escapeText } from "../print/text.ts";
-import { bytesText, shortHex, type NameOf } from "../print/value.ts";
+import { bytesText, type NameOf } from "../print/value.ts";
 import type { Output } from "../terminal/output.ts";
 import type { AuthorNames } from "./author-names.ts";
 import { callForPages, moreText, type Answer, type PageCall } from "./method-pages.ts";

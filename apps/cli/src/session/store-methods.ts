@@ -3,7 +3,7 @@
  * name.
  */
 import { hasPresence, helpOf, isRepeated, SUMMARY_OPTION } from "@lattice/rpc/reflecting";
-import { daemon } from "@lattice/proto";
+import { methodKindOf, type MethodKind } from "@lattice/rpc/internal/method-kind";
 import type { LatticeClient } from "@lattice/rpc";
 import { LatticeError } from "@lattice/model";
 import type { shippedStoreTypes } from "@lattice/runtime/offered-types";
@@ -27,7 +27,7 @@ export interface StoreMethod {
   readonly name: string;
   /** Name in the service. */
   readonly rpc: string;
-  readonly kind: "command" | "query" | "stream";
+  readonly kind: MethodKind;
   readonly summary: string;
   /** The role that it needs; empty if that is the default for its kind. */
   readonly role: string;
@@ -46,13 +46,6 @@ export interface MethodsByPermission {
 
 const PAIRS_USAGE = "[NAME=VALUE]…";
 
-const KINDS = {
-  [daemon.Method_Kind.UNSPECIFIED]: "query",
-  [daemon.Method_Kind.COMMAND]: "command",
-  [daemon.Method_Kind.QUERY]: "query",
-  [daemon.Method_Kind.STREAM]: "stream",
-} as const;
-
 export async function describeMethods(
   client: LatticeClient,
   store: string,
@@ -62,7 +55,7 @@ export async function describeMethods(
   const service = (await options.reflect(description.descriptors)).service(description.service);
   return methodsOf(
     service,
-    description.methods.map((method) => ({ ...method, kind: KINDS[method.kind] ?? "query" })),
+    description.methods.map((method) => ({ ...method, kind: methodKindOf(method.kind) })),
   );
 }
 

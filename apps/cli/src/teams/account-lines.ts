@@ -1,9 +1,9 @@
 import { equalBytes } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
 import type { Paint } from "../print/paint.ts";
 import { alignRows } from "../print/table.ts";
 import { oneLine } from "../print/text.ts";
-import { shortHex } from "../print/value.ts";
 
 export function teamLines({ teams, devices }: daemon.Account, paint: Paint): string[] {
   const head = ["TEAM", "ID", "ROLE", "COPY"].map((label) => paint("title", label));

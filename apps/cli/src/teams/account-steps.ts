@@ -1,6 +1,7 @@
 /** Implements the commands for the account. */
 import { counted, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
 import type { CommandArguments } from "../commands/command.ts";
 import { explainOldNode } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
@@ -10,7 +11,6 @@ import { wantsPhrase } from "../people/phrase-flags.ts";
 import { readPhrase } from "../people/read-phrase.ts";
 import { PAGE_FLAG, pageUrl, showToken } from "../people/show-invite.ts";
 import { oneLine } from "../print/text.ts";
-import { shortHex } from "../print/value.ts";
 import { rejectStraySecret } from "../line/pasted-secrets.ts";
 import { accountLines, hasNamesake, teamLines } from "./account-lines.ts";
 import { assertConfirmed } from "./team-steps.ts";

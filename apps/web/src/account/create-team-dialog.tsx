@@ -1,5 +1,6 @@
 import { useMutation } from "@tanstack/react-query";
 import { useState, type FormEvent, type ReactNode } from "react";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores, useStoreTypes } from "../data/queries.ts";
 import { SelectField } from "../inputs/select-field.tsx";
@@ -11,7 +12,6 @@ import { SECRET_INPUT } from "../people/phrase-field.tsx";
 import { navigate } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { kindOf } from "../stores/store-kinds.ts";
-import { toHex } from "../text/hex.ts";
 
 export function CreateTeamDialog({ onClose }: { readonly onClose: () => void }): ReactNode {
   const { data: types = [] } = useStoreTypes();

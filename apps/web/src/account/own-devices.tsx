@@ -1,5 +1,7 @@
 /** The devices of this person's account. Each has its own copy of all teams. */
 import type { ReactNode } from "react";
+import { shortHex } from "@lattice/model/internal/short-form";
+import { toHex } from "@lattice/model/internal/bytes";
 import { isOtherDevice } from "../connection/other-device.ts";
 import { useAccount } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
@@ -7,7 +9,6 @@ import { Loading } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { useOpenDialog } from "../shell/shell-dialogs.tsx";
-import { shortHex, toHex } from "../text/hex.ts";
 
 export function OwnDevices(): ReactNode {
   const { data: account, error, refetch } = useAccount();

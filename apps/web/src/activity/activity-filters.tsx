@@ -1,12 +1,12 @@
 /** The filters of the list of changes. They are kept in the address, so that a link or a reload shows the same list. */
 import type { ReactNode } from "react";
+import { toHex } from "@lattice/model/internal/bytes";
 import { useFormerMembers, usePeers } from "../data/queries.ts";
 import { SelectField } from "../inputs/select-field.tsx";
 import { TextField } from "../inputs/text-field.tsx";
 import { memberName } from "../peers/member-name.ts";
 import { peopleOf, uniqueName } from "../people/people.ts";
 import { useParam } from "../routing/navigation.tsx";
-import { toHex } from "../text/hex.ts";
 import type { ActivityFilter } from "./use-activity.ts";
 
 interface Option {

@@ -1,6 +1,7 @@
 /** Shows who changed what in a store: as a list of sentences, or as a drawing. */
 import { Suspense, useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { useStoreMethods } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { lazyView } from "../parts/lazy-view.ts";
@@ -12,7 +13,6 @@ import { navigate } from "../routing/navigation.tsx";
 import { storePath, type StoreRoute } from "../routing/route.ts";
 import { isClosed, useStoreAccess } from "../stores/store-access.ts";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { toHex } from "../text/hex.ts";
 import { ActivityFilters, useActivityFilter } from "./activity-filters.tsx";
 import { changeName, ChangeSentence, hasKeys } from "./change-sentence.tsx";
 import { oneLinePerWrite } from "./one-line-per-write.ts";

@@ -1,13 +1,13 @@
 /** Shows a change as a sentence, such as "ann deleted customers/1003", with a link to its key. */
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { Identity } from "../parts/identity.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { KEYS_TYPE } from "../stores/store-kinds.ts";
 import { printableText } from "../text/bytes-text.ts";
-import { toHex } from "../text/hex.ts";
 import { countText } from "../text/numbers.ts";
 import { withoutMiddle } from "../text/without-middle.ts";
 import "./activity.css";

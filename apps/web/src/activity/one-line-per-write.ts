@@ -1,5 +1,5 @@
 import type { daemon } from "@lattice/proto";
-import { toHex } from "../text/hex.ts";
+import { toHex } from "@lattice/model/internal/bytes";
 
 /** Keeps the first change of each batch, and counts the others in its `moreCount`. */
 export function oneLinePerWrite(changes: readonly daemon.Change[]): daemon.Change[] {

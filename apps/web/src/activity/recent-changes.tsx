@@ -1,6 +1,7 @@
 /** The latest changes in all stores, for the home page. */
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { useStores } from "../data/queries.ts";
 import { LoadingUntil } from "../parts/loading.tsx";
@@ -11,7 +12,6 @@ import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { storeTitle } from "../stores/store-tree.ts";
 import { printableText } from "../text/bytes-text.ts";
-import { toHex } from "../text/hex.ts";
 import { changeName, ChangeSentence } from "./change-sentence.tsx";
 import { oneLinePerWrite } from "./one-line-per-write.ts";
 

@@ -2,13 +2,13 @@
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { keys } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import type { StoreMethods } from "../data/store-methods.ts";
 import { keyLabel } from "../keys/key-label.ts";
 import { Button } from "../parts/button.tsx";
 import { toast, toastProblem } from "../parts/toast.ts";
-import { toHex } from "../text/hex.ts";
 import { restoreBefore } from "../value/restore.ts";
 
 interface RestoreButtonProps {

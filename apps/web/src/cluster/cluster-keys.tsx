@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo, type ReactNode } from "react";
 import { LatticeError } from "@lattice/model/errors";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { KeyBrowser } from "../keys/key-browser.tsx";
 import type { KeySource } from "../keys/key-source.ts";
@@ -14,7 +15,7 @@ import { useNow } from "../parts/use-now.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { navigate, useParam } from "../routing/navigation.tsx";
 import { bytesLine, printableText } from "../text/bytes-text.ts";
-import { fromHex, toHex } from "../text/hex.ts";
+import { fromTypedHex } from "../text/hex.ts";
 import { countText, sizeText } from "../text/numbers.ts";
 import { durationText } from "../text/times.ts";
 import { ValueView } from "../value/value-view.tsx";
@@ -30,7 +31,7 @@ export function ClusterKeys({
 }: Readonly<{ clusterId: bigint; polledMs: number }>): ReactNode {
   const [hex] = useParam("key");
   const [text] = useParam("q");
-  const selected = hex === "" ? undefined : fromHex(hex);
+  const selected = hex === "" ? undefined : fromTypedHex(hex);
   const source = useMemo<KeySource<ReadKey>>(
     () => ({
       search: async (request, signal) => {

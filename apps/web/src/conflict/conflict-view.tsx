@@ -1,6 +1,8 @@
 /** Shows the versions of a key that is in conflict, and the ways to resolve it. */
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { Fragment, useState, type ReactNode } from "react";
+import { compareBytes, equalBytes, toHex } from "@lattice/model/internal/bytes";
+import { hlcToMs } from "@lattice/model/internal/hlc";
 import { keys } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -11,10 +13,7 @@ import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
-import { compareBytes, equalBytes } from "../text/compare-bytes.ts";
-import { toHex } from "../text/hex.ts";
 import { countOf } from "../text/numbers.ts";
-import { hlcToMs } from "../text/times.ts";
 import { commonVersion, readHistory } from "../value/ancestry.ts";
 import { DownloadButton } from "../value/download-button.tsx";
 import type { ConflictsReply, Head } from "../value/kv-messages.ts";

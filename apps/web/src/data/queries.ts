@@ -1,9 +1,9 @@
 /** Queries for data of the node. Components that use the same query share one request. */
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { isOfOlderVersion } from "../connection/call-problem.ts";
 import { lattice } from "../connection/lattice.ts";
-import { toHex } from "../text/hex.ts";
 import { queryClient } from "./query-client.ts";
 import type { StoreMethods } from "./store-methods.ts";
 

@@ -3,14 +3,14 @@ import type { IMessageType } from "@protobuf-ts/runtime";
 import type { LatticeClient } from "@lattice/rpc/calling";
 import { messageTypesOf } from "@lattice/rpc/reflecting";
 import { LatticeError } from "@lattice/model/errors";
-import { daemon } from "@lattice/proto";
+import { methodKindOf, type MethodKind } from "@lattice/rpc/internal/method-kind";
 
 export type Message = Record<string, unknown>;
 export type MessageType = IMessageType<Message>;
 
 export interface StoreMethod {
   readonly name: string;
-  readonly kind: "command" | "query" | "stream";
+  readonly kind: MethodKind;
   readonly summary: string;
   /** The lowest role that may call it. */
   readonly role: string;
@@ -37,13 +37,6 @@ export interface StoreMethods {
   ): AsyncIterable<Event>;
 }
 
-const KINDS = {
-  [daemon.Method_Kind.UNSPECIFIED]: "query",
-  [daemon.Method_Kind.COMMAND]: "command",
-  [daemon.Method_Kind.QUERY]: "query",
-  [daemon.Method_Kind.STREAM]: "stream",
-} as const;
-
 export async function describeMethods(
   client: LatticeClient,
   store: string,
@@ -57,7 +50,7 @@ export async function describeMethods(
     if (info === undefined) {
       throw new LatticeError("internal", `the node does not describe ${description.service}.${name}`);
     }
-    byName.set(name, { name, kind: KINDS[kind] ?? "query", summary, role, request: info.I, reply: info.O });
+    byName.set(name, { name, kind: methodKindOf(kind), summary, role, request: info.I, reply: info.O });
   }
   return callable(client, store, { service: description.service, byName });
 }

@@ -3,12 +3,12 @@
  */
 import { useSyncExternalStore } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import type { StreamState } from "../connection/follow-stream.ts";
 import { useStream } from "../connection/use-stream.ts";
 import { keys } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
-import { toHex } from "../text/hex.ts";
 import { Listeners } from "../data/listeners.ts";
 
 const EVENT_COUNT_MAX = 1_000;

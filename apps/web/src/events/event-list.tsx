@@ -1,11 +1,11 @@
 import { shortForm } from "@lattice/model/internal/short-form";
 import type { ReactNode } from "react";
+import { toHex } from "@lattice/model/internal/bytes";
 import { useStores } from "../data/queries.ts";
 import { storeTitle } from "../stores/store-tree.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
-import { toHex } from "../text/hex.ts";
 import { clockText, timeText } from "../text/times.ts";
 import type { FeedEvent } from "./event-feed.ts";
 import { eventKind } from "./event-kind.ts";

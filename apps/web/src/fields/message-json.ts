@@ -12,9 +12,9 @@ import {
   valueOf,
 } from "@lattice/rpc/reflecting";
 import type { FieldInfo } from "@protobuf-ts/runtime";
+import { toHex } from "@lattice/model/internal/bytes";
 import type { Message, MessageType } from "../data/store-methods.ts";
 import { printableText, toBase64 } from "../text/bytes-text.ts";
-import { toHex } from "../text/hex.ts";
 import { enumName } from "./field.ts";
 
 export type Json = string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json };

@@ -9,11 +9,12 @@ import {
 } from "@lattice/rpc/reflecting";
 import type { FieldInfo } from "@protobuf-ts/runtime";
 import { useState, type ReactNode } from "react";
+import { hlcToMs } from "@lattice/model/internal/hlc";
 import type { Message, MessageType } from "../data/store-methods.ts";
 import { CopyButton } from "../parts/copy-button.tsx";
 import { Hash } from "../parts/hash.tsx";
 import { bytesLine, naturalForm, writeBytes } from "../text/bytes-text.ts";
-import { hlcToMs, timeText } from "../text/times.ts";
+import { timeText } from "../text/times.ts";
 import { enumName, labelOf } from "./field.ts";
 import { messageJson } from "./message-json.ts";
 

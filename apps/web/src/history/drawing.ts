@@ -5,7 +5,7 @@
  * Invariants
  *  1. Draws at most once per frame of the screen, and not at all if nothing changes.
  */
-import { toHex } from "../text/hex.ts";
+import { toHex } from "@lattice/model/internal/bytes";
 import { EdgeIndex } from "./edge-index.ts";
 import { layoutHistory, type HistoryLayout } from "./layout.ts";
 import { neighbour, type Direction } from "./neighbours.ts";

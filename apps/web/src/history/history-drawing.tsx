@@ -1,8 +1,9 @@
 import { useEffect, useEffectEvent, useRef, type KeyboardEvent, type ReactNode } from "react";
+import { hlcToMs } from "@lattice/model/internal/hlc";
 import { HUE_COUNT } from "../parts/author-colour.ts";
 import { Icon } from "../parts/icon.tsx";
 import { useTheme } from "../parts/theme.ts";
-import { hlcToMs, timeText } from "../text/times.ts";
+import { timeText } from "../text/times.ts";
 import { Drawing } from "./drawing.ts";
 import type { HistoryLayout } from "./layout.ts";
 import type { Palette } from "./painter.ts";

@@ -1,6 +1,6 @@
 /** Shows the history of a store as a drawing, and details of the selected intention. */
 import { useMemo, type ReactNode } from "react";
-import { toHex } from "../text/hex.ts";
+import { toHex } from "@lattice/model/internal/bytes";
 import { Button } from "../parts/button.tsx";
 import { Loading } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";

@@ -2,6 +2,8 @@
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
+import { hlcToMs } from "@lattice/model/internal/hlc";
 import { lattice } from "../connection/lattice.ts";
 import { Hash } from "../parts/hash.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -9,10 +11,8 @@ import { Notice, Problem } from "../parts/notice.tsx";
 import { Time } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { naturalForm, writeBytes } from "../text/bytes-text.ts";
-import { toHex } from "../text/hex.ts";
 import { countText, sizeText } from "../text/numbers.ts";
 import { shownText } from "../text/shown-text.ts";
-import { hlcToMs } from "../text/times.ts";
 import { parentsOf, type HistoryLayout } from "./layout.ts";
 import { writeSentence } from "./write-sentence.ts";
 

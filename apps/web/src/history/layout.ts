@@ -7,7 +7,7 @@
  *  2. The layout depends only on the loaded intentions, not on the order in which pages were loaded.
  */
 import type { daemon } from "@lattice/proto";
-import { toHex } from "../text/hex.ts";
+import { toHex } from "@lattice/model/internal/bytes";
 
 export interface Lane {
   /** Public key in hex. */

@@ -2,9 +2,10 @@
  * Draws the visible part of a history. Smaller scales show less detail, so a frame takes about as long for
  * ten thousand intentions as for a hundred.
  */
-import { shortHex } from "../text/hex.ts";
+import { shortHex } from "@lattice/model/internal/short-form";
+import { hlcToMs } from "@lattice/model/internal/hlc";
 import { shownText } from "../text/shown-text.ts";
-import { clockText, hlcToMs, timeText } from "../text/times.ts";
+import { clockText, timeText } from "../text/times.ts";
 import { authorHue } from "../parts/author-colour.ts";
 import type { EdgeIndex } from "./edge-index.ts";
 import type { HistoryLayout } from "./layout.ts";

@@ -1,5 +1,5 @@
 import type { daemon } from "@lattice/proto";
-import { shortHex } from "../text/hex.ts";
+import { shortHex } from "@lattice/model/internal/short-form";
 
 /** Such as "ann deleted customers/1003". */
 export function writeSentence({ author, authorName, text, kind }: daemon.IntentionInfo): string {

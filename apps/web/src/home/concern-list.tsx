@@ -1,6 +1,7 @@
 /** One row for each concern, with the button that deals with it. */
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { isOtherDevice } from "../connection/other-device.ts";
 import { Button } from "../parts/button.tsx";
 import { UserText } from "../parts/user-text.tsx";
@@ -8,7 +9,6 @@ import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { useOpenDialog } from "../shell/shell-dialogs.tsx";
 import { storeTitle } from "../stores/store-tree.ts";
-import { toHex } from "../text/hex.ts";
 import { countText } from "../text/numbers.ts";
 import { concernText } from "./concern-text.ts";
 import { CopyFiles } from "./copy-files.tsx";

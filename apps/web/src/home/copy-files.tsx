@@ -2,11 +2,11 @@
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { LatticeError } from "@lattice/model/errors";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { toast, toastProblem } from "../parts/toast.ts";
-import { toHex } from "../text/hex.ts";
 import { shownText } from "../text/shown-text.ts";
 
 export function CopyFiles({ store }: { readonly store: string }): ReactNode {

@@ -1,9 +1,9 @@
 /** Creates a small real store for a first look. */
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { describeMethods } from "../data/store-methods.ts";
 import { upload } from "../keys/upload.ts";
 import { KEYS_TYPE } from "../stores/store-kinds.ts";
-import { toHex } from "../text/hex.ts";
 
 const TEXTS: Readonly<Record<string, string | object>> = {
   "read me":

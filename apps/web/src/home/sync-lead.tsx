@@ -1,10 +1,10 @@
 /** The sentence that answers "are we in sync?". It is green only on the node's fresh word. */
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { Lead, type LeadProps } from "../parts/lead.tsx";
 import { rootsText } from "../stores/store-nouns.ts";
 import { countOf } from "../text/numbers.ts";
-import { toHex } from "../text/hex.ts";
 import { concernText } from "./concern-text.ts";
 import type { FreshAttention } from "./use-fresh-attention.ts";
 

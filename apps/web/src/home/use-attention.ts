@@ -1,7 +1,7 @@
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
-import { toHex } from "../text/hex.ts";
 
 const POLL_MS = 2_000;
 /** The title of a hidden tab still shows the count. */

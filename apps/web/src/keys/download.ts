@@ -1,8 +1,8 @@
 /** Lets the browser save a version of a key. */
+import { toHex } from "@lattice/model/internal/bytes";
 import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { lattice } from "../connection/lattice.ts";
 import { bytesLine } from "../text/bytes-text.ts";
-import { toHex } from "../text/hex.ts";
 import type { StoreKey } from "./key-source.ts";
 
 export async function download(

@@ -1,6 +1,7 @@
 /** The ways to fill a store that has no keys. */
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { Button, type ButtonProps } from "../parts/button.tsx";
 import { Link } from "../routing/navigation.tsx";
@@ -8,7 +9,6 @@ import { storePath } from "../routing/route.ts";
 import { useOpenDialog } from "../shell/shell-dialogs.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { toHex } from "../text/hex.ts";
 
 interface EmptyStoreProps {
   readonly store: daemon.Store;

@@ -1,6 +1,7 @@
 /** A folder is the prefix of keys up to a "/". The address of the page names the open one. */
+import { toHex } from "@lattice/model/internal/bytes";
 import { printableText } from "../text/bytes-text.ts";
-import { fromHex, toHex } from "../text/hex.ts";
+import { fromTypedHex } from "../text/hex.ts";
 
 const SLASH = 0x2f;
 
@@ -11,7 +12,7 @@ export function folderParam(prefix: Uint8Array): string {
 }
 
 export function folderOf(param: string): Uint8Array {
-  return (param.endsWith("/") ? undefined : fromHex(param)) ?? new TextEncoder().encode(param);
+  return (param.endsWith("/") ? undefined : fromTypedHex(param)) ?? new TextEncoder().encode(param);
 }
 
 /** Returns the folders from the outermost one to this one. */

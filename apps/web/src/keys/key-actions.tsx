@@ -1,11 +1,11 @@
 /** What a row offers for its key. Each write replaces only the version that the row shows. */
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
+import { toHex } from "@lattice/model/internal/bytes";
 import type { StoreMethods } from "../data/store-methods.ts";
 import { Button } from "../parts/button.tsx";
 import { Menu } from "../parts/menu.tsx";
 import { toast, toastProblem } from "../parts/toast.ts";
-import { toHex } from "../text/hex.ts";
 import type { PutReply } from "../value/kv-messages.ts";
 import { inPlainWords, restoreBefore } from "../value/restore.ts";
 import { download } from "./download.ts";

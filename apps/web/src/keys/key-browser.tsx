@@ -1,11 +1,12 @@
 /** Searches and browses the keys of a store or a cluster. The address has the search, the folder and the filter. */
 import { useEffect, useMemo, useRef, useState, type ReactNode } from "react";
+import { toHex } from "@lattice/model/internal/bytes";
 import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { navigate, useParam } from "../routing/navigation.tsx";
-import { fromHex, toHex } from "../text/hex.ts";
+import { fromTypedHex } from "../text/hex.ts";
 import { countOf, countText } from "../text/numbers.ts";
 import { folderOf, folderParam, foldersTo } from "./folder.ts";
 import { keyLabel } from "./key-label.ts";
@@ -208,7 +209,7 @@ function statusText(page: KeyPage<Found>, pageIndex: number): string {
 
 function Nothing({ request }: { readonly request: SearchRequest }): ReactNode {
   const { text, prefix, only, cursor } = request;
-  const bytes = /^0x./i.test(text) ? fromHex(text) : undefined;
+  const bytes = /^0x./i.test(text) ? fromTypedHex(text) : undefined;
   if (cursor.length > 0) return <p className="empty">There are no more keys.</p>;
   return (
     <div className="empty">

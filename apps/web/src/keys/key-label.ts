@@ -1,6 +1,6 @@
 /** Shortens keys and values for a row, so that the part that matters stays visible. */
+import { toHex } from "@lattice/model/internal/bytes";
 import { printableText } from "../text/bytes-text.ts";
-import { toHex } from "../text/hex.ts";
 import { shownText } from "../text/shown-text.ts";
 
 const START_CHARACTERS = 20;

@@ -1,9 +1,8 @@
 /** The rows of one page of keys and folders. */
 import { useLayoutEffect, useRef, type FocusEvent, type KeyboardEvent, type ReactNode } from "react";
+import { equalBytes, toHex } from "@lattice/model/internal/bytes";
 import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { equalBytes } from "../text/compare-bytes.ts";
-import { toHex } from "../text/hex.ts";
 import { countOf, countText, sizeText } from "../text/numbers.ts";
 import { excerptLine, keyLabel, splitAtMatches } from "./key-label.ts";
 import type { Found, SearchRequest } from "./key-source.ts";

@@ -2,6 +2,8 @@
 import { useQuery } from "@tanstack/react-query";
 import { Suspense, useCallback, useEffect, useMemo, useRef, useState, type ReactNode } from "react";
 import { INLINE_BYTES_MAX } from "@lattice/model/file-ref";
+import { toHex } from "@lattice/model/internal/bytes";
+import { hlcToMs } from "@lattice/model/internal/hlc";
 import { keys, useMemberNames } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import { Button } from "../parts/button.tsx";
@@ -17,9 +19,8 @@ import { navigate, useParam } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
-import { fromHex, toHex } from "../text/hex.ts";
+import { fromTypedHex } from "../text/hex.ts";
 import { countOf, sizeText } from "../text/numbers.ts";
-import { hlcToMs } from "../text/times.ts";
 import { KeyDetail } from "../value/key-detail.tsx";
 import { keyQuery } from "../value/key-query.ts";
 import { EmptyStore } from "./empty-store.tsx";
@@ -57,7 +58,7 @@ function PresentKeys({ store, id, methods, item }: StoreTabProps): ReactNode {
   const [text] = useParam("q");
   const prefix = folderOf(useParam("folder")[0]);
   const [dialog, setDialog] = useState<"new" | "import" | "time">();
-  const selected = item === undefined ? undefined : fromHex(item);
+  const selected = item === undefined ? undefined : fromTypedHex(item);
   const select = (key?: Uint8Array): void =>
     navigate(storePath(id, "data", key && toHex(key)) + location.search);
   const source = useMemo<KeySource<StoreKey>>(

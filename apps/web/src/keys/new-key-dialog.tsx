@@ -1,6 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
 import { useState, type FormEvent, type ReactNode } from "react";
 import { LatticeError } from "@lattice/model/errors";
+import { toHex } from "@lattice/model/internal/bytes";
 import { keys } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import type { StoreMethods } from "../data/store-methods.ts";
@@ -11,7 +12,6 @@ import { Notice, Problem } from "../parts/notice.tsx";
 import { toast } from "../parts/toast.ts";
 import { useKept } from "../inputs/use-kept.ts";
 import { naturalForm, readBytes, writeBytes } from "../text/bytes-text.ts";
-import { toHex } from "../text/hex.ts";
 import { VersionView } from "../value/version-view.tsx";
 import type { Head, InspectReply, PutReply } from "../value/kv-messages.ts";
 import { restoreBefore } from "../value/restore.ts";

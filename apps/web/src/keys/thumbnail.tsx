@@ -1,12 +1,11 @@
 /** A small picture of an image. The browser only decodes pixels, so nothing in the file can run. */
 import { useEffect, useEffectEvent, useRef, type ReactNode } from "react";
 import { downloadFile } from "@lattice/rpc/files";
+import { equalBytes, toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { keys } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import type { StoreMethods } from "../data/store-methods.ts";
-import { equalBytes } from "../text/compare-bytes.ts";
-import { toHex } from "../text/hex.ts";
 import type { StoreKey } from "./key-source.ts";
 
 const SIDE_PX = 64;

@@ -4,7 +4,7 @@
  * Invariants
  *  1. Entries are unique and in log order, even if they arrive late.
  */
-import { compareBytes } from "../text/compare-bytes.ts";
+import { compareBytes } from "@lattice/model/internal/bytes";
 import type { LogEntry } from "./log-messages.ts";
 
 /** Maximum number of loaded entries. The oldest are dropped first. */

@@ -2,6 +2,7 @@
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState, type FormEvent, type ReactNode } from "react";
+import { toHex } from "@lattice/model/internal/bytes";
 import { keys, useMemberNames } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import type { StoreMethods } from "../data/store-methods.ts";
@@ -18,7 +19,6 @@ import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
 import { storeTitle } from "../stores/store-tree.ts";
 import { printableText, readBytes } from "../text/bytes-text.ts";
-import { toHex } from "../text/hex.ts";
 import { countOf } from "../text/numbers.ts";
 import { timeText } from "../text/times.ts";
 import type { CountReply, LogEntry } from "./log-messages.ts";

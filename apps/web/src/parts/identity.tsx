@@ -1,6 +1,7 @@
 /** Shows a member's initial and name, or the first digits of its key. */
 import type { ReactNode } from "react";
-import { shortHex, toHex } from "../text/hex.ts";
+import { shortHex } from "@lattice/model/internal/short-form";
+import { toHex } from "@lattice/model/internal/bytes";
 import { initialOf } from "../text/initial.ts";
 import { authorHue } from "./author-colour.ts";
 import { UserText } from "./user-text.tsx";

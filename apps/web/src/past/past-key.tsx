@@ -1,6 +1,8 @@
 /** Shows the value that a key had at an earlier time, or all of them if it had a conflict. */
 import { useQuery } from "@tanstack/react-query";
 import { Fragment, type ReactNode } from "react";
+import { toHex } from "@lattice/model/internal/bytes";
+import { hlcToMs } from "@lattice/model/internal/hlc";
 import { useMemberNames } from "../data/queries.ts";
 import type { StoreMethods } from "../data/store-methods.ts";
 import { Button } from "../parts/button.tsx";
@@ -11,8 +13,6 @@ import { Notice, Problem } from "../parts/notice.tsx";
 import { Time } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { bytesLine } from "../text/bytes-text.ts";
-import { toHex } from "../text/hex.ts";
-import { hlcToMs } from "../text/times.ts";
 import { DownloadButton } from "../value/download-button.tsx";
 import { keyQuery } from "../value/key-query.ts";
 import type { InspectReply } from "../value/kv-messages.ts";

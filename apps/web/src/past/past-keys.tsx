@@ -2,6 +2,8 @@
 import { useQuery } from "@tanstack/react-query";
 import { useMemo, useState, type ReactNode } from "react";
 import { LatticeError } from "@lattice/model/errors";
+import { toHex } from "@lattice/model/internal/bytes";
+import { hlcToMs } from "@lattice/model/internal/hlc";
 import { keys, useMemberNames } from "../data/queries.ts";
 import { folderOf } from "../keys/folder.ts";
 import { KeyBrowser } from "../keys/key-browser.tsx";
@@ -18,9 +20,8 @@ import { storePath } from "../routing/route.ts";
 import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { fromHex, toHex } from "../text/hex.ts";
+import { fromTypedHex } from "../text/hex.ts";
 import { countOf } from "../text/numbers.ts";
-import { hlcToMs } from "../text/times.ts";
 import { showTime } from "./at-param.ts";
 import { PastKey } from "./past-key.tsx";
 import { RestoreDialog } from "./restore-dialog.tsx";
@@ -88,7 +89,7 @@ export function PastKeys(props: PastKeysProps): ReactNode {
 
 function PastBrowser({ id, methods, item, atMs }: PastKeysProps): ReactNode {
   const names = useMemberNames(id);
-  const selected = item === undefined ? undefined : fromHex(item);
+  const selected = item === undefined ? undefined : fromTypedHex(item);
   const select = (key?: Uint8Array): void =>
     navigate(storePath(id, "data", key && toHex(key)) + location.search);
   const source = useMemo<KeySource<StoreKey>>(

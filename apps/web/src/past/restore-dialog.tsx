@@ -2,6 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { keyLabel } from "../keys/key-label.ts";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
@@ -10,7 +11,6 @@ import { Notice, Problem } from "../parts/notice.tsx";
 import { Time } from "../parts/time.tsx";
 import { toast } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
-import { toHex } from "../text/hex.ts";
 import { countOf, countText } from "../text/numbers.ts";
 import { showTime } from "./at-param.ts";
 import "./past.css";

@@ -2,12 +2,12 @@
 import { useMutation } from "@tanstack/react-query";
 import { useState, type FormEvent, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { equalBytes } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { Button } from "../parts/button.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { TextField } from "../inputs/text-field.tsx";
 import { UserText } from "../parts/user-text.tsx";
-import { equalBytes } from "../text/compare-bytes.ts";
 import { memberName } from "./member-name.ts";
 
 interface ConnectFormProps {

@@ -2,6 +2,8 @@
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
@@ -9,7 +11,6 @@ import { CheckField } from "../inputs/check-field.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { shortHex, toHex } from "../text/hex.ts";
 import { countOf, countText } from "../text/numbers.ts";
 import { sentence } from "../text/sentence.ts";
 import { shownText } from "../text/shown-text.ts";

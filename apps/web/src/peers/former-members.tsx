@@ -1,6 +1,8 @@
 /** Lists the people and devices that left or were removed, and lets admins readmit them. */
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores, useFormerMembers, usePeers } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
@@ -12,7 +14,6 @@ import { toastDone } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { peopleOf, personIdOf, uniqueName, type Person } from "../people/people.ts";
 import { useStoreAccess } from "../stores/store-access.ts";
-import { shortHex, toHex } from "../text/hex.ts";
 import { memberName } from "./member-name.ts";
 import { rolesUpTo } from "./roles.ts";
 

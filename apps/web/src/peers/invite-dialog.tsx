@@ -2,6 +2,7 @@
 import { DAY_MS, HOUR_MS } from "@lattice/model/internal/time-units";
 import { useMutation } from "@tanstack/react-query";
 import { useState, type FormEvent, type ReactNode } from "react";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { keys, useStores } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
@@ -11,7 +12,6 @@ import { Problem } from "../parts/notice.tsx";
 import { SelectField } from "../inputs/select-field.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { rootOf, storeTitle } from "../stores/store-tree.ts";
-import { toHex } from "../text/hex.ts";
 import { MadeInvite } from "./made-invite.tsx";
 import { rolesUpTo } from "./roles.ts";
 import "./members.css";

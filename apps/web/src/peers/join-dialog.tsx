@@ -1,6 +1,7 @@
 /** Joins with an invite or with the link of an account, or recovers with a phrase, and shows the progress. */
 import { useEffect, useRef, useState, type FormEvent, type ReactNode } from "react";
 import { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { isAccountLink, joinSteps } from "../account/join-steps.ts";
 import { isCancelled } from "../connection/call-problem.ts";
 import { isOtherDevice } from "../connection/other-device.ts";
@@ -14,7 +15,6 @@ import { useKept } from "../inputs/use-kept.ts";
 import { PhraseField } from "../people/phrase-field.tsx";
 import { navigate } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
-import { toHex } from "../text/hex.ts";
 import { countOf } from "../text/numbers.ts";
 import { sentence } from "../text/sentence.ts";
 

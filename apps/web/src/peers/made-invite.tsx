@@ -2,6 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { useEffect, useRef, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { equalBytes } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
@@ -9,7 +10,6 @@ import { CopyButton } from "../parts/copy-button.tsx";
 import { Lead } from "../parts/lead.tsx";
 import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
-import { equalBytes } from "../text/compare-bytes.ts";
 import { Warnings } from "./cut-preview.tsx";
 import { memberName } from "./member-name.ts";
 import { QrCode } from "./qr-code.tsx";

@@ -1,4 +1,4 @@
-import { shortHex } from "../text/hex.ts";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { shownText } from "../text/shown-text.ts";
 
 interface Named {

@@ -1,12 +1,13 @@
 /** One member or device: who it is, what it has, whether it is connected, and its menu. */
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
+import { toHex } from "@lattice/model/internal/bytes";
 import { Icon } from "../parts/icon.tsx";
 import { Identity } from "../parts/identity.tsx";
 import { Menu, type MenuProps } from "../parts/menu.tsx";
 import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
-import { shortHex, toHex } from "../text/hex.ts";
 import { memberName } from "./member-name.ts";
 import type { Standing } from "./standing.ts";
 

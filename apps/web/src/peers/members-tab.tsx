@@ -1,6 +1,7 @@
 /** Shows who lacks what, the people with their devices and actions, the open invites and the former members. */
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { useKeeperPeers, usePeers, useStores, useStoreStatus } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
@@ -14,7 +15,6 @@ import { navigate } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { accessOf } from "../stores/store-access.ts";
 import { rootOf, storeTitle } from "../stores/store-tree.ts";
-import { toHex } from "../text/hex.ts";
 import { sentence } from "../text/sentence.ts";
 import { FormerMembers } from "./former-members.tsx";
 import { LeaveDialog } from "./leave-dialog.tsx";

@@ -1,5 +1,7 @@
 /** Lists the invites that can still be used, and lets admins withdraw them. Anybody can withdraw their link for a device. */
 import { useState, type ReactNode } from "react";
+import { equalBytes, toHex } from "@lattice/model/internal/bytes";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores, useInvites, useMemberNames, usePeers } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
@@ -10,8 +12,6 @@ import { Ago } from "../parts/time.tsx";
 import { toastDone } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
-import { equalBytes } from "../text/compare-bytes.ts";
-import { shortHex, toHex } from "../text/hex.ts";
 
 export function OpenInvites({ id }: { readonly id: string }): ReactNode {
   const query = useInvites(id);

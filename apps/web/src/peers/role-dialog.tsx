@@ -1,6 +1,7 @@
 /** Changes or revokes the role of a person. It shows the node's dry run before anything is written. */
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores, usePeers } from "../data/queries.ts";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
@@ -11,7 +12,6 @@ import { personOf } from "../people/people.ts";
 import { usePreview } from "../people/use-preview.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { toHex } from "../text/hex.ts";
 import { shownText } from "../text/shown-text.ts";
 import { AtRisk, SinceField, sinceMsOf } from "./cut-fields.tsx";
 import { CutPreview, Warnings } from "./cut-preview.tsx";

@@ -1,6 +1,6 @@
 /** Puts the node's receipts into words: what each member has, and what the whole list amounts to. */
 import type { daemon } from "@lattice/proto";
-import { toHex } from "../text/hex.ts";
+import { toHex } from "@lattice/model/internal/bytes";
 import { countOf } from "../text/numbers.ts";
 
 /** The verdicts of the node, the most urgent first. */

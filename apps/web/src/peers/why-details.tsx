@@ -1,10 +1,10 @@
 /** The steps of a check, as `peer why` shows them, and all that the node knows about the member. */
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { Identity } from "../parts/identity.tsx";
 import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
-import { toHex } from "../text/hex.ts";
 import { countText } from "../text/numbers.ts";
 import { shownText } from "../text/shown-text.ts";
 

@@ -1,6 +1,7 @@
 /** Tries to sync with a member, and says what prevents it and what to do. */
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useState, type ReactNode } from "react";
+import { toHex } from "@lattice/model/internal/bytes";
 import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores, useFormerMembers, usePeers } from "../data/queries.ts";
@@ -11,7 +12,6 @@ import { Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { toHex } from "../text/hex.ts";
 import { sentence } from "../text/sentence.ts";
 import { conclude } from "./conclusion.ts";
 import { ConnectForm } from "./connect-form.tsx";

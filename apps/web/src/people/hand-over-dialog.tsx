@@ -1,6 +1,7 @@
 /** Makes another person the only owner of a store. */
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores } from "../data/queries.ts";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
@@ -10,7 +11,6 @@ import { UserText } from "../parts/user-text.tsx";
 import { Warnings } from "../peers/cut-preview.tsx";
 import { memberName } from "../peers/member-name.ts";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { toHex } from "../text/hex.ts";
 import { personOf } from "./people.ts";
 import { usePreview } from "./use-preview.tsx";
 

@@ -1,13 +1,13 @@
 /** Lists the people of a store with their devices, and offers what this device may do to each. */
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { Identity } from "../parts/identity.tsx";
 import { Menu, type MenuProps } from "../parts/menu.tsx";
 import { memberName } from "../peers/member-name.ts";
 import { MemberRow } from "../peers/member-row.tsx";
 import { highestRole, isAtLeast, isOnlyOwningPerson } from "../peers/roles.ts";
 import type { Standing } from "../peers/standing.ts";
-import { toHex } from "../text/hex.ts";
 import { countOf } from "../text/numbers.ts";
 import { isOwn, peopleOf, type Person } from "./people.ts";
 

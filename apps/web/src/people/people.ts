@@ -1,6 +1,6 @@
 /** Groups the members of a store by person. Before a store has people, each member is a person of its own. */
 import type { daemon } from "@lattice/proto";
-import { toHex } from "../text/hex.ts";
+import { toHex } from "@lattice/model/internal/bytes";
 
 interface Device {
   readonly peer: Uint8Array;

@@ -1,12 +1,12 @@
 /** Offers a recovery phrase until the person has one, or declines in this browser. */
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { isOtherDevice } from "../connection/other-device.ts";
 import { Button } from "../parts/button.tsx";
 import { Notice } from "../parts/notice.tsx";
 import { toast } from "../parts/toast.ts";
 import { useOpenDialog } from "../shell/shell-dialogs.tsx";
-import { toHex } from "../text/hex.ts";
 
 const DECLINED = "lattice.declined-offer";
 

@@ -1,6 +1,7 @@
 /** Removes one device of a person. It shows the node's dry run before anything is written. */
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores, useAccount, usePeers } from "../data/queries.ts";
 import { CheckField } from "../inputs/check-field.tsx";
@@ -11,7 +12,6 @@ import { AtRisk, SinceField, sinceMsOf } from "../peers/cut-fields.tsx";
 import { CutPreview, Warnings } from "../peers/cut-preview.tsx";
 import { memberName } from "../peers/member-name.ts";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { toHex } from "../text/hex.ts";
 import { isOwn, personIdOf } from "./people.ts";
 import { usePreview } from "./use-preview.tsx";
 

@@ -2,6 +2,7 @@
 import { skipToken, useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { reloadStores, useStores, useStoreStatus } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import { Button } from "../parts/button.tsx";
@@ -10,7 +11,6 @@ import { Notice, Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { storeTitle } from "../stores/store-tree.ts";
-import { toHex } from "../text/hex.ts";
 import { sizeText } from "../text/numbers.ts";
 import { timeText } from "../text/times.ts";
 import { downloadBackup, type BackupStatus } from "./download-backup.ts";

@@ -2,6 +2,8 @@
 import { useMutation } from "@tanstack/react-query";
 import type { FormEvent, ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores, useChildren } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
@@ -14,7 +16,6 @@ import { UserText } from "../parts/user-text.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { useOpenDialog } from "../shell/shell-dialogs.tsx";
-import { shortHex, toHex } from "../text/hex.ts";
 import { countOf } from "../text/numbers.ts";
 import { Setting, SettingGroup } from "./setting.tsx";
 

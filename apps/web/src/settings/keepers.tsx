@@ -3,6 +3,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { useState, type FormEvent, type ReactNode } from "react";
 import { LatticeError } from "@lattice/model/errors";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { lattice } from "../connection/lattice.ts";
 import { keys, reloadStores, useKeeperPeers } from "../data/queries.ts";
@@ -14,7 +15,6 @@ import { toastDone } from "../parts/toast.ts";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { toHex } from "../text/hex.ts";
 import { countOf, sizeText } from "../text/numbers.ts";
 import { Setting, SettingGroup } from "./setting.tsx";
 

@@ -2,6 +2,7 @@
 import { useMutation } from "@tanstack/react-query";
 import type { FormEvent, ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
@@ -11,7 +12,6 @@ import { toast } from "../parts/toast.ts";
 import { useEdit } from "../inputs/use-edit.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { toHex } from "../text/hex.ts";
 import { Setting } from "./setting.tsx";
 
 interface NameSettingProps {

@@ -1,6 +1,7 @@
 /** Shows when a store was last backed up, and everything that is set or done for the whole store. */
 import { Suspense, useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { useChildren, useStoreStatus } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
@@ -13,7 +14,6 @@ import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { accessOf, isClosed } from "../stores/store-access.ts";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { toHex } from "../text/hex.ts";
 import { BackupLead } from "./backup-lead.tsx";
 import { ChildStores } from "./child-stores.tsx";
 import { FileSpace } from "./file-space.tsx";

@@ -2,6 +2,8 @@
 import { useMutation, useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
+import { hlcToMs } from "@lattice/model/internal/hlc";
 import { lattice } from "../connection/lattice.ts";
 import { keys, useStoreStatus } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
@@ -11,9 +13,8 @@ import { Hash } from "../parts/hash.tsx";
 import { Identity } from "../parts/identity.tsx";
 import { Loading } from "../parts/loading.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
-import { toHex } from "../text/hex.ts";
 import { countOf, countText, sizeText } from "../text/numbers.ts";
-import { durationText, hlcToMs, timeText } from "../text/times.ts";
+import { durationText, timeText } from "../text/times.ts";
 import { AdvancedLead } from "./advanced-lead.tsx";
 
 const POLL_MS = 3_000;

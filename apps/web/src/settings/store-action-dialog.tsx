@@ -1,6 +1,7 @@
 /** Asks before it archives, unarchives or destroys a store, or deletes this node's copy. */
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { keys, reloadStores, usePeers } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
@@ -11,7 +12,6 @@ import { TextField } from "../inputs/text-field.tsx";
 import { memberNames } from "../peers/member-name.ts";
 import { navigate } from "../routing/navigation.tsx";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { toHex } from "../text/hex.ts";
 import { ACTION_TEXTS, type StoreAction } from "./store-actions.ts";
 import { storeTitle } from "../stores/store-tree.ts";
 

@@ -1,7 +1,7 @@
 /** Decides which changes of a store's status the page offers. The node checks again. */
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { useChildren, useStores, useStoreStatus } from "../data/queries.ts";
-import { toHex } from "../text/hex.ts";
 import { accessOf, isClosed } from "../stores/store-access.ts";
 
 export type StoreAction = "archive" | "unarchive" | "destroy" | "delete";

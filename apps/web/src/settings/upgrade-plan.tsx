@@ -2,12 +2,13 @@
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { keys } from "../data/queries.ts";
 import { CheckField } from "../inputs/check-field.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { shortHex, toHex } from "../text/hex.ts";
 import { sentence } from "../text/sentence.ts";
 
 const POLL_MS = 5_000;

@@ -1,6 +1,7 @@
 /** Offers to turn on newer features of a store, and first shows whom that affects. */
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
@@ -10,7 +11,6 @@ import { Problem } from "../parts/notice.tsx";
 import { toast } from "../parts/toast.ts";
 import { storeTitle } from "../stores/store-tree.ts";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { toHex } from "../text/hex.ts";
 import { Setting } from "./setting.tsx";
 import { isEverybodyReady, UpgradePlan, useUpgradePlan } from "./upgrade-plan.tsx";
 

@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { BASE, IS_INSPECTOR } from "../connection/inspector.ts";
 import { listTitle, usualNoun } from "../stores/store-nouns.ts";
 import { shownText } from "../text/shown-text.ts";
@@ -11,7 +12,6 @@ import { UserText } from "../parts/user-text.tsx";
 import { Link, useRoute } from "../routing/navigation.tsx";
 import { storePath, type Route } from "../routing/route.ts";
 import { storeTitle, storeTree } from "../stores/store-tree.ts";
-import { shortHex } from "../text/hex.ts";
 import { useOpenDialog } from "./shell-dialogs.tsx";
 
 const SECTIONS: readonly {

@@ -1,12 +1,12 @@
 /** Finds what the palette offers for a text: stores, pages and commands at once, and members and keys as they arrive. */
 import { useQuery } from "@tanstack/react-query";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { useStores } from "../data/queries.ts";
 import { navigate, useRoute } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { nounOf } from "../stores/store-nouns.ts";
 import { storeTitle, storeTree } from "../stores/store-tree.ts";
-import { toHex } from "../text/hex.ts";
 import type { Shortcut } from "./shortcuts.ts";
 
 export interface Destination {

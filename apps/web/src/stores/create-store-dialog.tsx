@@ -1,6 +1,7 @@
 import type { daemon } from "@lattice/proto";
 import { useMutation, useQueries } from "@tanstack/react-query";
 import type { FormEvent, ReactNode } from "react";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { keys, useStores, useStoreTypes } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
@@ -13,7 +14,6 @@ import { TextField } from "../inputs/text-field.tsx";
 import { useKept } from "../inputs/use-kept.ts";
 import { navigate } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
-import { toHex } from "../text/hex.ts";
 import { accessOf, isClosed } from "./store-access.ts";
 import { kindOf } from "./store-kinds.ts";
 import { storeTitle, storeTree } from "./store-tree.ts";

@@ -2,13 +2,14 @@
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { shortHex } from "@lattice/model/internal/short-form";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { usePageTitle } from "../parts/page-head.tsx";
 import { toast, toastProblem } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
-import { shortHex, toHex } from "../text/hex.ts";
 import { isOutside } from "./store-access.ts";
 import { storeTitle } from "./store-tree.ts";
 import { areAllBack, withPlainError } from "./sync-failures.ts";

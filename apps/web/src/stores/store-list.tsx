@@ -1,11 +1,11 @@
 /** The tree of stores, each with its state in a few words. One call of the node covers them all. */
 import type { ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import type { FreshAttention } from "../home/use-fresh-attention.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
-import { toHex } from "../text/hex.ts";
 import { countOf } from "../text/numbers.ts";
 import { shownText } from "../text/shown-text.ts";
 import { kindOf } from "./store-kinds.ts";

@@ -2,6 +2,7 @@
 import { useMutation } from "@tanstack/react-query";
 import { Suspense, useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import {
   keys,
@@ -20,7 +21,6 @@ import { PageHead } from "../parts/page-head.tsx";
 import { Tabs } from "../parts/tabs.tsx";
 import { Link } from "../routing/navigation.tsx";
 import { storePath, type StoreRoute, type StoreView } from "../routing/route.ts";
-import { toHex } from "../text/hex.ts";
 import { DataTab } from "./data-tab.tsx";
 import { StatusNotice } from "../settings/status-notice.tsx";
 import { isClosed } from "./store-access.ts";

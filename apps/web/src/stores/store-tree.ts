@@ -1,6 +1,6 @@
 /** Arranges stores as a tree, with child stores below their parents. */
 import type { daemon } from "@lattice/proto";
-import { toHex } from "../text/hex.ts";
+import { toHex } from "@lattice/model/internal/bytes";
 import { shownText } from "../text/shown-text.ts";
 
 export interface StoreBranch {

@@ -1,7 +1,7 @@
 /** Explains why a sync with a member has failed, and checks whether the cause is gone. */
 import type { daemon } from "@lattice/proto";
+import { equalBytes } from "@lattice/model/internal/bytes";
 import { withoutAddresses } from "../connection/call-problem.ts";
-import { equalBytes } from "../text/compare-bytes.ts";
 
 /** The node reports the failure only as text. */
 const UNREACHABLE = /^(it is unreachable|the peer is unreachable|the connection was closed)/;

@@ -1,6 +1,6 @@
+import { toHex } from "@lattice/model/internal/bytes";
 import { useStores } from "../data/queries.ts";
 import { useRoute } from "../routing/navigation.tsx";
-import { toHex } from "../text/hex.ts";
 import { nounOf, type StoreNoun } from "./store-nouns.ts";
 
 /** The word for the store that the address names. */

@@ -2,6 +2,7 @@
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { LatticeError } from "@lattice/model/errors";
+import { toHex } from "@lattice/model/internal/bytes";
 import { reloadStores, useMemberNames } from "../data/queries.ts";
 import type { StoreMethods } from "../data/store-methods.ts";
 import { usePages } from "../data/use-pages.ts";
@@ -14,7 +15,6 @@ import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
-import { toHex } from "../text/hex.ts";
 import { FieldValue } from "./field-value.tsx";
 import type { RowConflict, Version } from "./row-messages.ts";
 

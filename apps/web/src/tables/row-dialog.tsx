@@ -6,6 +6,7 @@
 import { useMutation, useQuery } from "@tanstack/react-query";
 import type { FormEvent, ReactNode } from "react";
 import { LatticeError } from "@lattice/model/errors";
+import { toHex } from "@lattice/model/internal/bytes";
 import { keys, reloadStores, useMemberNames } from "../data/queries.ts";
 import { ChangedNotice } from "../inputs/changed-notice.tsx";
 import { useKept } from "../inputs/use-kept.ts";
@@ -18,7 +19,6 @@ import { Ago } from "../parts/time.tsx";
 import { toast } from "../parts/toast.ts";
 import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
-import { toHex } from "../text/hex.ts";
 import { shownText } from "../text/shown-text.ts";
 import { FieldInput } from "./field-input.tsx";
 import { kindIn, kindsOf, textOfValue, valueOfText } from "./field-text.ts";

@@ -4,24 +4,21 @@
  * Invariants
  *  1. `readBytes` returns the bytes that were given to `writeBytes` with the same format.
  */
-import { fromHex, toHex } from "./hex.ts";
+import { decodeUtf8 } from "@lattice/model/internal/untrusted-text";
+import { toHex } from "@lattice/model/internal/bytes";
+import { fromTypedHex } from "./hex.ts";
 
 export type BytesForm = "text" | "hex" | "base64";
 export const BYTES_FORMS: readonly BytesForm[] = ["text", "hex", "base64"];
 
-const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 // Control characters except line breaks and tabs, and characters that change the direction of text.
 const UNPRINTABLE =
   /\r(?!\n)|[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f\u2028\u2029\u202a-\u202e\u2066-\u2069]/;
 
 /** Returns undefined if the bytes are not printable UTF-8. */
 export function printableText(bytes: Uint8Array): string | undefined {
-  try {
-    const text = decoder.decode(bytes);
-    return UNPRINTABLE.test(text) ? undefined : text;
-  } catch {
-    return undefined;
-  }
+  const text = decodeUtf8(bytes);
+  return text === undefined || UNPRINTABLE.test(text) ? undefined : text;
 }
 
 /** Returns the most readable format. */
@@ -47,7 +44,7 @@ export function readBytes(text: string, form: BytesForm): Uint8Array | undefined
     case "text":
       return new TextEncoder().encode(text);
     case "hex":
-      return fromHex(text);
+      return fromTypedHex(text);
     case "base64":
       return fromBase64(text);
   }

@@ -2,8 +2,10 @@
  * Makes control characters and characters that change the direction of text visible, because names and
  * messages come from other nodes.
  */
+import { escapeCode } from "@lattice/model/internal/untrusted-text";
+
 const UNSAFE = /[\u0000-\u001f\u007f-\u009f\u200b\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g;
 
 export function shownText(text: string): string {
-  return text.replace(UNSAFE, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+  return text.replace(UNSAFE, escapeCode);
 }

@@ -1,13 +1,6 @@
 /** Formats times and durations. */
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "@lattice/model/internal/time-units";
 
-/** A hybrid logical clock has a counter in its lower bits and milliseconds since 1970 above. */
-const HLC_COUNTER_BITS = 16n;
-
-export function hlcToMs(hlc: bigint): number {
-  return Number(hlc >> HLC_COUNTER_BITS);
-}
-
 /** Returns the local time, such as `2026-11-30 14:03:22`. Empty for 0, which means never. */
 export function timeText(ms: number): string {
   if (ms === 0) return "";

@@ -1,6 +1,6 @@
 /** Finds earlier versions of a key by what each write replaced. A history lists a write before those that it replaced. */
+import { toHex } from "@lattice/model/internal/bytes";
 import type { StoreMethods } from "../data/store-methods.ts";
-import { toHex } from "../text/hex.ts";
 import type { Head, HistoryReply } from "./kv-messages.ts";
 
 const PAGE_WRITES = 20;

@@ -7,11 +7,11 @@
  */
 import { useMutation } from "@tanstack/react-query";
 import { useMemo, type ReactNode } from "react";
+import { toHex } from "@lattice/model/internal/bytes";
 import { Button } from "../parts/button.tsx";
 import { ChangedNotice } from "../inputs/changed-notice.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { changeKept } from "../inputs/use-kept.ts";
-import { toHex } from "../text/hex.ts";
 import { countText } from "../text/numbers.ts";
 import { formatJson, jsonTokens } from "./json-text.ts";
 import type { PutReply } from "./kv-messages.ts";

@@ -1,9 +1,9 @@
 /** Shows a stored file: an image in full, the start of a text, or else a card. */
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
+import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { Problem } from "../parts/notice.tsx";
-import { toHex } from "../text/hex.ts";
 import { sizeText } from "../text/numbers.ts";
 import type { FileRef } from "./kv-messages.ts";
 import { kindOf } from "./value-kind.ts";

@@ -1,6 +1,7 @@
 /** Shows a key: its value or its conflict, and its versions. */
 import { useQuery } from "@tanstack/react-query";
 import { useRef, useState, type ReactNode } from "react";
+import { toHex } from "@lattice/model/internal/bytes";
 import { ConflictView } from "../conflict/conflict-view.tsx";
 import type { StoreMethods } from "../data/store-methods.ts";
 import { UnsavedDraft } from "../fields/unsaved-draft.tsx";
@@ -13,7 +14,6 @@ import { useKept } from "../inputs/use-kept.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { bytesLine, printableText } from "../text/bytes-text.ts";
-import { toHex } from "../text/hex.ts";
 import { EditForm } from "./edit-form.tsx";
 import { KeyLead } from "./key-lead.tsx";
 import { keyQuery } from "./key-query.ts";

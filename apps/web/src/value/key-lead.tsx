@@ -1,6 +1,8 @@
 /** Says who last changed a key and which members have that change, and offers what to do with it. */
 import { useQuery } from "@tanstack/react-query";
 import { useMemo, useState, type ReactNode } from "react";
+import { toHex } from "@lattice/model/internal/bytes";
+import { hlcToMs } from "@lattice/model/internal/hlc";
 import { lattice } from "../connection/lattice.ts";
 import { useStoreStatus } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
@@ -10,9 +12,7 @@ import { Menu } from "../parts/menu.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
-import { toHex } from "../text/hex.ts";
 import { countText } from "../text/numbers.ts";
-import { hlcToMs } from "../text/times.ts";
 import { DownloadButton } from "./download-button.tsx";
 import type { Head, PutReply } from "./kv-messages.ts";
 import type { OpenKey } from "./open-key.ts";

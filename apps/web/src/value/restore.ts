@@ -1,6 +1,6 @@
 import { LatticeError } from "@lattice/model/errors";
+import { toHex } from "@lattice/model/internal/bytes";
 import type { StoreMethods } from "../data/store-methods.ts";
-import { toHex } from "../text/hex.ts";
 import { readHistory, versionBefore } from "./ancestry.ts";
 import type { PutReply } from "./kv-messages.ts";
 

@@ -1,10 +1,10 @@
 /** Writes that end in a toast with Undo. */
 import { useMutation, type UseMutationResult } from "@tanstack/react-query";
+import { toHex } from "@lattice/model/internal/bytes";
 import { keys } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import { toast } from "../parts/toast.ts";
 import { bytesLine } from "../text/bytes-text.ts";
-import { toHex } from "../text/hex.ts";
 import type { Head, PutReply } from "./kv-messages.ts";
 import type { OpenKey } from "./open-key.ts";
 import { inPlainWords, restoreBefore } from "./restore.ts";

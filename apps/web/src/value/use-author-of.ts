@@ -1,6 +1,6 @@
+import { equalBytes, toHex } from "@lattice/model/internal/bytes";
+import { shortHex } from "@lattice/model/internal/short-form";
 import { useMemberNames, useNodeStatus } from "../data/queries.ts";
-import { equalBytes } from "../text/compare-bytes.ts";
-import { shortHex, toHex } from "../text/hex.ts";
 import type { Head } from "./kv-messages.ts";
 
 /** Longer names would push the rest of a sentence or a button away. */

@@ -1,5 +1,5 @@
 /** The one draft of a key, for an edit or for a combination of its versions. */
-import { toHex } from "../text/hex.ts";
+import { toHex } from "@lattice/model/internal/bytes";
 import type { Head } from "./kv-messages.ts";
 
 export interface ValueDraft {

@@ -1,15 +1,14 @@
 /** Lists the versions of a key, latest first. Each can be opened, downloaded and restored. */
 import { keepPreviousData, useInfiniteQuery } from "@tanstack/react-query";
 import { useId, useState, type ReactNode } from "react";
+import { equalBytes, toHex } from "@lattice/model/internal/bytes";
+import { hlcToMs } from "@lattice/model/internal/hlc";
 import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
 import { UserText } from "../parts/user-text.tsx";
-import { equalBytes } from "../text/compare-bytes.ts";
-import { toHex } from "../text/hex.ts";
 import { sizeText } from "../text/numbers.ts";
-import { hlcToMs } from "../text/times.ts";
 import { DownloadButton } from "./download-button.tsx";
 import { keyQuery } from "./key-query.ts";
 import type { Head, HistoryReply } from "./kv-messages.ts";

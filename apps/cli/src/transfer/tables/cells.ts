@@ -1,7 +1,8 @@
 /** Reads the cells of CSV, which has no types, and writes the names of its columns. */
+import { escapeCode } from "@lattice/model/internal/untrusted-text";
 import { jsonOfWord, valueOfWord } from "../../fields/json-words.ts";
 import type { Json } from "../../fields/json.ts";
-import { escapeCode, escapeText, jsonText } from "../../print/text.ts";
+import { escapeText, jsonText } from "../../print/text.ts";
 import { isFormula } from "../csv/formulas.ts";
 
 /** As spreadsheets and people write them, but JSON does not: `1.2345E+03`, `.5`. `12e34` may be a code. */
