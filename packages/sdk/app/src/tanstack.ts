@@ -1,17 +1,28 @@
-/** A table as a collection of TanStack DB, for joins and aggregates. It needs only the types of that library. */
+/**
+ * The entry `@lattice/app/tanstack`: a table as a collection of TanStack DB, which adds joins and aggregates.
+ *
+ * `collectionOptions` connects both directions. Its `sync` feeds the rows of live queries into the
+ * collection, and its handlers turn the collection's mutations into writes to the table. The file imports
+ * only the types of that library, which is an optional peer.
+ */
 import type { CollectionConfig, PendingMutation } from "@tanstack/db";
 import type { Fields, RichTextField } from "./schema/fields.ts";
 import type { Query, Row } from "./schema/row-types.ts";
 import { invalid } from "./schema/table-schema.ts";
-import type { LiveRows } from "./tables/live-rows.ts";
+import { setPatchOf } from "./tables/set-patch.ts";
 import type { Table } from "./tables/table.ts";
 import { CollectionFeed, type Sync } from "./tanstack/collection-feed.ts";
 import { subsetConditions } from "./tanstack/subset-conditions.ts";
 import type { AppSchema, Team } from "./team.ts";
 
+/**
+ * The fields of a row, without the rich texts. They are not `readonly`, because TanStack DB updates an item
+ * through a draft.
+ */
 type Values<Own extends Fields> = {
   -readonly [Name in keyof Own as Own[Name] extends RichTextField ? never : Name]: Row<Own>[Name];
 };
+/** Makes the properties optional that may be `undefined`. */
 type Loose<Of> = { [Name in keyof Of as undefined extends Of[Name] ? never : Name]: Of[Name] } & Partial<Of>;
 
 /** The plain data of a row. An item that is being inserted has no times yet. */
@@ -21,18 +32,23 @@ export type Item<Own extends Fields> = Loose<Values<Own>> & {
   $updated?: number;
 };
 
+/** The parts of a mutation that `persist` reads. */
 type Mutation = Pick<PendingMutation<object>, "type" | "original" | "modified" | "changes"> & {
   readonly key: unknown;
   readonly collection: { readonly config: { readonly sync: object } };
 };
 
+/** The table behind a collection. */
 interface Source {
   readonly team: Pick<Team, "transaction">;
   readonly table: Table;
 }
 
-/** By `sync`, which a collection keeps as it is. */
-const sources = new WeakMap<object, Source>();
+/**
+ * A mutation leads only to its collection. That keeps the `sync` object of its options unchanged, so it
+ * serves as the key.
+ */
+const sourceBySync = new WeakMap<object, Source>();
 
 /**
  * Returns the options for `createCollection`. The collection has all rows that the query selects. With `syncMode: "on-demand"`,
@@ -48,14 +64,10 @@ export function collectionOptions<Schema extends AppSchema, Name extends keyof S
 ): CollectionConfig<Item<Schema["tables"][Name]["fields"]>, string> & { schema?: never } {
   const table = team.tables[name] as unknown as Table;
   if (!["eager", "on-demand"].includes(syncMode)) throw invalid('syncMode must be "eager" or "on-demand"');
-  const sync: Sync = {
-    rowUpdateMode: "full",
-    sync:
-      syncMode === "eager"
-        ? eagerly(table.query(query as Query<Fields>))
-        : onDemand(table, query as Query<Fields>),
-  };
-  sources.set(sync, { team, table });
+  const syncOf = syncMode === "eager" ? eagerSync : onDemandSync;
+  // `full`: an update has the whole row, so a field that it lacks is removed from the item.
+  const sync: Sync = { rowUpdateMode: "full", sync: syncOf(table, query as Query<Fields>) };
+  sourceBySync.set(sync, { team, table });
   const handlers = { onInsert: persist, onUpdate: persist, onDelete: persist };
   return { getKey: ({ id }) => id, syncMode, sync: sync as never, ...handlers };
 }
@@ -67,22 +79,30 @@ export async function persist({
   readonly transaction: { readonly mutations: readonly Mutation[] };
 }): Promise<void> {
   const { mutations } = transaction;
-  const found = mutations.map(({ collection }) => sources.get(collection.config.sync));
-  const team = found[0]?.team;
-  if (found.some((source) => source === undefined || source.team !== team))
+  const sources = mutations.map(({ collection }) => sourceBySync.get(collection.config.sync));
+  const team = sources[0]?.team;
+  if (sources.some((source) => source === undefined || source.team !== team))
     throw invalid(
       "a transaction must change only collections of one team: use one for each team, and for other collections",
     );
-  await team?.transaction(() => mutations.forEach((mutation, at) => void write(found[at]!.table, mutation)));
+  await team?.transaction(() => {
+    // The promise of the transaction reports the outcome of all its writes.
+    for (const [at, mutation] of mutations.entries()) void write(sources[at]!.table, mutation);
+  });
 }
 
-function eagerly(live: LiveRows<readonly Row[]>): Sync["sync"] {
+/** Keeps all rows of the query in the collection. */
+function eagerSync(table: Table, query: Query<Fields>): Sync["sync"] {
+  const live = table.query(query);
   return (target) => {
     const feed = new CollectionFeed(target);
     let isFirst = true;
     const update = (): void => {
       const { value, isReady, error } = live.getSnapshot();
-      if (!isReady) return void (error !== undefined && target.markError(error));
+      if (!isReady) {
+        if (error !== undefined) target.markError(error);
+        return;
+      }
       feed.show(value);
       if (isFirst) target.markReady();
       isFirst = false;
@@ -93,8 +113,12 @@ function eagerly(live: LiveRows<readonly Row[]>): Sync["sync"] {
   };
 }
 
-/** It ignores the order and the limit of a subset, because TanStack DB sorts texts by locale. */
-function onDemand(table: Table, query: Query<Fields>): Sync["sync"] {
+/**
+ * Starts one live query for each *subset* that TanStack DB asks for. It ignores the order and the limit of a
+ * subset, and loads all rows that meet its conditions. TanStack DB sorts texts by locale and a node does not,
+ * so their first rows could differ.
+ */
+function onDemandSync(table: Table, query: Query<Fields>): Sync["sync"] {
   if (query.limit !== undefined)
     throw invalid("a collection that loads on demand takes no limit: put it into the live query");
   return (target) => {
@@ -102,8 +126,10 @@ function onDemand(table: Table, query: Query<Fields>): Sync["sync"] {
     target.markReady();
     return {
       loadSubset(subset) {
-        const given = Object.entries(query.where ?? {}).filter(([, each]) => each !== undefined);
-        const where = { ...subsetConditions(table, subset.where), ...Object.fromEntries(given) };
+        // For a field that both name, the collection's own condition wins. TanStack DB applies that of the
+        // subset again.
+        const ownConditions = Object.entries(query.where ?? {}).filter(([, each]) => each !== undefined);
+        const where = { ...subsetConditions(table, subset.where), ...Object.fromEntries(ownConditions) };
         return feed.add(subset, table.query({ ...query, where, orderBy: "id" }));
       },
       unloadSubset: (subset) => feed.remove(subset),
@@ -115,26 +141,16 @@ function onDemand(table: Table, query: Query<Fields>): Sync["sync"] {
 function write(table: Table, { type, key, original, modified, changes }: Mutation): Promise<unknown> {
   const id = key as string;
   if (type === "delete") return table.delete(id);
+  // Names that start with `$`, such as `$created`, are not fields.
   const given = Object.entries(type === "insert" ? modified : changes).filter(
     ([name]) => !name.startsWith("$"),
   );
   if (type === "insert") return table.insert(Object.fromEntries(given) as never);
-  const patch = given.map(([name, value]): [string, unknown] => [
-    name,
-    table.fields[name] === "set"
-      ? setPatchOf((original as Record<string, unknown[]>)[name] ?? [], value as unknown[])
-      : value,
-  ]);
-  return table.update(id, Object.fromEntries(patch) as never);
-}
 
-/** Only the difference is written, so elements that others add at the same time stay. */
-function setPatchOf(
-  before: readonly unknown[],
-  after: readonly unknown[] = [],
-): { add: unknown[]; remove: unknown[] } {
-  return {
-    add: after.filter((each) => !before.includes(each)),
-    remove: before.filter((each) => !after.includes(each)),
-  };
+  const patch = given.map(([name, value]) => {
+    if (table.fields[name] !== "set") return [name, value] as const;
+    const before = (original as Record<string, unknown[]>)[name] ?? [];
+    return [name, setPatchOf(before, value as unknown[])] as const;
+  });
+  return table.update(id, Object.fromEntries(patch) as never);
 }

@@ -1,8 +1,9 @@
 /**
  * Computes a live value from other live values, such as `team.me` from the members and the status.
  *
- * Nothing is computed at a change: each `read` computes the value again. Frameworks compare snapshots by identity, so `read`
- * returns the last snapshot for as long as the JSON is equal. Use it only for small values that JSON describes completely.
+ * Nothing is computed at a change: each `read` computes the value again. Frameworks compare snapshots by
+ * identity, so `read` returns the last snapshot for as long as the JSON is equal. Use it only for small
+ * values that JSON describes completely.
  */
 import type { LiveSource, Snapshot } from "@lattice/store/live";
 

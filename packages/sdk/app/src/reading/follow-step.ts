@@ -1,9 +1,10 @@
 /**
  * Collects the events of one step of a node's `follow` stream, for the `Follower`.
  *
- * A *step* takes the reader from one position of the store to the next, and has each write whole. It may span several events, of
- * which only the last has the new position. So the follower applies nothing before that event, or a list could show half of a
- * transaction. The first step of a stream has the rows of the requested queries. Later steps have only changed rows.
+ * A *step* takes the reader from one position of the store to the next, and has each write whole. It may span
+ * several events, of which only the last has the new position. So the follower applies nothing before that
+ * event, or a list could show half of a transaction. The first step of a stream has the rows of the requested
+ * queries. Later steps have only changed rows.
  */
 import { rowsV1 } from "@lattice/rows/client";
 import type { TableSchema } from "../schema/table-schema.ts";
@@ -33,7 +34,10 @@ export interface StreamContext {
   readonly find: (schema: TableSchema, id: string) => StoredRow | undefined;
 }
 
-/** Each slice in `loading` starts with an empty result, so that it counts as loaded even if no event mentions it. */
+/**
+ * Each slice in `loading` starts with an empty result, so that it counts as loaded even if no event mentions
+ * it.
+ */
 export function emptyStep(loading: readonly RowSlice[] = []): Step {
   return {
     resultBySlice: new Map(loading.map((slice) => [slice, { rows: [], hasMore: false }])),

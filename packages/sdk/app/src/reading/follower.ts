@@ -1,10 +1,12 @@
 /**
- * Keeps the rows of all live queries of a team at one position of the store, through a single `follow` stream from the node.
+ * Keeps the rows of all live queries of a team at one position of the store, through a single `follow` stream
+ * from the node.
  *
- * Each query has a *slice*: its first rows. With a stream for each slice, two lists could show different halves of a transaction.
- * So the one stream is restarted whenever a slice needs rows. The new stream loads those, and continues from the last position for
- * all other slices. Rows that a page has saved as a preview continue from their position in the same way. The stream answers in
- * *steps*, each of which has whole writes and ends with a position.
+ * Each query has a *slice*: its first rows. With a stream for each slice, two lists could show different
+ * halves of a transaction. So the one stream is restarted whenever a slice needs rows. The new stream loads
+ * those, and continues from the last position for all other slices. Rows that a page has saved as a preview
+ * continue from their position in the same way. The stream answers in *steps*, each of which has whole writes
+ * and ends with a position.
  *
  *     idle ── refresh ──► starting ── a microtask ──► loading ── the first step ──► following
  *                            ▲                                                         │
@@ -12,8 +14,8 @@
  *
  * An error, or a start without slices, leads to `idle`. `close` leads to `closed`, which is final.
  *
- * In a browser, the node may run in a tab of release 0.4, which lacks `followRelated`. Then only the slices that need that method
- * fail, until a newer tab takes over.
+ * In a browser, the node may run in a tab of release 0.4, which lacks `followRelated`. Then only the slices
+ * that need that method fail, until a newer tab takes over.
  */
 import { fromHex, LatticeError, toHex } from "@lattice/model";
 import { later } from "@lattice/model/internal/later";
@@ -32,15 +34,19 @@ export interface FollowerOptions {
   readonly relations: rowsV1.Relation[];
   /** The position of the saved rows, in hex. */
   readonly position: string | undefined;
-  /** Gets each row that was loaded or has changed, also if no slice has it. `row` is undefined if it was deleted. */
+  /**
+   * Gets each row that was loaded or has changed, also if no slice has it. `row` is undefined if it was
+   * deleted.
+   */
   readonly onRow: (table: string, id: string, row: StoredRow | undefined) => void;
   /** Runs after the slices have taken a step, and after an error that queries show. */
   readonly onStep: () => void;
 }
 
 /**
- * `related` calls `followRelated`, and the others call `follow`. `plain` is for when no slice needs more. `fallback` is for when the
- * node has refused `followRelated`, and leaves out the relations and the slices that need them.
+ * `related` calls `followRelated`, and the others call `follow`. `plain` is for when no slice needs more.
+ * `fallback` is for when the node has refused `followRelated`, and leaves out the relations and the slices
+ * that need them.
  */
 type StreamKind = "plain" | "related" | "fallback";
 
@@ -58,7 +64,10 @@ export class Follower {
   readonly #waiters: (() => void)[] = [];
   #cancelRetry: (() => void) | undefined;
   #error: LatticeError | undefined;
-  /** The error with which the node has refused `followRelated`. It is set until a stream other than a `fallback` takes a step. */
+  /**
+   * The error with which the node has refused `followRelated`. It is set until a stream other than a
+   * `fallback` takes a step.
+   */
   #refusal: LatticeError | undefined;
 
   constructor(options: FollowerOptions) {
@@ -92,7 +101,10 @@ export class Follower {
     if (slice.needsLoad) this.refresh();
   }
 
-  /** A query for one id needs no request if a current slice has that row, as when an app opens an item of a list. */
+  /**
+   * A query for one id needs no request if a current slice has that row, as when an app opens an item of a
+   * list.
+   */
   #loadFromOtherSlices(slice: RowSlice): void {
     const { where } = slice.selection;
     const { id } = where;
@@ -121,7 +133,10 @@ export class Follower {
     return undefined;
   }
 
-  /** Calls back when the slices have all writes that the node has now, before `onStep`. Also calls back after a lasting error. */
+  /**
+   * Calls back when the slices have all writes that the node has now, before `onStep`. Also calls back after
+   * a lasting error.
+   */
   whenCurrent(callback: () => void): void {
     if (this.#state === "closed") return callback();
     this.#waiters.push(callback);
@@ -129,8 +144,9 @@ export class Follower {
   }
 
   /**
-   * Restarts the stream in a microtask, so that all queries of one render share a request. A stream that is `loading` is not
-   * interrupted, or frequent writes could keep a long query from ever loading. Its first step refreshes if there is still a need.
+   * Restarts the stream in a microtask, so that all queries of one render share a request. A stream that is
+   * `loading` is not interrupted, or frequent writes could keep a long query from ever loading. Its first
+   * step refreshes if there is still a need.
    */
   refresh(): void {
     if (this.#state !== "idle" && this.#state !== "following") return;
@@ -180,7 +196,8 @@ export class Follower {
     } catch (caught) {
       const error = LatticeError.from(caught);
       if (error.code !== "unimplemented" || signal.aborted) throw error;
-      // An older tab has taken over a stream that was past its first step. A new run meets the refusal while it is `loading`.
+      // An older tab has taken over a stream that was past its first step. A new run meets the refusal while
+      // it is `loading`.
       if (this.#state !== "loading") return this.refresh();
 
       this.#refusal ??= error;
@@ -203,7 +220,8 @@ export class Follower {
       relations: isFallback ? [] : this.#options.relations,
     };
     const method = kind === "related" ? "followRelated" : "follow";
-    // The first step is only known to have the writes from before the request, so later waiters need another stream.
+    // The first step is only known to have the writes from before the request, so later waiters need another
+    // stream.
     let coveredWaiterCount = this.#waiters.length;
     let step = emptyStep();
 
@@ -212,7 +230,8 @@ export class Follower {
       // Too much has changed to report, or the node does not know the position.
       if (event.isGap) return this.#startOver();
       if (event.isFirst) {
-        // The client repeats a broken request by itself. After the first step, its position and queries are outdated.
+        // The client repeats a broken request by itself. After the first step, its position and queries are
+        // outdated.
         if (this.#state !== "loading") return this.refresh();
         step = emptyStep(context.loading);
       }
@@ -220,7 +239,8 @@ export class Follower {
       const endsStep = event.position.length > 0;
       if (!endsStep) continue;
 
-      // The old rows of a postponed slice must not show beside new ones. It drops them, unless it has got a watcher meanwhile.
+      // The old rows of a postponed slice must not show beside new ones. It drops them, unless it has got a
+      // watcher meanwhile.
       if (postponed.some(isWatched)) return this.#startOver();
       for (const slice of postponed) slice.reset();
       postponed = [];
@@ -258,12 +278,18 @@ export class Follower {
     };
   }
 
-  /** Rows that were saved at the current position need no query: the changes of the next step make them current. */
+  /**
+   * Rows that were saved at the current position need no query: the changes of the next step make them
+   * current.
+   */
   #continuesFromSaved(slice: RowSlice): boolean {
     return slice.saved?.position === this.#position;
   }
 
-  /** `schemas` has the tables whose changes are in the step. Slices of further tables may have been added since the request. */
+  /**
+   * `schemas` has the tables whose changes are in the step. Slices of further tables may have been added
+   * since the request.
+   */
   #applyStep({ resultBySlice, changes }: Step, schemas: StreamContext["schemas"]): void {
     for (const slice of this.#servableSlices())
       if (this.#continuesFromSaved(slice) && schemas.has(slice.schema.storedName))
@@ -282,13 +308,15 @@ export class Follower {
 
   #endStep(coveredWaiterCount: number): void {
     if (this.#state === "loading") {
-      // A fallback does not show whether a newer tab has taken over between the refusal and its first step, so ask again.
+      // A fallback does not show whether a newer tab has taken over between the refusal and its first step,
+      // so ask again.
       if (this.#refusal) this.#refreshLater();
       this.#state = "following";
     }
 
     const slices = this.#servableSlices();
-    // Waiters take own writes off the rows. A slice without its first rows may be showing such a write, and would lose it.
+    // Waiters take own writes off the rows. A slice without its first rows may be showing such a write, and
+    // would lose it.
     const areAllLoaded = slices.every(({ isLoaded }) => isLoaded);
     const doneWaiters = areAllLoaded ? this.#waiters.splice(0, coveredWaiterCount) : [];
 
@@ -307,7 +335,10 @@ export class Follower {
     this.refresh();
   }
 
-  /** A store recovers from most errors, such as being rebuilt or archived. So each error except `closed` leads to a retry. */
+  /**
+   * A store recovers from most errors, such as being rebuilt or archived. So each error except `closed` leads
+   * to a retry.
+   */
   #noteError(error: LatticeError): void {
     // The next stream is about to begin anyway.
     if (this.#state === "starting") return;

@@ -1,10 +1,10 @@
 /**
- * The live values of a team that its node computes: totals, the trash, orphans and activity. Live queries are not among them,
- * because the app keeps their rows current by itself.
+ * The live values of a team that its node computes: totals, the trash, orphans and activity. Live queries are
+ * not among them, because the app keeps their rows current by itself.
  *
- * A component asks for such a value in each render. So equal calls get the same object and share one stream, while the value is in
- * use and a little longer. A value is *streamed* if the node has a stream for it. It is *refreshed* if the node has only a call,
- * which is then repeated after each change of the value's tables.
+ * A component asks for such a value in each render. So equal calls get the same object and share one stream,
+ * while the value is in use and a little longer. A value is *streamed* if the node has a stream for it. It is
+ * *refreshed* if the node has only a call, which is then repeated after each change of the value's tables.
  */
 import type { RowsClient } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
@@ -59,7 +59,10 @@ export class LiveReads {
     for (const { shared } of this.#entryByKey.values()) shared.restart();
   }
 
-  /** Resolves when each value includes the writes that the node has now, or has an error. It restarts all values. */
+  /**
+   * Resolves when each value includes the writes that the node has now, or has an error. It restarts all
+   * values.
+   */
   async settled(): Promise<void> {
     const answers = Array.from(this.#entryByKey.values(), ({ shared }) => shared.nextAnswer());
     this.restart();
@@ -72,7 +75,8 @@ export class LiveReads {
     if (known !== undefined) return known;
 
     const shared = new SharedRead(read, this.#closed, () => this.#entryByKey.delete(read.key));
-    // An app may keep `live` beyond the release of `shared`. So each use looks the entry up again, which may start a new one.
+    // An app may keep `live` beyond the release of `shared`. So each use looks the entry up again, which may
+    // start a new one.
     const live = liveOf({
       read: () => this.#entryOf(read).shared.snapshot,
       watch: (onChange) => this.#entryOf(read).shared.watch(onChange),
@@ -84,8 +88,9 @@ export class LiveReads {
   }
 
   /**
-   * Calls `reload` at the start, and after each change of the tables. At most one call runs and one waits, which then covers all
-   * changes until it begins. Resolves if the node ends the stream with a gap, and rejects if the stream or a call fails.
+   * Calls `reload` at the start, and after each change of the tables. At most one call runs and one waits,
+   * which then covers all changes until it begins. Resolves if the node ends the stream with a gap, and
+   * rejects if the stream or a call fails.
    */
   #reloadAfterChanges(
     tables: readonly string[],

@@ -1,19 +1,21 @@
 /**
- * The first rows of one query, in the app's memory. The team's `Follower` loads them, and passes on each change of their table.
+ * The first rows of one query, in the app's memory. The team's `Follower` loads them, and passes on each
+ * change of their table.
  *
- * A slice has exactly the matching rows up to its *edge*, which is the last row that the node sent. So it can place any changed row
- * without asking the node. It loads some rows beyond the query's limit, and must load again only when too few are left.
+ * A slice has exactly the matching rows up to its *edge*, which is the last row that the node sent. So it can
+ * place any changed row without asking the node. It loads some rows beyond the query's limit, and must load
+ * again only when too few are left.
  *
  *     empty ── load ──► current ── outdate, grow ──► outdated ── load ──► current
  *
- * `reset` leads back to `empty`. An `empty` slice may have saved rows as a preview, but ignores changes. An `outdated` slice still
- * has its rows and takes changes, while it waits for a load.
+ * `reset` leads back to `empty`. An `empty` slice may have saved rows as a preview, but ignores changes. An
+ * `outdated` slice still has its rows and takes changes, while it waits for a load.
  */
 import { compareRows, matches, type rowsV1 } from "@lattice/rows/client";
 import { SPARE_ROW_COUNT } from "../limits.ts";
 import type { People } from "../people/people.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
-import { filterOf, needsNewNode, withDevices, type Selection } from "./selection.ts";
+import { requestFieldsOf, needsNewNode, withDevices, type Selection } from "./selection.ts";
 import type { StoredRow } from "./stored-row.ts";
 
 /** The largest limit that a request can carry. */
@@ -25,7 +27,10 @@ const NO_LIMIT = 0;
 export interface SavedSlice {
   readonly rows: StoredRow[];
   readonly hasMore: boolean;
-  /** The position at which the store had exactly these rows, in hex. If it is undefined, they can be shown but not continued. */
+  /**
+   * The position at which the store had exactly these rows, in hex. If it is undefined, they can be shown but
+   * not continued.
+   */
   readonly position: string | undefined;
 }
 
@@ -59,7 +64,10 @@ export class RowSlice {
     return this.#selection;
   }
 
-  /** Looks up the devices of the people in `$author` conditions. Returns whether the selection has changed, so that a load is due. */
+  /**
+   * Looks up the devices of the people in `$author` conditions. Returns whether the selection has changed, so
+   * that a load is due.
+   */
   resolve(people: People): boolean {
     const before = JSON.stringify(this.#selection);
     this.#selection = withDevices(this.#asked, people);
@@ -97,7 +105,7 @@ export class RowSlice {
   /** The query for the next load. */
   get query(): rowsV1.Query {
     const limit = this.#wantedCount > REQUEST_LIMIT_MAX ? NO_LIMIT : this.#wantedCount;
-    return { ...filterOf(this.schema, this.selection), orderBy: [...this.selection.orderBy], limit };
+    return { ...requestFieldsOf(this.schema, this.selection), orderBy: [...this.selection.orderBy], limit };
   }
 
   get(id: string): StoredRow | undefined {
@@ -151,14 +159,20 @@ export class RowSlice {
     this.#trim();
   }
 
-  /** Rows that arrive before the edge would let a slice grow without bound. So at twice the wanted size, the edge moves up. */
+  /**
+   * Rows that arrive before the edge would let a slice grow without bound. So at twice the wanted size, the
+   * edge moves up.
+   */
   #trim(): void {
     if (this.#rows.length <= 2 * this.#wantedCount) return;
     for (const dropped of this.#rows.splice(this.#wantedCount)) this.#byId.delete(dropped.id);
     this.#edge = this.#rows.at(-1);
   }
 
-  /** Inserts a row into a sorted list, such as a copy with own writes, if it belongs in this slice. Returns whether it does. */
+  /**
+   * Inserts a row into a sorted list, such as a copy with own writes, if it belongs in this slice. Returns
+   * whether it does.
+   */
   place(row: StoredRow, rows: StoredRow[]): boolean {
     if (!this.covers(row)) return false;
     let low = 0;

@@ -1,6 +1,9 @@
 /**
- * Checks a query of an app, and turns it into the form that nodes take. All queries share a stream, so one that a node refused
- * would stop all others.
+ * Checks the query that an app passes to a table, and turns it into a *selection*: its conditions, order and
+ * limit, with the stored names of fields, as nodes take them.
+ *
+ * The checks are strict because all live queries of a team share one stream. A query that the node refused
+ * would stop all others. So a bad query must throw here, at the call that has made it.
  */
 import { checkOptions, didYouMean, kindOf } from "@lattice/model";
 import {
@@ -20,21 +23,25 @@ import type { Query } from "../schema/row-types.ts";
 import { invalid, type TableSchema } from "../schema/table-schema.ts";
 import { isPlainObject } from "../schema/validate.ts";
 
-/** A query without its predicate. Equal queries give the same JSON. */
+/** A query without its `filter` function. Equal queries give the same JSON, which serves as their key. */
 export interface Selection {
   readonly where: Where;
+  /** Names of fields. A `-` before a name reverses its order. */
   readonly orderBy: readonly string[];
   /** Undefined: all rows. */
   readonly limit: number | undefined;
 }
 
-export const BUILT_IN: readonly string[] = ["id", "$created", "$updated"];
-const OPTIONS = ["where", "orderBy", "limit", "filter"];
+/** Every row has these, and a query can compare and sort by them. */
+export const BUILT_IN_FIELDS: readonly string[] = ["id", "$created", "$updated"];
+const QUERY_OPTIONS = ["where", "orderBy", "limit", "filter"];
 
 const isText = (value: unknown): boolean => typeof value === "string";
+/** Whether a value can be the bound of a range, as for `gt`. */
 export const isBound = (value: unknown): boolean => isText(value) || Number.isFinite(value);
 export const isScalar = (value: unknown): boolean =>
   isBound(value) || typeof value === "boolean" || value === null;
+/** The operators of conditions, each with the test of its operand. */
 const OPERATORS = new Map<string, (operand: unknown) => boolean>([
   ["in", (operand) => Array.isArray(operand) && operand.every(isScalar)],
   ["not", isScalar],
@@ -43,26 +50,34 @@ const OPERATORS = new Map<string, (operand: unknown) => boolean>([
   ...["gt", "gte", "lt", "lte"].map((name) => [name, isBound] as const),
 ]);
 
+/** Throws `invalid-argument` if the query is invalid. */
 export function selectionOf(schema: TableSchema, query: Query<Fields>): Selection {
   const what = `a query of ${schema.name}`;
   checkOptions(what, query, { where: "object?", limit: "number?", filter: "function?" });
-  checkOptionNames(what, query, OPTIONS);
+  checkOptionNames(what, query, QUERY_OPTIONS);
   const { where = {}, orderBy = "$created", limit } = query;
   if (limit !== undefined && !(Number.isSafeInteger(limit) && limit >= 0))
     throw invalid(`${what}: limit must be a whole number from 0 up, not ${limit}`);
+
   const order = [orderBy].flat().map(String);
-  for (const name of order) checkComparable(schema, name.replace(/^-/, ""), ["value"]);
-  const checked = whereOf(schema, where);
-  const count = Math.max(allConditions(checked).length, alternativesIn(checked)?.length ?? 0);
-  if (order.length > ORDER_COUNT_MAX || count > CONDITION_COUNT_MAX)
+  for (const term of order) checkComparable(schema, fieldOfOrderTerm(term), ["value"]);
+  const conditions = whereOf(schema, where);
+  const conditionCount = Math.max(allConditions(conditions).length, alternativesIn(conditions)?.length ?? 0);
+  if (order.length > ORDER_COUNT_MAX || conditionCount > CONDITION_COUNT_MAX)
     throw invalid(
       `${what} may sort by ${ORDER_COUNT_MAX} fields, and have conditions for ${CONDITION_COUNT_MAX}`,
     );
-  return {
-    where: checked,
-    orderBy: order.map((each) => each.replace(/[^-].*/s, (name) => schema.storedField(name))),
-    limit,
-  };
+  return { where: conditions, orderBy: order.map((term) => storedOrderTerm(schema, term)), limit };
+}
+
+/** A term of an order is the name of a field, with a `-` before it if the order is reversed. */
+function fieldOfOrderTerm(term: string): string {
+  return term.replace(/^-/, "");
+}
+
+/** Replaces the name in a term by the stored one, and keeps the `-`. */
+function storedOrderTerm(schema: TableSchema, term: string): string {
+  return term.replace(/[^-].*/s, (name) => schema.storedField(name));
 }
 
 export function checkOptionNames(what: string, options: object, names: readonly string[]): void {
@@ -70,7 +85,10 @@ export function checkOptionNames(what: string, options: object, names: readonly 
     if (!names.includes(name)) throw invalid(`${what} has no option "${name}"; it has ${names.join(", ")}`);
 }
 
-/** Whether a node of release 0.4 would refuse the query, or include hidden rows. */
+/**
+ * Whether a node of release 0.4 would refuse the query, or include the rows that a deleted parent hides. In a
+ * browser, the node may run in a tab that still has that release.
+ */
 export function needsNewNode({ relations }: TableSchema, { where }: Selection): boolean {
   return (
     relations.length > 0 ||
@@ -80,20 +98,23 @@ export function needsNewNode({ relations }: TableSchema, { where }: Selection): 
   );
 }
 
-/** An app names people as authors, but most rows name only a device. */
+/**
+ * Adds the keys of their devices to the people in `$author` conditions. An app names people, but most rows
+ * name only a device.
+ */
 export function withDevices(selection: Selection, people: People): Selection {
   return { ...selection, where: withAuthors(selection.where, (id) => people.authorsOf(id)) };
 }
 
-/** The fields of a request that say which rows count. */
-export function filterOf(
+/**
+ * The fields of a request that say which rows count. The node has no schema, so it also gets the defaults of
+ * the fields that the query compares or sorts by.
+ */
+export function requestFieldsOf(
   schema: TableSchema,
   { where, orderBy }: Selection,
 ): { table: string; where: string; defaults: string } {
-  const names = [
-    ...allConditions(where).map(([name]) => name),
-    ...orderBy.map((name) => name.replace(/^-/, "")),
-  ];
+  const names = [...allConditions(where).map(([name]) => name), ...orderBy.map(fieldOfOrderTerm)];
   const defaults = [...schema.defaults].filter(([name]) => names.includes(name));
   return {
     table: schema.storedName,
@@ -103,9 +124,9 @@ export function filterOf(
 }
 
 function whereOf(schema: TableSchema, where: object): Where {
-  const conditions = givenIn(where).map(([name, condition]) => {
+  const conditions = definedEntriesOf(where).map(([name, condition]) => {
     if (name === "$or") return [name, alternativesOf(schema, condition)];
-    if (name === "$author") return [name, authorsOf(schema, condition)];
+    if (name === "$author") return [name, authorConditionOf(schema, condition)];
     checkComparable(schema, name, ["value", "set"]);
     return [schema.storedField(name), conditionOf(schema, name, condition)];
   });
@@ -118,16 +139,19 @@ function alternativesOf(schema: TableSchema, list: unknown): Where[] {
   throw invalid(`$or of ${schema.name} must be a list such as [{ … }, { … }], without a further $or`);
 }
 
-function authorsOf(schema: TableSchema, condition: unknown): Condition {
-  const ids = isPlainObject(condition) && givenIn(condition).length === 1 ? condition["in"] : [condition];
+/** Takes one id or `{ in: […] }`, and always returns the second form. */
+function authorConditionOf(schema: TableSchema, condition: unknown): Condition {
+  const ids =
+    isPlainObject(condition) && definedEntriesOf(condition).length === 1 ? condition["in"] : [condition];
   if (Array.isArray(ids) && ids.every(isAuthor)) return conditionOf(schema, "$author", { in: ids });
   throw invalid(
     `$author of ${schema.name} must be the id of a person, such as me.id, or { in: […] } with several`,
   );
 }
 
+/** Throws `invalid-argument` unless the field is built in, or is of one of these kinds. */
 export function checkComparable(schema: TableSchema, name: string, kinds: readonly string[]): void {
-  if (BUILT_IN.includes(name)) return;
+  if (BUILT_IN_FIELDS.includes(name)) return;
   const { kind } = schema.field(name);
   if (!kinds.includes(kind))
     throw invalid(
@@ -144,21 +168,29 @@ function conditionOf(schema: TableSchema, name: string, condition: unknown): Con
     throw invalid(
       `${path} must be a text, a number, a boolean, null or such as { in: […] }, not ${kindOf(condition)}`,
     );
-  const given = givenIn(condition);
-  for (const [operator, operand] of given) {
-    const accepts = OPERATORS.get(operator);
-    const hint = didYouMean(operator, OPERATORS.keys()) || `; there are ${[...OPERATORS.keys()].join(", ")}`;
-    if (accepts === undefined) throw invalid(`${path} has the unknown operator "${operator}"${hint}`);
-    if (!accepts(operand))
-      throw invalid(`${path}: "${operator}" cannot take ${kindOf(operand)} such as this one`);
-    if (Array.isArray(operand) && operand.length > CHOICE_COUNT_MAX)
-      throw invalid(`${path}: "${operator}" takes at most ${CHOICE_COUNT_MAX} values; use a filter`);
-  }
-  // A copy, because the caller may change its arrays later.
-  return JSON.parse(JSON.stringify(Object.fromEntries(given))) as Condition;
+  const entries = definedEntriesOf(condition);
+  for (const [operator, operand] of entries) checkOperator(path, operator, operand);
+  // This is a deep copy, because the caller may change its arrays later.
+  return JSON.parse(JSON.stringify(Object.fromEntries(entries))) as Condition;
 }
 
-function givenIn(object: object): [string, unknown][] {
+function checkOperator(path: string, operator: string, operand: unknown): void {
+  const accepts = OPERATORS.get(operator);
+  if (accepts === undefined) {
+    const hint = didYouMean(operator, OPERATORS.keys()) || `; there are ${[...OPERATORS.keys()].join(", ")}`;
+    throw invalid(`${path} has the unknown operator "${operator}"${hint}`);
+  }
+  if (!accepts(operand))
+    throw invalid(`${path}: "${operator}" cannot take ${kindOf(operand)} such as this one`);
+  if (Array.isArray(operand) && operand.length > CHOICE_COUNT_MAX)
+    throw invalid(`${path}: "${operator}" takes at most ${CHOICE_COUNT_MAX} values; use a filter`);
+}
+
+/**
+ * Leaves out the entries that are `undefined`, and sorts the rest by name, so that equal queries give the
+ * same JSON.
+ */
+function definedEntriesOf(object: object): [name: string, value: unknown][] {
   return Object.entries(object)
     .filter(([, value]) => value !== undefined)
     .sort(([a], [b]) => (a < b ? -1 : 1));

@@ -1,8 +1,10 @@
 /**
- * One live value that the node computes, such as a total or the trash of a table, with its stream and its watchers.
+ * One live value that the node computes, such as a total or the trash of a table, with its stream and its
+ * watchers.
  *
- * `LiveReads` keeps one of these for all equal calls. It loads from `start` on, even without a watcher, so that a component need
- * not mount first. It ends when it has had no watcher for `LINGER_MS`, and is not used again after that.
+ * `LiveReads` keeps one of these for all equal calls. It loads from `start` on, even without a watcher, so
+ * that a component need not mount first. It ends when it has had no watcher for `LINGER_MS`, and is not used
+ * again after that.
  */
 import type { LatticeError } from "@lattice/model";
 import { RetryingStream } from "@lattice/model/internal/retrying-stream";
@@ -15,7 +17,10 @@ export interface StreamedRead<Value> {
   readonly key: string;
   /** The value until `run` has shown one. */
   readonly empty: Value;
-  /** Shows values until `signal` aborts. It is called again at once if it returns, and after a pause if it throws. */
+  /**
+   * Shows values until `signal` aborts. It is called again at once if it returns, and after a pause if it
+   * throws.
+   */
   readonly run: (show: (value: Value) => void, signal: AbortSignal) => Promise<void>;
 }
 
@@ -31,7 +36,8 @@ export class SharedRead<Value> {
   constructor(read: StreamedRead<Value>, closed: AbortSignal, onRelease: () => void) {
     this.#snapshot = { value: read.empty, isReady: false, error: undefined };
     this.#stream = new RetryingStream({
-      // This function is not `async`, so that the snapshot has the error of a closed team as soon as `restart` returns.
+      // This function is not `async`, so that the snapshot has the error of a closed team as soon as
+      // `restart` returns.
       read: (signal) => {
         closed.throwIfAborted();
         return read.run((value) => this.#noteValue(value, signal), signal);
@@ -67,7 +73,10 @@ export class SharedRead<Value> {
     return this.#watchers.add(removeListener);
   }
 
-  /** Resolves at the next value or lasting error, even if it changes nothing. The wait counts as a watcher, so no release ends it. */
+  /**
+   * Resolves at the next value or lasting error, even if it changes nothing. The wait counts as a watcher, so
+   * no release ends it.
+   */
   nextAnswer(): Promise<void> {
     const answered = new Promise<void>((resolve) => this.#waiters.push(resolve));
     const stopWatching = this.#watchers.add();

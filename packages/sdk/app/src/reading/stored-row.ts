@@ -1,22 +1,42 @@
-/** One state of a row as a node has sent it, or as own writes will leave it. */
+/**
+ * One state of a row: the message that a node has sent, or one that predicts what the app's own writes will
+ * make of it.
+ *
+ * It never changes, and a new state is a new object. It parses the fields and checks them against the schema
+ * once, for all queries. Conditions and orders read it through `read` and `readToSort`, so that the app
+ * selects and sorts rows by the node's rules.
+ */
 import { authorOf, type FieldReader, type Json, type rowsV1 } from "@lattice/rows/client";
 import type { TableSchema } from "../schema/table-schema.ts";
 
-/** The times of own writes that the node has not reported yet, by the clock of the app. */
+/**
+ * `$created` and `$updated`, if they come from own writes that the node has not reported yet. They are by the
+ * clock of the app.
+ */
 type OwnTimes = ReadonlyMap<string, number>;
 
 /** Later than any time that a node gives to a write. */
 const AFTER_ALL_MS = 2 ** 48;
 
 export class StoredRow {
-  /** A row with writes that the node has not reported yet has no `tips`. */
+  /** It has no `tips` while the row shows own writes that the node has not reported yet. */
   readonly message: rowsV1.Row;
-  /** Includes the fields that the app does not know. */
+  /** The values by their stored names, including those of fields that the app does not know. */
   readonly fields: Readonly<Record<string, Json>>;
-  /** What the app sees, or why the row fails its schema. */
+  /**
+   * The values that the app sees, by its own names. If the row fails the schema, this is the problem as a
+   * string.
+   */
   readonly values: Record<string, unknown> | string;
+  /**
+   * Returns a field by its stored name, or its default. It also knows `id`, `$author`, `$created` and
+   * `$updated`.
+   */
   readonly read: FieldReader;
-  /** A node dates a write after all that it has. So own writes sort after those, whatever the app's clock said. */
+  /**
+   * Like `read`, but the times of unreported own writes come after all others, whatever the app's clock said.
+   * The node will date those writes after all that it has, so the row sorts now where it will sort then.
+   */
   readonly readToSort: FieldReader;
   readonly ownTimes: OwnTimes | undefined;
 

@@ -1,15 +1,17 @@
 /**
- * Turns a stream of whole values into a live value, for the members and the status of a team, an account, presence and JSON stores.
+ * Turns a stream of whole values into a live value, for the members and the status of a team, an account,
+ * presence and JSON stores.
  *
- * The stream runs while anybody watches, and for `LINGER_MS` longer. It reports a change a little late. So after an own write, the
- * owner calls `refresh`, which restarts the stream: the first value of a new stream includes all that has happened before it began.
+ * The stream runs while anybody watches, and for `LINGER_MS` longer. It reports a change a little late. So
+ * after an own write, the owner calls `refresh`, which restarts the stream: the first value of a new stream
+ * includes all that has happened before it began.
  *
  *     stopped ── watch ──► current ── refresh ──► refreshing ── refresh ──► outdated
  *                             ▲                     │    ▲                     │
  *                             └────── a value ──────┘    └─ a value: restart ──┘
  *
- * An `outdated` stream is restarted only after its first value, or frequent writes could keep it from ever sending one. Each state
- * goes back to `stopped` when the value is released.
+ * An `outdated` stream is restarted only after its first value, or frequent writes could keep it from ever
+ * sending one. Each state goes back to `stopped` when the value is released.
  */
 import { LatticeError } from "@lattice/model";
 import { RetryingStream } from "@lattice/model/internal/retrying-stream";
@@ -37,7 +39,10 @@ export class Watched<Value> implements LiveSource<Snapshot<Value>> {
     retryMs: RETRY_MS,
   });
   #state: "stopped" | "current" | "refreshing" | "outdated" = "stopped";
-  /** Whether the snapshot has a value that was passed to `refresh`. The value of an outdated stream must not replace that. */
+  /**
+   * Whether the snapshot has a value that was passed to `refresh`. The value of an outdated stream must not
+   * replace that.
+   */
   #showsPrediction = false;
   #snapshot: Snapshot<Value>;
 
@@ -66,7 +71,10 @@ export class Watched<Value> implements LiveSource<Snapshot<Value>> {
     return stop;
   }
 
-  /** Fetches a value that includes all that has happened so far. A `prediction` of that value is shown until it arrives. */
+  /**
+   * Fetches a value that includes all that has happened so far. A `prediction` of that value is shown until
+   * it arrives.
+   */
   refresh(prediction?: Value): void {
     if (this.#state === "stopped") return;
     if (prediction !== undefined) {
@@ -85,7 +93,8 @@ export class Watched<Value> implements LiveSource<Snapshot<Value>> {
   #release(): void {
     this.#state = "stopped";
     this.#stream.stop();
-    // The next reader must not take the last value for the current one. A closed value keeps its error instead.
+    // The next reader must not take the last value for the current one. A closed value keeps its error
+    // instead.
     if (!this.#options.closed.aborted)
       this.#publish({ value: this.#options.empty, isReady: false, error: undefined });
   }
@@ -110,7 +119,8 @@ export class Watched<Value> implements LiveSource<Snapshot<Value>> {
 
   /** Watchers see neither a temporary error, nor the same error again after each retry. */
   #noteError(error: LatticeError): void {
-    // `in-use` counts as temporary. But the program that has the data folder may never give it up, and `ready()` would then hang.
+    // `in-use` counts as temporary. But the program that has the data folder may never give it up, and
+    // `ready()` would then hang.
     const blocksFirstValue = error.code === "in-use" && !this.#snapshot.isReady;
     if (error.retry && !blocksFirstValue) return;
     if (error.message !== this.#snapshot.error?.message) this.#publish({ ...this.#snapshot, error });

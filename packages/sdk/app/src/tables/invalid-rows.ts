@@ -1,29 +1,55 @@
-/** The rows of a table that a query has met, and that still fail the schema. */
+/**
+ * The rows of one table that a query has met, and that still fail the app's schema. The team's status reports
+ * them as a problem.
+ *
+ * The query that met such a row may end before the row is repaired or deleted, and the problem would then
+ * stay for good. So this class gives the team's `Follower` a slice of its own, which is a query for the ids
+ * of those rows. That keeps the changes of the table coming, and `LiveQueries` updates `problems` for each
+ * row that arrives.
+ */
 import { CHOICE_COUNT_MAX } from "@lattice/rows/client";
 import type { Follower } from "../reading/follower.ts";
 import { RowSlice } from "../reading/row-slice.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
 
 export class InvalidRows {
-  /** By id. */
+  /** Why each row fails, by its id. */
   readonly problems = new Map<string, string>();
   readonly #schema: TableSchema;
-  #ids: string[] = [];
-  /** Follows the first of them, because their query may end before they are repaired or deleted. */
+  /** The ids that `#slice` asks for: the first of `problems`, as many as one condition may list. */
+  #followedIds: string[] = [];
   #slice: RowSlice | undefined;
 
   constructor(schema: TableSchema) {
     this.#schema = schema;
   }
 
+  /**
+   * Brings the slice in line with `problems`. It is called after each step of the follower, and after other
+   * additions.
+   */
   noteStep(follower: Follower): void {
-    const old = this.#slice;
-    // After a gap, the node does not report what was deleted.
-    if (old?.needsLoad === false) for (const id of this.#ids) if (!old.get(id)) this.problems.delete(id);
+    this.#forgetDeleted();
     const ids = [...this.problems.keys()].slice(0, CHOICE_COUNT_MAX);
-    if (ids.length === this.#ids.length && ids.every((id, at) => id === this.#ids[at])) return;
+    const isSame =
+      ids.length === this.#followedIds.length && ids.every((id, at) => id === this.#followedIds[at]);
+    if (!isSame) this.#follow(ids, follower);
+  }
+
+  /**
+   * After a gap in its stream, the node does not report what was deleted. Such rows are only missing from the
+   * loaded slice.
+   */
+  #forgetDeleted(): void {
+    const slice = this.#slice;
+    if (slice === undefined || slice.needsLoad) return;
+    for (const id of this.#followedIds) if (!slice.get(id)) this.problems.delete(id);
+  }
+
+  #follow(ids: string[], follower: Follower): void {
+    const old = this.#slice;
     const selection = { where: { id: { in: ids } }, orderBy: [], limit: undefined };
-    this.#ids = ids;
+    this.#followedIds = ids;
     this.#slice = ids.length > 0 ? new RowSlice(this.#schema, selection) : undefined;
     if (this.#slice) follower.add(this.#slice);
     if (old) follower.remove(old);

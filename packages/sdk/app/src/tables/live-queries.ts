@@ -1,12 +1,13 @@
 /**
  * The live queries of one table: which of them are loaded, and for how long.
  *
- * A query's *selection* is its conditions, order and limit, which the node evaluates. Its *slice* has the first rows of that
- * selection, and the team's `Follower` keeps it current. Queries with equal selections share a slice, even if their `filter`
- * functions differ. A slice begins to load when a query is first read, so a component need not mount first. It is dropped when it
- * has had no watcher for `LINGER_MS`.
+ * A query's *selection* is its conditions, order and limit, which the node evaluates. Its *slice* has the
+ * first rows of that selection, and the team's `Follower` keeps it current. Queries with equal selections
+ * share a slice, even if their `filter` functions differ. A slice begins to load when a query is first read,
+ * so a component need not mount first. It is dropped when it has had no watcher for `LINGER_MS`.
  *
- * The class also owns what the table's queries share: the overlay of own writes, the row objects, and the list of invalid rows.
+ * The class also owns what the table's queries share: the overlay of own writes, the row objects, and the
+ * list of invalid rows.
  */
 import { Watchers } from "@lattice/model/internal/watchers";
 import type { rowsV1 } from "@lattice/rows/client";
@@ -26,16 +27,25 @@ import { RowObjects, type RowServices } from "./row-objects.ts";
 
 export interface QueryServices extends RowServices {
   readonly follower: Follower;
-  /** All queries of a team share these. They are notified of any change, and each query then checks whether it is affected. */
+  /**
+   * All queries of a team share these. They are notified of any change, and each query then checks whether it
+   * is affected.
+   */
   readonly listeners: Listeners;
-  /** Returns the rows that the page saved for a slice when it was last open, unless the node has reported a later state. */
+  /**
+   * Returns the rows that the page saved for a slice when it was last open, unless the node has reported a
+   * later state.
+   */
   readonly previewOf: (slice: RowSlice) => SavedSlice | undefined;
 }
 
 interface SharedSlice {
   readonly slice: RowSlice;
   readonly watchers: Watchers;
-  /** The live values without a `filter` are kept here, so that a component gets the same object in each render. */
+  /**
+   * The live values without a `filter` are kept here, so that a component gets the same object in each
+   * render.
+   */
   liveList?: LiveRows<readonly Row[]>;
   liveRow?: LiveRows<Row | undefined>;
 }
@@ -79,7 +89,10 @@ export class LiveQueries {
     return shared.liveRow;
   }
 
-  /** Reads the rows that the node has now. It uses a slice of its own, which gets no preview and does not linger. */
+  /**
+   * Reads the rows that the node has now. It uses a slice of its own, which gets no preview and does not
+   * linger.
+   */
   async once(selection: Selection, filter: Filter | undefined): Promise<ListSnapshot> {
     const { follower, listeners, people } = this.#services;
     const slice = new RowSlice(this.#schema, selection, () => true);
@@ -98,8 +111,8 @@ export class LiveQueries {
   }
 
   /**
-   * Makes the object for a row that does not come from a query, such as a row in the trash. Returns undefined if the row fails
-   * the schema. Such a row is added to the invalid rows, unless it is deleted.
+   * Makes the object for a row that does not come from a query, such as a row in the trash. Returns undefined
+   * if the row fails the schema. Such a row is added to the invalid rows, unless it is deleted.
    */
   objectOf(message: rowsV1.Row | undefined): Row | undefined {
     if (message === undefined) return undefined;
@@ -128,7 +141,10 @@ export class LiveQueries {
     else this.invalid.problems.delete(id);
   }
 
-  /** An app may keep a query beyond the release of its slice. So each use looks the slice up again, which may load a new one. */
+  /**
+   * An app may keep a query beyond the release of its slice. So each use looks the slice up again, which may
+   * load a new one.
+   */
   #sourceOf(selection: Selection, filter?: Filter): LiveSource<ListSnapshot> {
     const key = JSON.stringify(selection);
     const reader = new QueryReader(this.#readerParts, filter);

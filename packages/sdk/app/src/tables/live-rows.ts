@@ -1,7 +1,9 @@
 /**
- * What `table.query` and `table.row` return: a live value whose snapshots also list invalid rows, and may be a preview.
+ * What `table.query` and `table.row` return: a live value whose snapshots also list invalid rows, and may be
+ * a preview.
  *
- * A *preview* has the rows that a page saved when it was last open. The page shows them while its node starts.
+ * A *preview* has the rows that a page saved when it was last open. The page shows them while its node
+ * starts.
  */
 import { liveOf, type Live, type LiveSource, type Snapshot } from "@lattice/store/live";
 import type { InvalidRow, Row } from "../schema/row-types.ts";
@@ -45,7 +47,9 @@ export function liveRowsOf<Value>(source: LiveSource<RowsSnapshot<Value>>): Live
   };
 }
 
-/** Narrows a list to its first row. The snapshot stays the same object for as long as that of the list does. */
+/**
+ * Narrows a list to its first row. The snapshot stays the same object for as long as that of the list does.
+ */
 export function firstRowOf(source: LiveSource<ListSnapshot>): LiveSource<RowsSnapshot<Row | undefined>> {
   let last: { readonly list: ListSnapshot; readonly first: RowsSnapshot<Row | undefined> } | undefined;
   return {

@@ -1,10 +1,11 @@
 /**
- * Computes the snapshots of one live query. It takes the query's *slice* (the first rows that the node has sent), lays the app's
- * unconfirmed writes over it, and leaves out the rows that fail the schema or the query's `filter`.
+ * Computes the snapshots of one live query. It takes the query's *slice* (the first rows that the node has
+ * sent), lays the app's unconfirmed writes over it, and leaves out the rows that fail the schema or the
+ * query's `filter`.
  *
- * This is a hot path: after each change in a team, all of its watched queries are read. So `read` first checks cheaply whether its
- * inputs have changed. If they have, it still reuses each part of the last snapshot that is equal, because frameworks compare by
- * identity.
+ * This is a hot path: after each change in a team, all of its watched queries are read. So `read` first
+ * checks cheaply whether its inputs have changed. If they have, it still reuses each part of the last
+ * snapshot that is equal, because frameworks compare by identity.
  */
 import type { LatticeError } from "@lattice/model";
 import type { Holders } from "../people/holders.ts";
@@ -34,7 +35,10 @@ interface Inputs {
   /** The rows of the slice with the own writes. The overlay returns the same object until they change. */
   readonly merged: Merged;
   readonly wasLoaded: boolean;
-  /** Rows show the names of their authors, and who holds a copy of them. So a change of either makes new row objects. */
+  /**
+   * Rows show the names of their authors, and who holds a copy of them. So a change of either makes new row
+   * objects.
+   */
   readonly namesVersion: number;
   readonly haveHoldersChanged: () => boolean;
 }
@@ -107,8 +111,8 @@ export class QueryReader {
   }
 
   /**
-   * A ready query stays ready while it waits for further rows. But one that nobody watches can lose its slice, or the rows in it,
-   * and must then load like a new one.
+   * A ready query stays ready while it waits for further rows. But one that nobody watches can lose its
+   * slice, or the rows in it, and must then load like a new one.
    */
   #staysReady(slice: RowSlice): boolean {
     const inputs = this.#inputs;
@@ -117,7 +121,10 @@ export class QueryReader {
     return !hasLostRows;
   }
 
-  /** Picks the rows to show. If fewer than the limit are left and the node has more, it also asks for a larger slice. */
+  /**
+   * Picks the rows to show. If fewer than the limit are left and the node has more, it also asks for a larger
+   * slice.
+   */
   #find(slice: RowSlice, rows: readonly StoredRow[]): Found {
     const { objects, follower } = this.#parts;
     const filter = this.#filter;
@@ -137,7 +144,8 @@ export class QueryReader {
       follower.refresh();
     }
 
-    // A query for one id need not wait for the node if an own write has placed that row. A row of a preview does not count.
+    // A query for one id need not wait for the node if an own write has placed that row. A row of a preview
+    // does not count.
     const hasOnlyPossibleRow = typeof where["id"] === "string" && rows.length === 1 && !slice.saved;
     return { value, invalid, isComplete: (slice.isLoaded && !isShort) || hasOnlyPossibleRow };
   }

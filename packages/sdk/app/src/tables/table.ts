@@ -1,11 +1,24 @@
-/** One table of a team, as an app uses it. */
+/**
+ * One table of a team, as an app uses it: the public interface, and `tableOf`, which builds it when a team
+ * opens.
+ *
+ * The functions here only check their input and pass it on. Writes go to the team's `Writer`, queries to the
+ * table's `LiveQueries`, and totals and the trash to live values that the node computes. A read that happens
+ * once first flushes the writer, so that it includes the app's earlier writes.
+ */
 import { LatticeError } from "@lattice/model";
 import { authorIn, authorsId, newRowId, rowsV1, type RowsClient } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
 import type { Live } from "@lattice/store/live";
 import type { DeletedRows } from "../deleting/deleted-rows.ts";
 import type { DeletedRow } from "../deleting/deleted-types.ts";
-import { filterOf, needsNewNode, selectionOf, withDevices, type Selection } from "../reading/selection.ts";
+import {
+  requestFieldsOf,
+  needsNewNode,
+  selectionOf,
+  withDevices,
+  type Selection,
+} from "../reading/selection.ts";
 import type { Fields } from "../schema/fields.ts";
 import type {
   GroupName,
@@ -124,73 +137,102 @@ export interface TableParts extends TotalsParts {
 }
 
 export function tableOf(schema: TableSchema, parts: TableParts): Table {
-  const { client, queries, writer, people, deleted, relations } = parts;
+  const { queries, writer, people, deleted } = parts;
   const ownId: Table["ownId"] = (name, person) =>
     schema.rule === "author" ? authorsId(person?.id ?? people.me().id, name) : name;
-  const whole = (kind: rowsV1.Change_Kind, row: unknown): rowsV1.Change => {
-    const { id = kind === Kind.INSERT ? ownId(nextId()) : undefined, ...fields } = isPlainObject(row)
-      ? row
-      : { id: "-" };
-    const change = withFields(
-      schema,
-      bareChange(schema, kind, id as string),
-      isPlainObject(row) ? fields : row,
-    );
-    if (schema.rule === "author" && authorIn(change.id) === undefined)
-      throw invalid(
-        `the id of a row of ${schema.name} must name its author: pass ownId(${JSON.stringify(id)}) of the table`,
-      );
-    return change;
-  };
-  const byId = (id: string): Selection => ({ where: { id: String(id) }, orderBy: [], limit: 1 });
   return Object.freeze<Table>({
     name: schema.name,
     fields: Object.fromEntries(Array.from(schema.fields, ([name, { kind }]) => [name, kind])),
     ownId,
     insert(row) {
-      const change = whole(Kind.INSERT, row);
+      const change = wholeRowChange(schema, row, { kind: Kind.INSERT, defaultId: () => ownId(nextId()) });
       return Object.assign(writer.writeWith(change, change.id), { id: change.id });
     },
     update: (id, patch) => writer.write(withFields(schema, bareChange(schema, Kind.UPDATE, id), patch)),
-    upsert: (row) => writer.write(whole(Kind.UPSERT, row)),
+    upsert: (row) => writer.write(wholeRowChange(schema, row, { kind: Kind.UPSERT })),
     delete: (id) => writer.write(bareChange(schema, Kind.DELETE, id)),
     restore: (id) => writer.write(bareChange(schema, Kind.RESTORE, id)),
     trash: (options) => deleted.trash(schema.storedName, options),
     query: (query = {}) => queries.rows(selectionOf(schema, query), query.filter),
-    row: (id) => queries.row(byId(id)),
+    row: (id) => queries.row(selectionById(id)),
     totals: (query = {}) => totalsOf(schema, query, parts) as never,
-    async list(query = {}) {
-      const selection = selectionOf(schema, query);
-      await writer.flush();
-      return (await queries.once(selection, query.filter)).value;
-    },
-    async get(id) {
-      await writer.flush();
-      const { value, invalid: failed } = await queries.once(byId(id), undefined);
-      if (failed[0] === undefined) return value[0];
-      throw new LatticeError(
-        "failed-precondition",
-        `row ${id} of ${schema.name} fails the schema: ${failed[0].problem}`,
-      );
-    },
-    async count(where) {
-      if (Object.hasOwn(where ?? {}, "where") && !schema.fields.has("where"))
-        throw invalid(
-          `${schema.name}.count takes only the conditions: write count({ … }), not count({ where: { … } })`,
-        );
-      const selection = selectionOf(schema, { where });
-      const request = filterOf(schema, withDevices(selection, people));
-      await writer.flush();
-      if (!needsNewNode(schema, selection)) return (await client.count(request)).count;
-      return (await client.countRelated({ ...request, relations })).count;
-    },
+    list: (query = {}) => listRows(schema, query, parts),
+    get: (id) => getRow(schema, id, parts),
+    count: (where) => countRows(schema, where, parts),
   });
 }
 
-let lastMs = 0;
+/** The change for an insert or an upsert. Only an insert has a `defaultId`, for a row without an id. */
+function wholeRowChange(
+  schema: TableSchema,
+  row: unknown,
+  { kind, defaultId }: { readonly kind: rowsV1.Change_Kind; readonly defaultId?: () => string },
+): rowsV1.Change {
+  // `withFields` has the error for such a row. The id only gets the call past the check in `bareChange`.
+  if (!isPlainObject(row)) return withFields(schema, bareChange(schema, kind, "-"), row);
 
-/** The ids of one program grow, so the rows of a transaction keep their order. */
+  const { id = defaultId?.(), ...fields } = row;
+  const change = withFields(schema, bareChange(schema, kind, id as string), fields);
+  if (schema.rule === "author" && authorIn(change.id) === undefined)
+    throw invalid(
+      `the id of a row of ${schema.name} must name its author: pass ownId(${JSON.stringify(id)}) of the table`,
+    );
+  return change;
+}
+
+async function listRows(
+  schema: TableSchema,
+  query: Query<Fields>,
+  parts: TableParts,
+): Promise<readonly Row[]> {
+  const selection = selectionOf(schema, query);
+  await parts.writer.flush();
+  return (await parts.queries.once(selection, query.filter)).value;
+}
+
+async function getRow(schema: TableSchema, id: string, parts: TableParts): Promise<Row | undefined> {
+  await parts.writer.flush();
+  const found = await parts.queries.once(selectionById(id), undefined);
+  const [failed] = found.invalid;
+  if (failed === undefined) return found.value[0];
+  throw new LatticeError(
+    "failed-precondition",
+    `row ${id} of ${schema.name} fails the schema: ${failed.problem}`,
+  );
+}
+
+async function countRows(
+  schema: TableSchema,
+  where: Where<Fields> | undefined,
+  parts: TableParts,
+): Promise<number> {
+  const { client, writer, people, relations } = parts;
+  // All other reads take `{ where }`, so this mistake is likely.
+  if (Object.hasOwn(where ?? {}, "where") && !schema.fields.has("where"))
+    throw invalid(
+      `${schema.name}.count takes only the conditions: write count({ … }), not count({ where: { … } })`,
+    );
+  const selection = selectionOf(schema, { where });
+  const request = requestFieldsOf(schema, withDevices(selection, people));
+  await writer.flush();
+  // The node may run in a tab of release 0.4, which lacks `countRelated`. So that is used only if the query
+  // needs it.
+  if (!needsNewNode(schema, selection)) return (await client.count(request)).count;
+  return (await client.countRelated({ ...request, relations })).count;
+}
+
+function selectionById(id: string): Selection {
+  // A program without types may pass anything, and an object would count as a condition.
+  return { where: { id: String(id) }, orderBy: [], limit: 1 };
+}
+
+let lastIdMs = 0;
+
+/**
+ * Ids sort by their time. Each id of a program gets a later one, so that the rows of a transaction keep their
+ * order.
+ */
 function nextId(): string {
-  lastMs = Math.max(Date.now(), lastMs + 1);
-  return newRowId(lastMs, crypto.getRandomValues(new Uint8Array(16)));
+  lastIdMs = Math.max(Date.now(), lastIdMs + 1);
+  return newRowId(lastIdMs, crypto.getRandomValues(new Uint8Array(16)));
 }

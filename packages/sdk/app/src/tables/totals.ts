@@ -1,4 +1,11 @@
-/** Live counts and sums of a table. The node sends only the groups that change. */
+/**
+ * `table.totals`: live counts and sums, which the node computes so that the app loads no rows.
+ *
+ * The node groups the rows by the value of one field, and streams the totals in *steps*, each of which may
+ * span several events. The first step has all groups, and each later one only those that have changed. This
+ * file merges the steps into one map. A group's total stays the same object while its numbers do, because
+ * frameworks compare by identity.
+ */
 import { checkOptions } from "@lattice/model";
 import type { RowsClient, rowsV1 } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
@@ -8,7 +15,7 @@ import type { LiveReads } from "../reading/live-reads.ts";
 import {
   checkComparable,
   checkOptionNames,
-  filterOf,
+  requestFieldsOf,
   selectionOf,
   withDevices,
 } from "../reading/selection.ts";
@@ -24,65 +31,101 @@ export interface TotalsParts {
   readonly relations: rowsV1.Relation[];
 }
 
-interface Options {
+interface TotalsOptions {
   readonly where?: Where<Fields> | undefined;
   readonly by?: string | undefined;
   readonly sum?: string | undefined;
 }
 
+/** The totals, by the value that the rows of each group have in the field `by`. */
 type Groups = ReadonlyMap<unknown, Total>;
 
 const ZERO: Total = Object.freeze({ count: 0, sum: 0 });
+/**
+ * How a request says that it has no field for `by` or `sum`. Without `by`, the node sends one group, whose
+ * key is null.
+ */
+const NO_FIELD = "";
 
-export function totalsOf(schema: TableSchema, options: Options, parts: TotalsParts): Live<Groups | Total> {
+export function totalsOf(
+  schema: TableSchema,
+  options: TotalsOptions,
+  parts: TotalsParts,
+): Live<Groups | Total> {
   const what = `${schema.name}.totals`;
-  checkOptions(what, options, { by: "string?", sum: "string?" });
-  checkOptionNames(what, options, ["where", "by", "sum"]);
-  if (options.by !== undefined && options.by !== "$author")
-    checkComparable(schema, options.by, ["value", "set"]);
-  if (options.sum !== undefined) checkComparable(schema, options.sum, ["value"]);
-  const by = schema.storedField(options.by ?? "");
-  const sum = schema.storedField(options.sum ?? "");
-  // The node needs the defaults of both fields, as it does for an order.
+  checkTotalsOptions(schema, what, options);
+  const by = schema.storedField(options.by ?? NO_FIELD);
+  const sum = schema.storedField(options.sum ?? NO_FIELD);
+  // Totals have no order. The two fields are put there so that the key has them, and the request has their
+  // defaults.
   const selection = { ...selectionOf(schema, { where: options.where }), orderBy: [by, sum] };
   const { client, people, reads } = parts;
+  // Only a table with a ref that cascades can have hidden rows.
   const relations = schema.relations.length > 0 ? parts.relations : [];
+
   let last: Groups = new Map();
-  const value = () =>
-    by === "" ? (last.get(null) ?? ZERO) : by === "$author" ? byPerson(last, people) : last;
   return reads.streamed({
     key: JSON.stringify([what, selection]),
-    empty: value(),
+    empty: shownValueOf(last, by, people),
     async run(show, signal) {
-      const request = { ...filterOf(schema, withDevices(selection, people)), by, sum, relations };
+      // Each run looks the devices of `$author` up again. A team restarts its live values when it learns of a
+      // new device.
+      const request = { ...requestFieldsOf(schema, withDevices(selection, people)), by, sum, relations };
+      /** The groups of the step that is arriving. Undefined between two steps. */
       let next: Map<unknown, Total> | undefined;
       for await (const event of client.followTotals(request, { signal })) {
+        // After a gap the stream ends, and `run` is called again.
         if (event.isGap || signal.aborted) return;
         next = event.isFirst ? new Map() : (next ?? new Map(last));
-        for (const { key, ...total } of event.totals) {
-          const group: unknown = JSON.parse(key);
-          const old = last.get(group);
-          if (total.count === 0) next.delete(group);
-          else
-            next.set(group, old?.count === total.count && old.sum === total.sum ? old : Object.freeze(total));
-        }
+        applyTotals(next, event.totals, last);
         if (event.more) continue;
-        const isSame =
-          event.isFirst &&
-          next.size === last.size &&
-          [...next].every(([group, total]) => last.get(group) === total);
-        last = isSame ? last : next;
+
+        // A restarted stream often begins with the totals that the app has already.
+        const isRepetition = event.isFirst && areSameGroups(next, last);
+        if (!isRepetition) last = next;
         next = undefined;
-        show(value());
+        show(shownValueOf(last, by, people));
       }
       throw storeClosed();
     },
   });
 }
 
-function byPerson(byDevice: Groups, people: People): Groups {
+function checkTotalsOptions(schema: TableSchema, what: string, options: TotalsOptions): void {
+  checkOptions(what, options, { by: "string?", sum: "string?" });
+  checkOptionNames(what, options, ["where", "by", "sum"]);
+  if (options.by !== undefined && options.by !== "$author")
+    checkComparable(schema, options.by, ["value", "set"]);
+  if (options.sum !== undefined) checkComparable(schema, options.sum, ["value"]);
+}
+
+/** Writes the totals of an event into `groups`. It reuses the object in `last` for a total that is equal. */
+function applyTotals(groups: Map<unknown, Total>, totals: readonly rowsV1.Total[], last: Groups): void {
+  for (const { key, ...total } of totals) {
+    const group: unknown = JSON.parse(key);
+    const old = last.get(group);
+    const isUnchanged = old?.count === total.count && old.sum === total.sum;
+    if (total.count === 0) groups.delete(group);
+    else groups.set(group, isUnchanged ? old : Object.freeze(total));
+  }
+}
+
+function areSameGroups(a: Groups, b: Groups): boolean {
+  return a.size === b.size && [...a].every(([group, total]) => b.get(group) === total);
+}
+
+/** Without `by`, the app gets a single total instead of a map. */
+function shownValueOf(groups: Groups, by: string, people: People): Groups | Total {
+  if (by === NO_FIELD) return groups.get(null) ?? ZERO;
+  return by === "$author" ? mergeByPerson(groups, people) : groups;
+}
+
+/**
+ * The node groups most rows by the device that has inserted them, but an app wants one group for each person.
+ */
+function mergeByPerson(byDevice: Groups, people: People): Groups {
   const merged = new Map<string, Total>();
-  // Sums round the same on all devices only in the same order.
+  // Floating-point sums are the same on all devices only if they are added in the same order.
   for (const author of ([...byDevice.keys()] as string[]).sort()) {
     const id = people.idOf(author);
     const total = byDevice.get(author)!;

@@ -1,29 +1,41 @@
-/** Turns a predicate of TanStack DB into conditions. They may select more rows, because that library filters them again. */
+/**
+ * Translates a predicate of TanStack DB into the conditions of a query, for a collection that loads its rows
+ * on demand.
+ *
+ * A predicate is a tree of functions, such as `and(eq(status, "todo"), gt(rank, 2))`. TanStack DB applies it
+ * again to the loaded rows. So the conditions may select more rows than the predicate, but never fewer. Each
+ * part that a node cannot evaluate becomes `{}`, which selects all rows.
+ */
 import { CHOICE_COUNT_MAX, CONDITION_COUNT_MAX } from "@lattice/rows/client";
 import type { LoadSubsetOptions } from "@tanstack/db";
-import { BUILT_IN, isBound, isScalar } from "../reading/selection.ts";
+import { BUILT_IN_FIELDS, isBound, isScalar } from "../reading/selection.ts";
 import type { Table } from "../tables/table.ts";
 
 type Conditions = Record<string, object>;
 type Predicate = LoadSubsetOptions["where"];
 
-/** Leaves room for the conditions outside of `$or`. */
-const ALTERNATIVE_COUNT_MAX = CONDITION_COUNT_MAX / 2;
+/** The conditions inside `$or` may use half of what a query may have, which leaves room for those outside. */
+const OR_CONDITION_COUNT_MAX = CONDITION_COUNT_MAX / 2;
 
 export function subsetConditions(table: Table, predicate: Predicate): Conditions {
   if (predicate?.type !== "func") return {};
   const { name, args } = predicate;
   if (name === "and") return allOf(args.map((each) => subsetConditions(table, each)));
   if (name === "or") return anyOf(args.map((each) => subsetConditions(table, each)));
+
+  // Only the comparison of a top-level field with a constant is translated.
   const [left, right] = args;
   if (left?.type !== "ref" || left.path.length !== 1 || right?.type !== "val") return {};
   const field = left.path[0]!;
-  const condition = comparison(name, right.value);
-  return condition && (table.fields[field] === "value" || BUILT_IN.includes(field))
-    ? { [field]: condition }
-    : {};
+  const isComparable = table.fields[field] === "value" || BUILT_IN_FIELDS.includes(field);
+  const condition = conditionOf(name, right.value);
+  return isComparable && condition !== undefined ? { [field]: condition } : {};
 }
 
+/**
+ * A query has one `$or`, and each operator once for a field. If two parts have the same, the last wins, which
+ * selects more rows.
+ */
 function allOf(parts: readonly Conditions[]): Conditions {
   const all: Conditions = {};
   for (const [name, condition] of parts.flatMap((part) => Object.entries(part)))
@@ -32,17 +44,24 @@ function allOf(parts: readonly Conditions[]): Conditions {
 }
 
 function anyOf(parts: readonly Conditions[]): Conditions {
-  const $or = parts.flatMap((part) => (part["$or"] as Conditions[] | undefined) ?? part);
-  const names = $or.map((each) => Object.keys(each));
-  return names.every(({ length }) => length > 0) && names.flat().length <= ALTERNATIVE_COUNT_MAX
-    ? { $or }
-    : {};
+  // `$or` cannot be nested. A part that has one is replaced by its alternatives, and loses its other
+  // conditions.
+  const alternatives = parts.flatMap((part) => (part["$or"] as Conditions[] | undefined) ?? part);
+  const fieldsOfEach = alternatives.map((each) => Object.keys(each));
+  const selectsAllRows = fieldsOfEach.some((fields) => fields.length === 0);
+  const isTooLarge = fieldsOfEach.flat().length > OR_CONDITION_COUNT_MAX;
+  return selectsAllRows || isTooLarge ? {} : { $or: alternatives };
 }
 
-function comparison(name: string, value: unknown): object | undefined {
-  if (["gt", "gte", "lt", "lte"].includes(name)) return isBound(value) ? { [name]: value } : undefined;
-  const values = name === "eq" ? [value] : name === "in" && value;
-  return Array.isArray(values) && values.length <= CHOICE_COUNT_MAX && values.every(isScalar)
-    ? { in: values }
-    : undefined;
+/** Undefined if a query has no such operator, or would refuse the value. */
+function conditionOf(operator: string, value: unknown): object | undefined {
+  if (["gt", "gte", "lt", "lte"].includes(operator))
+    return isBound(value) ? { [operator]: value } : undefined;
+  if (operator === "eq") return oneOf([value]);
+  return operator === "in" ? oneOf(value) : undefined;
+}
+
+function oneOf(values: unknown): object | undefined {
+  const isValid = Array.isArray(values) && values.length <= CHOICE_COUNT_MAX && values.every(isScalar);
+  return isValid ? { in: values } : undefined;
 }

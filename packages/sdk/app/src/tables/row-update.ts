@@ -1,0 +1,72 @@
+/**
+ * Turns a patch for a row object into a change for the node: for `row.$set`, `row.$check`, and `keep` of a
+ * conflict's version.
+ *
+ * Unlike `table.update`, such a change builds on the state of the row that the user has seen. It lists the
+ * writes whose values that state shows, and replaces only those. So another member's value that arrives
+ * meanwhile becomes a conflict, and is not lost.
+ */
+import { LatticeError } from "@lattice/model";
+import { rowsV1 } from "@lattice/rows/client";
+import type { StoredRow } from "../reading/stored-row.ts";
+import type { TableSchema } from "../schema/table-schema.ts";
+import { isPlainObject } from "../schema/validate.ts";
+import { bareChange, withFields } from "../writing/changes.ts";
+import { setPatchOf } from "./set-patch.ts";
+
+/** `stored` must pass the schema. Throws if the patch is not a plain object, or fails the schema. */
+export function updateOf(schema: TableSchema, stored: StoredRow, patch: unknown): rowsV1.Change {
+  const change = bareChange(schema, rowsV1.Change_Kind.UPDATE, stored.id);
+  // `withFields` has the error for a patch that is not a plain object.
+  if (!isPlainObject(patch)) return withFields(schema, change, patch);
+  const seen = { ids: seenWriteIds(schema, stored, patch) };
+  return withFields(schema, { ...change, seen }, withSetPatches(schema, stored, patch));
+}
+
+/**
+ * Returns why `updateOf` would refuse the patch, in the words of the field's schema if there are any.
+ * Undefined if it is valid.
+ */
+export function problemOfUpdate(schema: TableSchema, stored: StoredRow, patch: unknown): string | undefined {
+  try {
+    updateOf(schema, stored, patch);
+    return undefined;
+  } catch (error) {
+    const { details, message } = LatticeError.from(error);
+    return details["problem"] ?? message;
+  }
+}
+
+/**
+ * The ids of the writes that the row shows in the patched fields, with all versions of those that are in
+ * conflict.
+ */
+function seenWriteIds(schema: TableSchema, { message }: StoredRow, patch: object): Uint8Array[] {
+  const isPatched = (storedField: string): boolean => {
+    const name = schema.fieldCalled(storedField);
+    return name !== undefined && Object.hasOwn(patch, name);
+  };
+  const seen = [
+    // A write must show in a patched field. If own typing covers that field of it, the user has not seen its
+    // value there.
+    ...message.writes.filter(({ fields }) => fields.some(isPatched)),
+    ...message.conflicts.flatMap(({ field, versions }) => (isPatched(field) ? versions : [])),
+  ];
+  // An own write that the node has not reported yet has an empty id.
+  return seen.map(({ id }) => id).filter((id) => id.length > 0);
+}
+
+/** Replaces each array for a set field by its difference to the row. `undefined` empties the set. */
+function withSetPatches(
+  schema: TableSchema,
+  { values }: StoredRow,
+  patch: Record<string, unknown>,
+): Record<string, unknown> {
+  const entries = Object.entries(patch).map(([name, given]) => {
+    const isWholeSet = schema.field(name).kind === "set" && (given === undefined || Array.isArray(given));
+    if (!isWholeSet) return [name, given] as const;
+    const before = (values as Record<string, unknown[]>)[name]!;
+    return [name, setPatchOf(before, given)] as const;
+  });
+  return Object.fromEntries(entries);
+}
