@@ -1,11 +1,18 @@
-/** Gets entries of activity from the node, and gives them the names of the app and of its people. */
+/**
+ * The types of `team.activity`, and the call that loads it. `live-activity.ts` repeats that call after each
+ * change.
+ *
+ * An *entry* says what one write has done to one row. The node reports it with stored names and the key of a
+ * device. This file gives it the app's names of tables and fields, and the person. It leaves out the fields
+ * and values that the app's schema does not accept.
+ */
 import { toHex } from "@lattice/model";
 import type { RowsClient, rowsV1 } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
 import type { People } from "../people/people.ts";
 import type { TableDefinition } from "../schema/fields.ts";
 import type { RowPatch, Signature } from "../schema/row-types.ts";
-import type { FieldSchema, TableSchema } from "../schema/table-schema.ts";
+import type { FieldSchema, TableSchema, Validated } from "../schema/table-schema.ts";
 import { validate } from "../schema/validate.ts";
 
 type Tables = Readonly<Record<string, TableDefinition>>;
@@ -40,12 +47,16 @@ export type ActivityEntry<Own extends Tables = Tables> = {
   };
 }[keyof Own & string];
 
+/** What a cell has in place of an element or a value that it lacks. */
+const NO_JSON = "";
+
 export interface ActivitySource {
   readonly client: Pick<Methods<RowsClient>, "activity">;
   readonly people: People;
   readonly schemas: readonly TableSchema[];
 }
 
+/** Returns `last` if the list is equal, so that watchers are not notified. */
 export async function loadActivity(
   source: ActivitySource,
   request: rowsV1.ActivityRequest,
@@ -57,11 +68,12 @@ export async function loadActivity(
 }
 
 function entryOf({ people, schemas }: ActivitySource, entry: rowsV1.ActivityEntry): ActivityEntry {
+  // The request has named only tables of the app.
   const schema = schemas.find(({ storedName }) => storedName === entry.table)!;
   const fields = [...schema.fields.keys()].filter((name) => entry.fields.includes(schema.storedField(name)));
   const values = fields.flatMap((name) => {
     const cells = entry.cells.filter(({ field }) => field === schema.storedField(name));
-    return valuesIn(schema.field(name), cells).map((value) => [name, value] as const);
+    return patchValuesOf(schema.field(name), cells).map((value) => [name, value] as const);
   });
   return {
     key: `${toHex(entry.write)}/${schema.name}/${entry.id}`,
@@ -75,18 +87,36 @@ function entryOf({ people, schemas }: ActivitySource, entry: rowsV1.ActivityEntr
   };
 }
 
-/** Returns one value, or none. */
-function valuesIn(field: FieldSchema, cells: readonly rowsV1.CellWrite[]): unknown[] {
-  if (field.kind !== "value" && field.kind !== "set") return [];
-  const valid = (json: string): unknown[] => {
-    const value: unknown = json === "" ? undefined : JSON.parse(json);
-    return validate(field.schema, value).problem === undefined ? [value] : [];
-  };
+/**
+ * Returns what a write has put into a field, in the form that `update` takes. The list has one value, or none
+ * if there is nothing to show. It is a list because the value itself is `undefined` if the write has removed
+ * the field.
+ *
+ * A *cell* is the write of one value, or of one element of a set.
+ */
+function patchValuesOf(field: FieldSchema, cells: readonly rowsV1.CellWrite[]): unknown[] {
   if (field.kind === "value")
-    return cells.flatMap(({ element, value }) => (element === "" ? valid(value) : []));
-  const elements = (isAdded: boolean): unknown[] =>
-    cells.flatMap(({ element, value }) =>
-      element !== "" && isAdded === (value !== "") ? valid(element) : [],
-    );
-  return [{ add: elements(true), remove: elements(false) }];
+    return cells.filter((cell) => !isOfElement(cell)).flatMap(({ value }) => validValues(field, value));
+  if (field.kind !== "set") return [];
+
+  const ofElements = cells.filter(isOfElement);
+  const add = ofElements
+    .filter((cell) => !isRemoval(cell))
+    .flatMap(({ element }) => validValues(field, element));
+  const remove = ofElements.filter(isRemoval).flatMap(({ element }) => validValues(field, element));
+  return [{ add, remove }];
+}
+
+function isOfElement({ element }: rowsV1.CellWrite): boolean {
+  return element !== NO_JSON;
+}
+
+function isRemoval({ value }: rowsV1.CellWrite): boolean {
+  return value === NO_JSON;
+}
+
+/** Returns a list with the parsed value, or an empty one if that fails the schema. */
+function validValues({ schema }: Pick<Validated, "schema">, json: string): unknown[] {
+  const value: unknown = json === NO_JSON ? undefined : JSON.parse(json);
+  return validate(schema, value).problem === undefined ? [value] : [];
 }

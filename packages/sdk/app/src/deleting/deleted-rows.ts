@@ -1,4 +1,12 @@
-/** The live lists of a team's deleted rows, and of the orphans below them. */
+/**
+ * The live values behind `table.trash()` and `team.orphans`, and the problem that orphans add to a team's
+ * status.
+ *
+ * The trash lists the deleted rows of a table. Deleting a row also hides the rows below it, which refer to it
+ * with a ref that cascades (a *relation*). It hides only those that its author had seen. The others stay
+ * visible as *orphans*, for a user to move or delete. The node computes both lists, and this file turns their
+ * rows into row objects. It leaves out the rows that fail the schema.
+ */
 import { coded, counted, type Reason } from "@lattice/model";
 import type { RowsClient, rowsV1 } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
@@ -10,26 +18,33 @@ import { invalid } from "../schema/table-schema.ts";
 import type { LiveQueries } from "../tables/live-queries.ts";
 import type { DeletedRow, Orphan } from "./deleted-types.ts";
 
+/** The team passes itself while it is still being built, so these are read only on use. */
 export interface DeletedParts {
   readonly relations: rowsV1.Relation[];
   readonly reads: LiveReads;
   readonly people: People;
+  /** By the stored name of each table. */
   readonly queries: ReadonlyMap<string, LiveQueries>;
 }
 
 type Client = Pick<Methods<RowsClient>, "trash" | "followOrphans">;
 
-const NONE = { value: [], isReady: true, error: undefined };
+const TRASH_COUNT_DEFAULT = 1000;
+/** Its `value` is used for every empty list, so that watchers see no change from one to the next. */
+const NO_ORPHANS = { value: [], isReady: true, error: undefined };
 
 export class DeletedRows {
   readonly #client: Client;
   readonly #parts: DeletedParts;
-  /** The list may have fewer. */
+  /**
+   * The number of all orphans. The list may have fewer: the node limits it, and it lacks the rows that fail
+   * the schema.
+   */
   #orphanCount = 0;
-  /** It loads nothing before it is used. */
+  /** This is one object for the life of the team. It starts the node's stream only when it is used. */
   readonly orphans: Live<readonly Orphan[]> = liveOf({
-    read: () => this.#orphans()?.getSnapshot() ?? NONE,
-    watch: (onChange) => this.#orphans()?.subscribe(onChange) ?? (() => undefined),
+    read: () => this.#streamedOrphans()?.getSnapshot() ?? NO_ORPHANS,
+    watch: (onChange) => this.#streamedOrphans()?.subscribe(onChange) ?? (() => undefined),
   });
 
   constructor(client: Client, parts: DeletedParts) {
@@ -37,52 +52,63 @@ export class DeletedRows {
     this.#parts = parts;
   }
 
+  /** Has one entry for the team's status while there are orphans. */
   get problems(): Reason[] {
+    // Until the list is ready, the count may be that of an earlier stream.
     const count = this.orphans.getSnapshot().isReady ? this.#orphanCount : 0;
+    if (count === 0) return [];
     const text = `${counted(count, "row has", "rows have")} a deleted parent: move or delete each one, or restore its parent`;
-    return count === 0 ? [] : [coded("orphans", { count }, text)];
+    return [coded("orphans", { count }, text)];
   }
 
+  /** `table` is the stored name. */
   trash(
     table: string,
-    { limit = 1000 }: { readonly limit?: number | undefined } = {},
+    { limit = TRASH_COUNT_DEFAULT }: { readonly limit?: number | undefined } = {},
   ): Live<readonly DeletedRow[]> {
-    if (limit !== limit >>> 0 || limit === 0) throw invalid("limit must be a whole number above 0");
-    const { reads, queries, people } = this.#parts;
-    return reads.refreshed<readonly DeletedRow[]>({
+    const isUint32 = limit === limit >>> 0;
+    if (!isUint32 || limit === 0) throw invalid("limit must be a whole number above 0");
+    return this.#parts.reads.refreshed<readonly DeletedRow[]>({
       key: `trash ${limit} ${table}`,
       empty: [],
       tables: [table],
-      load: async ({ signal }) =>
-        (await this.#client.trash({ table, limit }, { signal })).rows.flatMap((each) => {
-          const row = queries.get(table)!.objectOf(each.row);
-          return row ? { row, by: people.get(each.author), at: row.$updated } : [];
-        }),
+      load: async ({ signal }) => {
+        const { rows } = await this.#client.trash({ table, limit }, { signal });
+        return rows.flatMap((each) => this.#deletedRowOf(table, each) ?? []);
+      },
     });
   }
 
-  #orphans(): Live<readonly Orphan[]> | undefined {
+  #deletedRowOf(table: string, deleted: rowsV1.DeletedRow): DeletedRow | undefined {
+    const { queries, people } = this.#parts;
+    const row = queries.get(table)!.objectOf(deleted.row);
+    // The latest write to a deleted row is its deletion.
+    return row && { row, by: people.get(deleted.author), at: row.$updated };
+  }
+
+  /** Undefined if the app has no relations, and so can have no orphans. */
+  #streamedOrphans(): Live<readonly Orphan[]> | undefined {
     const { relations, reads } = this.#parts;
     if (relations.length === 0) return undefined;
     return reads.streamed<readonly Orphan[]>({
       key: "orphans",
-      empty: NONE.value,
+      empty: NO_ORPHANS.value,
       run: async (show, signal) => {
         for await (const { orphans, count } of this.#client.followOrphans({ relations }, { signal })) {
           if (!signal.aborted) this.#orphanCount = count;
-          show(count === 0 ? NONE.value : orphans.flatMap((each) => this.#orphanOf(each)));
+          show(count === 0 ? NO_ORPHANS.value : orphans.flatMap((each) => this.#orphanOf(each) ?? []));
         }
         throw storeClosed();
       },
     });
   }
 
-  #orphanOf(orphan: rowsV1.Orphan): Orphan | [] {
+  #orphanOf(orphan: rowsV1.Orphan): Orphan | undefined {
     const { queries } = this.#parts;
-    const own = queries.get(orphan.table)!;
-    const above = queries.get(orphan.parentTable)!;
-    const row = own.objectOf(orphan.row);
-    const parent = { table: above.name, id: orphan.parentId, row: above.objectOf(orphan.parent) };
-    return row ? { table: own.name, row, parent } : [];
+    const ownTable = queries.get(orphan.table)!;
+    const parentTable = queries.get(orphan.parentTable)!;
+    const row = ownTable.objectOf(orphan.row);
+    const parent = { table: parentTable.name, id: orphan.parentId, row: parentTable.objectOf(orphan.parent) };
+    return row && { table: ownTable.name, row, parent };
   }
 }

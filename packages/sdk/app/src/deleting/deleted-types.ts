@@ -1,4 +1,10 @@
-/** What an app learns about deleted rows, and about the rows that they leave behind. */
+/**
+ * The public types of `table.trash()` and `team.orphans`.
+ *
+ * A deleted row goes to the trash, from where it can be restored. If other rows refer to it with a ref that
+ * cascades, the delete also hides those that its author had seen. A row that someone adds or changes below it
+ * at the same time stays visible, as an *orphan*.
+ */
 import type { Fields } from "../schema/fields.ts";
 import type { Row, Signature } from "../schema/row-types.ts";
 
@@ -19,6 +25,7 @@ export type Orphan<All extends Tables = Tables> = {
   };
 }[keyof All];
 
+/** A union with one member for each table, so that a test of `table` narrows the type of `row`. */
 type DeletedParent<All extends Tables> = {
   [Name in keyof All]: {
     readonly table: Name;

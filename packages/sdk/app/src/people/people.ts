@@ -1,4 +1,11 @@
-/** Gives keys their people and names. The object for a key stays the same until one of its fields changes. */
+/**
+ * Turns the keys in rows, activity and presence into people with names, and lists the members of a team.
+ *
+ * The node knows *devices*: each has a key, and signs its own writes. An app thinks in *people*, each of whom
+ * may have several devices. The team passes the node's list of devices to `update` whenever it changes. The
+ * `Person` for a key stays the same object until one of its fields changes, because frameworks compare by
+ * identity.
+ */
 import { peopleOf, type MemberInfo, type Role } from "@lattice/handle";
 import { toHex } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
@@ -46,92 +53,147 @@ export interface Me extends Person, Pick<Member, "hasPhrase" | "devices"> {
 }
 
 export class People {
-  readonly #byKey = new Map<string, Person>();
+  /**
+   * Has current and former devices, keepers, and a placeholder for each unknown key that `get` was asked for.
+   */
+  readonly #personByKey = new Map<string, Person>();
+  /** This device. Undefined until the first `update`. */
   #own: MemberInfo | undefined;
   #members: readonly Member[] = [];
   #former: readonly Person[] = [];
   #version = 0;
 
-  /** Grows when a name changes. */
+  /**
+   * Grows when `update` replaces a `Person`, as after a rename. Row objects that were made before are then
+   * outdated.
+   */
   get version(): number {
     return this.#version;
   }
 
-  /** One for each person. */
+  /** One entry for each person in the team. */
   get members(): readonly Member[] {
     return this.#members;
   }
 
-  /** One for each person who is out, with the key that brings all of that person back. */
+  /**
+   * One entry for each person who has left or was removed. Its `key` is the one with which `readmit` brings
+   * that person back.
+   */
   get former(): readonly Person[] {
     return this.#former;
   }
 
-  /** `isMember` is false if a node has told this device that it is out, which its own copy may not show. */
+  /**
+   * `isMember` is false if another node has told this device that it was removed, which its own copy may not
+   * show.
+   */
   me(isMember = true): Me {
     const role = isMember ? this.#own?.role : undefined;
     const canWrite = role !== undefined && role !== "reader";
-    const { hasPhrase = false, devices = [] } = this.#members.find(({ isMe }) => isMe) ?? {};
     const isAdmin = canWrite && role !== "writer";
+    const { hasPhrase = false, devices = [] } = this.#members.find(({ isMe }) => isMe) ?? {};
+    // Until this device is known, the result is a placeholder with an empty key.
     return { ...this.get(this.#own?.key ?? ""), role, canWrite, isAdmin, hasPhrase, devices };
   }
 
+  /** An unknown key gets a placeholder: a person of its own, who is named after the key. */
   get(key: string | Uint8Array): Person {
     const hex = typeof key === "string" ? key : toHex(key);
-    if (!this.#byKey.has(hex)) this.#byKey.set(hex, personOf(hex, "", { id: hex, name: "", isMe: false }));
-    return this.#byKey.get(hex)!;
+    if (!this.#personByKey.has(hex))
+      this.#personByKey.set(hex, personOf(hex, "", { id: hex, name: "", isMe: false }));
+    return this.#personByKey.get(hex)!;
   }
 
-  /** The signer, unless it has written for the person whose id starts with `named`, as an admin can. */
-  authorOf(signer: Uint8Array, named: string | undefined): Person {
-    const candidates = [this.get(signer), ...(named === undefined ? [] : this.#byKey.values())];
-    return candidates.find(({ id }) => id.startsWith(named ?? "")) ?? this.get(named!);
+  /**
+   * Returns the author of a row. That is the signer, unless the row's id names another person: under the
+   * write rule `author`, an admin may write for others. `namedIdStart` is the start of that person's id, or
+   * undefined if the table has no such rule.
+   */
+  authorOf(signer: Uint8Array, namedIdStart: string | undefined): Person {
+    const signing = this.get(signer);
+    if (namedIdStart === undefined) return signing;
+    const candidates = [signing, ...this.#personByKey.values()];
+    return candidates.find(({ id }) => id.startsWith(namedIdStart)) ?? this.get(namedIdStart);
   }
 
-  /** All that a node may see as the `$author` of a person's rows. */
+  /**
+   * Returns all values that a node may see as the `$author` of a person's rows: the starts of their id and of
+   * their keys.
+   */
   authorsOf(id: string): string[] {
-    const keys = [...this.#byKey.values()].flatMap((each) => (each.id === id ? each.key : []));
+    const keys = [...this.#personByKey.values()].filter((person) => person.id === id).map(({ key }) => key);
     return [...new Set([id, ...keys].map(shortAuthor))].sort();
   }
 
-  /** The reverse of `authorsOf`. */
+  /**
+   * The reverse of `authorsOf`: returns the id of the person behind a value of `$author`, or that value if it
+   * is unknown.
+   */
   idOf(author: string): string {
-    return (
-      [...this.#byKey.values()].find(({ id, key }) => key.startsWith(author) || id.startsWith(author))?.id ??
-      author
+    const isAuthor = ({ id, key }: Person): boolean => key.startsWith(author) || id.startsWith(author);
+    return [...this.#personByKey.values()].find(isAuthor)?.id ?? author;
+  }
+
+  /**
+   * Gives a keeper a name for `$heldBy`. A keeper holds a copy of the team, but is not in the list of
+   * members.
+   */
+  addKeeper(key: string): void {
+    if (this.#personByKey.get(key)?.isKeeper) return;
+    const name = `keeper ${shortForm(key)}`;
+    this.#personByKey.set(
+      key,
+      Object.freeze({ id: key, name, isMe: false, key, device: name, isKeeper: true }),
     );
   }
 
-  addKeeper(key: string): void {
-    if (this.#byKey.get(key)?.isKeeper) return;
-    const name = `keeper ${shortForm(key)}`;
-    this.#byKey.set(key, Object.freeze({ id: key, name, isMe: false, key, device: name, isKeeper: true }));
+  /**
+   * Takes the node's list of all current and former devices. Returns whether a device is new, or has another
+   * name or person.
+   */
+  update(infos: readonly MemberInfo[]): boolean {
+    const hasChanged = this.#updatePersons(infos);
+    this.#own = infos.find(({ isMe }) => isMe);
+    this.#former = this.#formerOf(infos);
+    this.#members = this.#membersOf(infos);
+    return hasChanged;
   }
 
-  /** Returns whether a device is new, or has another name or person. */
-  update(infos: readonly MemberInfo[]): boolean {
+  #updatePersons(infos: readonly MemberInfo[]): boolean {
     let hasChanged = false;
     for (const info of infos) {
-      const known = this.#byKey.get(info.key);
+      const known = this.#personByKey.get(info.key);
       const person = personOf(info.key, info.device, info.person);
       if (JSON.stringify(known) === JSON.stringify(person)) continue;
-      this.#byKey.set(info.key, person);
+      this.#personByKey.set(info.key, person);
       hasChanged = true;
+      // No row object can show a key that `get` was never asked for, so a new key outdates none.
       if (known !== undefined) this.#version += 1;
     }
-    this.#own = infos.find(({ isMe }) => isMe);
-    const former = new Map<string, Person>();
-    for (const { key, person, readmitKey } of infos)
-      if (readmitKey !== undefined)
-        former.set(person.id, this.#byKey.get(readmitKey) ?? { ...this.get(key), key: readmitKey });
-    this.#former = [...former.values()];
-    this.#members = peopleOf(infos).map(({ role, hasPhrase, devices }) => ({
-      ...this.get((devices.find(({ isMe }) => isMe) ?? devices[0]!).key),
-      role,
-      hasPhrase,
-      devices: devices.map((device) => this.#deviceOf(device)),
-    }));
     return hasChanged;
+  }
+
+  #formerOf(infos: readonly MemberInfo[]): Person[] {
+    const formerById = new Map<string, Person>();
+    for (const { key, person, readmitKey } of infos) {
+      // A device has this key only if its whole person is out. The key need not be that of a listed device.
+      if (readmitKey === undefined) continue;
+      formerById.set(person.id, this.#personByKey.get(readmitKey) ?? { ...this.get(key), key: readmitKey });
+    }
+    return [...formerById.values()];
+  }
+
+  #membersOf(infos: readonly MemberInfo[]): Member[] {
+    return peopleOf(infos).map(({ role, hasPhrase, devices }) => {
+      const shownDevice = devices.find(({ isMe }) => isMe) ?? devices[0]!;
+      return {
+        ...this.get(shownDevice.key),
+        role,
+        hasPhrase,
+        devices: devices.map((each) => this.#deviceOf(each)),
+      };
+    });
   }
 
   #deviceOf({ key, isMe, isRemovable }: MemberInfo): MemberDevice {
@@ -139,6 +201,7 @@ export class People {
   }
 }
 
+/** An empty name of the person or the device is replaced by the start of the id or key. */
 function personOf(
   key: string,
   device: string,

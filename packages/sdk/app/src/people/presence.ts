@@ -1,4 +1,12 @@
-/** Who has the app open, and what each wants the others to see. Nothing of it is stored. */
+/**
+ * `team.presence` and `team.setPresence`: who has the app open, and what each wants the others to see, such
+ * as the open page.
+ *
+ * Each open team is one *client* with a random id, so that two tabs of one device can show different states.
+ * Nothing is stored. The node passes a state to the members that are online, and drops it after
+ * `PRESENCE_LIFE_MS`, or when the client's `followPresence` stream ends. So a client that has set a state
+ * keeps that stream open, and sends the state again from time to time.
+ */
 import { LatticeError, toHex, utf8 } from "@lattice/model";
 import { later } from "@lattice/model/internal/later";
 import { PRESENCE_BYTES_MAX, type RowsClient, type rowsV1 } from "@lattice/rows/client";
@@ -20,8 +28,10 @@ export interface Present<State> {
 
 export interface PresenceOptions {
   readonly client: Pick<Methods<RowsClient>, "setPresence" | "followPresence">;
+  /** The app's schema for states. Without one, any JSON is valid. */
   readonly schema: StandardSchemaV1 | undefined;
   readonly people: People;
+  /** Reports when the names of people may have changed. */
   readonly names: Pick<LiveSource<unknown>, "watch">;
   readonly closed: AbortSignal;
 }
@@ -29,15 +39,20 @@ export interface PresenceOptions {
 const ANYTHING: StandardSchemaV1 = {
   "~standard": { version: 1, vendor: "lattice", validate: (value) => ({ value }) },
 };
+/** Sent in place of JSON, it ends the state of this client. */
+const NO_STATE = "";
+/** A state is renewed well before it expires, so that it outlasts one failed renewal. */
+const RENEWAL_MS = PRESENCE_LIFE_MS / 3;
 
 export class Presence {
   readonly #options: PresenceOptions;
   readonly #id = toHex(crypto.getRandomValues(new Uint8Array(8)));
+  /** All clients that have a state, including this one. */
   readonly #clients: Watched<readonly rowsV1.Present[]>;
-  /** The others, without those whose state fails the schema. */
+  /** The other clients, without those whose state fails the schema. */
   readonly source: LiveSource<Snapshot<readonly Present<unknown>[]>>;
-  #json = "";
-  #isWatching = false;
+  #ownJson = NO_STATE;
+  #keepsStreamOpen = false;
   #cancelRenewal: (() => void) | undefined;
 
   constructor(options: PresenceOptions) {
@@ -48,61 +63,78 @@ export class Presence {
       closed: options.closed,
     });
     this.source = derived([this.#clients, options.names], () =>
-      this.#clients.read().value.flatMap((each) => this.#presentOf(each)),
+      this.#clients.read().value.flatMap((each) => this.#presentOf(each) ?? []),
     );
   }
 
+  /** `undefined` ends the state. Throws if the state fails the schema, or is too large. */
   set(state: unknown): void {
-    const verdict =
-      state === undefined ? { value: state } : validateToStore(this.#options.schema ?? ANYTHING, state);
+    const json = this.#jsonOf(state);
+    if (json === this.#ownJson) return;
+    this.#ownJson = json;
+    this.#keepStreamOpen();
+    this.#send();
+  }
+
+  #jsonOf(state: unknown): string {
+    if (state === undefined) return NO_STATE;
+    const verdict = validateToStore(this.#options.schema ?? ANYTHING, state);
     if (verdict.problem !== undefined) throw invalid(`presence: ${verdict.problem}`);
-    const json = verdict.value === undefined ? "" : JSON.stringify(verdict.value);
+    const json = verdict.value === undefined ? NO_STATE : JSON.stringify(verdict.value);
     if (utf8(json).length > PRESENCE_BYTES_MAX)
       throw new LatticeError(
         "too-large",
         `presence: a state may have at most ${PRESENCE_BYTES_MAX} bytes of JSON`,
       );
-    if (json === this.#json) return;
-    this.#json = json;
-    // The node ends the value with the stream, also if this tab dies.
-    if (!this.#isWatching) this.#clients.watch(() => undefined);
-    this.#isWatching = true;
-    this.#send();
+    return json;
+  }
+
+  /**
+   * Adds a watcher that never stops, so the stream runs until the team closes. If this tab dies, the state
+   * ends with the stream.
+   */
+  #keepStreamOpen(): void {
+    if (this.#keepsStreamOpen) return;
+    this.#clients.watch(() => undefined);
+    this.#keepsStreamOpen = true;
   }
 
   #send(): void {
     this.#cancelRenewal?.();
     if (this.#options.closed.aborted) return;
-    if (this.#json !== "") this.#cancelRenewal = later(PRESENCE_LIFE_MS / 3, () => this.#send());
-    // The next renewal tries again, and a value that cannot be ended expires.
-    this.#options.client.setPresence({ client: this.#id, state: this.#json }).catch(() => undefined);
+    if (this.#ownJson !== NO_STATE) this.#cancelRenewal = later(RENEWAL_MS, () => this.#send());
+    // An error can be ignored: the next renewal tries again, and a state that could not be ended expires.
+    this.#options.client.setPresence({ client: this.#id, state: this.#ownJson }).catch(() => undefined);
   }
 
   async *#follow(signal: AbortSignal): AsyncIterable<readonly rowsV1.Present[]> {
-    let wasShown = true;
+    // This starts as true, so that the state is also sent if the first list of a new stream lacks it.
+    let wasListed = true;
     for await (const { clients } of this.#options.client.followPresence({ client: this.#id }, { signal })) {
-      // A new leading tab knows nothing of the value.
-      const isShown = clients.some(({ client }) => client === this.#id);
-      if (wasShown && !isShown && this.#json !== "") this.#send();
-      wasShown = isShown;
+      // When another tab takes over the node, it knows nothing of the state. That is sent again once, and not
+      // for each list.
+      const isListed = clients.some(({ client }) => client === this.#id);
+      if (wasListed && !isListed && this.#ownJson !== NO_STATE) this.#send();
+      wasListed = isListed;
       yield clients;
     }
   }
 
-  #presentOf({ author, client, state }: rowsV1.Present): Present<unknown>[] {
+  /** Undefined for this client itself, and for a state that fails the schema. */
+  #presentOf({ author, client, state }: rowsV1.Present): Present<unknown> | undefined {
     const member = this.#options.people.get(author);
-    if (member.isMe && client === this.#id) return [];
-    const verdict = validate(this.#options.schema ?? ANYTHING, parsed(state));
-    if (verdict.problem !== undefined || verdict.value === undefined) return [];
-    return [{ id: `${member.key}/${client}`, member, state: verdict.value }];
+    if (member.isMe && client === this.#id) return undefined;
+    const verdict = validate(this.#options.schema ?? ANYTHING, parseOrUndefined(state));
+    if (verdict.problem !== undefined || verdict.value === undefined) return undefined;
+    return { id: `${member.key}/${client}`, member, state: verdict.value };
   }
 }
 
-function parsed(json: string): unknown {
+function parseOrUndefined(json: string): unknown {
   try {
     return JSON.parse(json);
   } catch {
-    // Any member can send anything. Such a state is left out.
+    // Any member can send anything, which must not break the list for the others.
     return undefined;
   }
 }
