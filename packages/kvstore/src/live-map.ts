@@ -1,12 +1,12 @@
 /**
  * The live value behind `KvMap.live`: the texts under one prefix, kept current for a user interface.
  *
- * It has two layers. The *stored* texts come from the store's `watch` stream. The *own* edits are the writes made through the
- * same `KvMap`. They lie on top, so that they show before the store has answered.
+ * It has two layers. The *stored* texts come from the store's `watch` stream. The *own* edits are the writes
+ * made through the same `KvMap`. They lie on top, so that they show before the store has answered.
  *
- * An own edit must stay on top until the stored texts include it. The events do not say when that is, because a write may cause no
- * event. So the map restarts the stream after each own write, from its last position. The first complete state of a stream
- * includes all writes that were on disk when the stream began.
+ * An own edit must stay on top until the stored texts include it. The events do not say when that is, because
+ * a write may cause no event. So the map restarts the stream after each own write, from its last position.
+ * The first complete state of a stream includes all writes that were on disk when the stream began.
  *
  *     stopped ── first watcher ──► catching-up ── a complete state ──► following
  *        ▲                              ▲                                  │
@@ -40,7 +40,10 @@ export class LiveMap {
   readonly live = liveOf({ read: () => this.#snapshot, watch: (onChange) => this.#watch(onChange) });
   readonly #methods: Methods<KvStoreClient>;
   readonly #prefixBytes: Uint8Array;
-  /** The maps that the `KvMap` shares among callers, and tells of its writes. A map leaves the set when it is released. */
+  /**
+   * The maps that the `KvMap` shares among callers, and tells of its writes. A map leaves the set when it is
+   * released.
+   */
   readonly #inUse: Set<LiveMap>;
   readonly #listeners = new Listeners();
   readonly #watchers = new Watchers({ lingerMs: LINGER_MS, release: () => this.#release() });
@@ -67,7 +70,9 @@ export class LiveMap {
     this.#watchers.linger();
   }
 
-  /** Shows an own write until the stored texts include it, or `written` rejects. A deletion has no `value`. */
+  /**
+   * Shows an own write until the stored texts include it, or `written` rejects. A deletion has no `value`.
+   */
   show(key: string, value: Uint8Array | undefined, written: Promise<unknown>): void {
     if (!key.startsWith(this.prefix)) return;
     const edit: Edit = { key, text: value && decodeText(value) };
@@ -83,7 +88,8 @@ export class LiveMap {
   #noteOnDisk(edit: Edit): void {
     // A release may have dropped the edit meanwhile.
     if (this.#isOnDiskByEdit.has(edit)) this.#isOnDiskByEdit.set(edit, true);
-    // A stream that is catching up is not interrupted, or frequent writes could keep it from ever completing a state.
+    // A stream that is catching up is not interrupted, or frequent writes could keep it from ever completing
+    // a state.
     if (this.#state === "following") this.#stream.restart();
   }
 
@@ -137,7 +143,8 @@ export class LiveMap {
       collected = [];
       replacesStored = false;
 
-      // Edits that reached the disk after this stream began are still on top, where they could hide parts of later writes.
+      // Edits that reached the disk after this stream began are still on top, where they could hide parts of
+      // later writes.
       if (this.#editsOnDisk().length > 0) this.#stream.restart();
       else this.#publish(undefined);
     }
@@ -176,7 +183,9 @@ function collectEdits(event: WatchEvent, edits: Edit[]): void {
   }
 }
 
-/** Events in the middle of the initial state have no position, and a large write continues in the next event. */
+/**
+ * Events in the middle of the initial state have no position, and a large write continues in the next event.
+ */
 function completesState({ resume, batch }: WatchEvent): boolean {
   return resume.length > 0 && batch?.hasMore !== true;
 }

@@ -1,17 +1,23 @@
 /**
  * Keeps the stream behind a live value running: it reads the stream again after it has ended or failed.
  *
- * A store recovers from most errors, for example when it is rebuilt or another tab takes over its node. So each error except
- * `closed` is followed by a retry. One call of `read` is an *attempt*, and only the latest attempt counts: an earlier one has an
- * aborted signal, and its end or error is ignored.
+ * A store recovers from most errors, for example when it is rebuilt or another tab takes over its node. So
+ * each error except `closed` is followed by a retry. One call of `read` is an *attempt*, and only the latest
+ * attempt counts: an earlier one has an aborted signal, and its end or error is ignored.
  */
 import { LatticeError } from "../errors.ts";
 import { later } from "./later.ts";
 
 export interface RetryingStreamOptions {
-  /** Reads the stream until `signal` aborts. It is called again at once if it returns, and after `retryMs` if it throws. */
+  /**
+   * Reads the stream until `signal` aborts. It is called again at once if it returns, and after `retryMs` if
+   * it throws.
+   */
   readonly read: (signal: AbortSignal) => Promise<void>;
-  /** Gets the error of the latest attempt, and decides whether users see it. It runs at once if `read` throws synchronously. */
+  /**
+   * Gets the error of the latest attempt, and decides whether users see it. It runs at once if `read` throws
+   * synchronously.
+   */
   readonly onError: (error: LatticeError) => void;
   readonly retryMs: number;
 }

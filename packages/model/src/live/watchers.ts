@@ -1,8 +1,10 @@
 /**
- * Counts the watchers of a value that many components share, and releases the value some time after the last one has gone.
+ * Counts the watchers of a value that many components share, and releases the value some time after the last
+ * one has gone.
  *
- * A user interface often unsubscribes and subscribes again a moment later, for example when it replaces a component. So the value
- * *lingers*: it stays loaded for a while without watchers, and a new watcher cancels the release.
+ * A user interface often unsubscribes and subscribes again a moment later, for example when it replaces a
+ * component. So the value *lingers*: it stays loaded for a while without watchers, and a new watcher cancels
+ * the release.
  *
  *     watched ── the last watcher stops ──► lingering ── after lingerMs ──► released
  *        ▲                                      │                              │
@@ -34,8 +36,8 @@ export class Watchers {
   }
 
   /**
-   * Counts a watcher until the returned function is called. That function first calls `onStop`, with which the owner removes the
-   * watcher's listener. Calling it again does nothing.
+   * Counts a watcher until the returned function is called. That function first calls `onStop`, with which
+   * the owner removes the watcher's listener. Calling it again does nothing.
    */
   add(onStop?: () => void): () => void {
     let isWatching = true;
@@ -50,7 +52,10 @@ export class Watchers {
     };
   }
 
-  /** Starts the time to the release. An owner calls this once if it creates a value that may never get a watcher. */
+  /**
+   * Starts the time to the release. An owner calls this once if it creates a value that may never get a
+   * watcher.
+   */
   linger(): void {
     const { lingerMs, release, startTimer = later } = this.#options;
     this.#cancelRelease = startTimer(lingerMs, release);

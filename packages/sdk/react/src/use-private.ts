@@ -1,10 +1,10 @@
 /**
  * The hook for a person's private tables, which all devices of their account share.
  *
- * Each call of `account.open()` returns tables that the caller must close. So all components share one live value for each
- * account, which opens the tables for the first component and closes them a moment after the last. It also follows the account:
- * the tables open when the device gets an account, close when it loses it, and open again if they fail, as after a move to
- * another account.
+ * Each call of `account.open()` returns tables that the caller must close. So all components share one live
+ * value for each account, which opens the tables for the first component and closes them a moment after the
+ * last. It also follows the account: the tables open when the device gets an account, close when it loses it,
+ * and open again if they fail, as after a move to another account.
  */
 import {
   LatticeError,
@@ -23,7 +23,10 @@ type MaybeTables<Schema extends AppSchema> = PrivateTables<Schema> | undefined;
 
 const liveByAccount = new WeakMap<object, unknown>();
 
-/** Returns the person's private tables. Suspends until they are open. Undefined while the device has no account. */
+/**
+ * Returns the person's private tables. Suspends until they are open. Undefined while the device has no
+ * account.
+ */
 export function usePrivate<Schema extends AppSchema>(
   account: Account<Schema>,
 ): PrivateTables<Schema> | undefined {
@@ -43,7 +46,9 @@ class LivePrivateTables<Schema extends AppSchema> implements Live<MaybeTables<Sc
   #snapshot: Snapshot<MaybeTables<Schema>> = { value: undefined, isReady: false, error: undefined };
   /** Set while the value is in use: from the first subscriber until the release. */
   #stopFollowingAccount: (() => void) | undefined;
-  /** The end of the queue of updates. They run one at a time, so that two of them never both open the tables. */
+  /**
+   * The end of the queue of updates. They run one at a time, so that two of them never both open the tables.
+   */
   #lastUpdate = Promise.resolve();
 
   constructor(account: Account<Schema>) {
@@ -52,7 +57,10 @@ class LivePrivateTables<Schema extends AppSchema> implements Live<MaybeTables<Sc
 
   readonly getSnapshot = (): Snapshot<MaybeTables<Schema>> => this.#snapshot;
 
-  /** Resolves after the queued updates, also if they fail. `useLive` then renders again, and finds the error in the snapshot. */
+  /**
+   * Resolves after the queued updates, also if they fail. `useLive` then renders again, and finds the error
+   * in the snapshot.
+   */
   readonly ready = (): Promise<MaybeTables<Schema>> => this.#lastUpdate.then(() => this.#snapshot.value);
 
   readonly subscribe = (listener: (snapshot: Snapshot<MaybeTables<Schema>>) => void): (() => void) => {
@@ -77,7 +85,10 @@ class LivePrivateTables<Schema extends AppSchema> implements Live<MaybeTables<Sc
       .catch((error: unknown) => this.#publish({ ...this.#snapshot, error: LatticeError.from(error) }));
   }
 
-  /** Opens or closes the tables, by what is needed now. The reason for which the update was queued may have passed. */
+  /**
+   * Opens or closes the tables, by what is needed now. The reason for which the update was queued may have
+   * passed.
+   */
   async #update(): Promise<void> {
     const before = this.#snapshot.value;
     const isUsed = this.#stopFollowingAccount !== undefined;
@@ -100,7 +111,9 @@ class LivePrivateTables<Schema extends AppSchema> implements Live<MaybeTables<Sc
   }
 }
 
-/** Unlike the default timer of `Watchers`, this one keeps a program in Node alive until the release has run. */
+/**
+ * Unlike the default timer of `Watchers`, this one keeps a program in Node alive until the release has run.
+ */
 function startReferencedTimer(delayMs: number, callback: () => void): () => void {
   const timer = setTimeout(callback, delayMs);
   return () => clearTimeout(timer);
