@@ -15,7 +15,7 @@ import { compareRows, matches, type rowsV1 } from "@lattice/rows/client";
 import { SPARE_ROW_COUNT } from "../limits.ts";
 import type { People } from "../people/people.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
-import { requestFieldsOf, needsNewNode, withDevices, type Selection } from "./selection.ts";
+import { needsNewNode, requestFieldsOf, withDevices, type Selection } from "./selection.ts";
 import type { StoredRow } from "./stored-row.ts";
 
 /** The largest limit that a request can carry. */
