@@ -126,7 +126,8 @@ export class FleetMember implements Fleet {
   }
 
   #giveUpTeams(): void {
-    this.parts.log?.("warn", "this process has lost its lease, and gives up its teams", {
+    const { log } = this.parts;
+    log?.("warn", "this process has lost its lease, and gives up its teams", {
       teams: this.ownedTeams.allHeld().length,
     });
     this.ownedTeams.endAll("the lease has lapsed");
