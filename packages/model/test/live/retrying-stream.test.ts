@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { LatticeError } from "../src/errors.ts";
-import { RetryingStream } from "../src/live/retrying-stream.ts";
+import { LatticeError } from "../../src/errors.ts";
+import { RetryingStream } from "../../src/live/retrying-stream.ts";
 
 const RETRY_MS = 1_000;
 const unavailable = new LatticeError("unavailable", "the store is being rebuilt");

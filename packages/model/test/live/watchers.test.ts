@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { Watchers } from "../src/live/watchers.ts";
+import { Watchers } from "../../src/live/watchers.ts";
 
 const LINGER_MS = 5_000;
 

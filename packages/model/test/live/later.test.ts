@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { later } from "../src/live/later.ts";
+import { later } from "../../src/live/later.ts";
 
 afterEach(() => {
   vi.restoreAllMocks();
