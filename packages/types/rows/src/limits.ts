@@ -115,7 +115,7 @@ export const ACTIVITY_START_COUNT_MAX = 200;
 
 // Work and memory.
 
-/** The work that a long query does between two pauses, in which the node answers others. Passing a small entry of the state costs 1. */
+/** The work of a long query between two pauses, in which the node answers others. Passing a small stored entry costs 1. */
 export const TURN_COST_MAX = 4000;
 /** The UTF-16 code units of a text that an index in memory keeps. */
 export const INDEXED_UNIT_COUNT_MAX = 64;

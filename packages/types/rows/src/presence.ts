@@ -34,7 +34,10 @@ export function setPresence({ presence }: Context, { client, state }: SetPresenc
   return {};
 }
 
-/** Sends the values of all clients, and again whenever they change. If the caller names its `client`, that value ends with its last stream. */
+/**
+ * Sends the values of all clients, and again whenever they change. If the caller names its own `client`, the value of that ends
+ * when its last stream does.
+ */
 export async function* followPresence(
   { presence }: Context,
   { client }: FollowPresenceRequest,

@@ -52,7 +52,7 @@ export function authorIn(id: string): string | undefined {
   return AUTHOR_IN_ID.exec(id)?.[0];
 }
 
-/** What queries see as `$author`: the person that the id names under the rule `author`, and otherwise the signer of the insertion. */
+/** What queries see as `$author`: under the rule `author` the person that the id names, or else who inserted the row. */
 export function authorOf(
   { table, id }: { readonly table: string; readonly id: string },
   signer: Uint8Array,

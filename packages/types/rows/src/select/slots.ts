@@ -19,7 +19,7 @@ export class Slots {
   #sortedCount = 0;
   /** The latest slot of each row that has one after those. It goes before a sorted slot of the same row, which has ended. */
   readonly #others = new Map<string, number>();
-  /** The sorted slot after the one that was found last. The scan for a further field asks for them in order, so this is tried first. */
+  /** The sorted slot after the one found last. It is tried first, because a later scan asks for them in order. */
   #next = 0;
 
   get endedCount(): number {

@@ -1,8 +1,8 @@
 /**
  * Tells long work, such as a scan of a large table, when to pause so that the node can answer others. Core; no I/O.
  *
- * A *turn* is the work between two pauses. A core has no clock, so the work is measured by estimates, called *costs*. Passing one
- * small entry of the state costs 1. That also makes a query pause at the same points in every run of a simulation.
+ * A *turn* is the work between two pauses. It is measured by estimates, called *costs*, and not by a clock. So a query pauses at
+ * the same points in every run of a simulation. Passing one small entry of the state costs 1.
  */
 import { TURN_COST_MAX } from "../limits.ts";
 

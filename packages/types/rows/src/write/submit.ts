@@ -56,7 +56,7 @@ export async function submitDrafts(
   }
 }
 
-/** An op with `hasRules` needs schema 2. So only one that writes a table with a write rule gets it, and release 0.3 reads the rest. */
+/** `hasRules` needs schema 2. Only an op for a table with a write rule gets it, so release 0.3 can read the others. */
 export function opOf(rows: RowWrite[]): RowsOp {
   return rows.some(hasRule) ? { rows, hasRules: true } : { rows };
 }
