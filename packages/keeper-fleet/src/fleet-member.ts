@@ -7,6 +7,7 @@
  */
 import type { AccountFigures, TeamRecord, Terms } from "@lattice/keeper";
 import type { CallName, CallRequest, CallResult, Fleet, ProcessParts } from "@lattice/keeper/internal";
+import type { Log } from "@lattice/model";
 import type { Transport } from "@lattice/net";
 import { errorLog } from "@lattice/node/internal/keeper";
 import pLimit from "p-limit";
@@ -47,10 +48,12 @@ export class FleetMember implements Fleet {
   readonly housekeeping: Housekeeping;
   readonly #owners: Owners;
   readonly #outages: Outages;
+  readonly #log: Log | undefined;
 
   constructor(options: MemberPorts & ProcessParts, outages: Outages) {
     this.parts = options;
     this.#outages = outages;
+    this.#log = options.log;
     const load = (): number => this.#load();
 
     const lease = new Lease({
@@ -126,8 +129,7 @@ export class FleetMember implements Fleet {
   }
 
   #giveUpTeams(): void {
-    const { log } = this.parts;
-    log?.("warn", "this process has lost its lease, and gives up its teams", {
+    this.#log?.("warn", "this process has lost its lease, and gives up its teams", {
       teams: this.ownedTeams.allHeld().length,
     });
     this.ownedTeams.endAll("the lease has lapsed");
@@ -135,7 +137,9 @@ export class FleetMember implements Fleet {
 
   /** The database or the bucket has lost a part of this team's logs. */
   #repairSoon(id: string): void {
-    const { teams, log } = this.parts;
-    teams.inTurn(id, () => teams.repair(id, { withFiles: false })).catch(errorLog(log)("repair a team"));
+    const { teams } = this.parts;
+    teams
+      .inTurn(id, () => teams.repair(id, { withFiles: false }))
+      .catch(errorLog(this.#log)("repair a team"));
   }
 }
