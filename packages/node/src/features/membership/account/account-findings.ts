@@ -1,9 +1,10 @@
 /**
  * Finds what needs the user's attention in an account, and in each of its teams.
  *
- * An account promises that one phrase brings back all teams of a person, and that one removal takes a stolen device out of all of
- * them. Each finding here is a gap in that promise. A node never closes such a gap unasked if the change behind it may be a
- * thief's, so the finding advises the user instead. The node's status and the account's status show them.
+ * An account promises that one phrase brings back all teams of a person, and that one removal takes a stolen device out
+ * of all of them. Each finding here is a gap in that promise. A node never closes such a gap unasked if the change
+ * behind it may be a thief's, so the finding advises the user instead. The node's status and the account's status show
+ * them.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, reason, toHex, type PubKey, type Reason } from "@lattice/model";
@@ -69,7 +70,10 @@ function strangerInAccount(key: PubKey): Reason {
   return coded("account-has-stranger", { name }, text);
 }
 
-/** `root` is any root of this node except the account. One that the account does not list is only checked for removed devices. */
+/**
+ * `root` is any root of this node except the account. One that the account does not list is only checked for removed
+ * devices.
+ */
 export function teamFindings(own: OwnAccount, root: Store): Reason[] {
   const account = own.root;
   if (account === undefined || own.whyEnded !== undefined || !own.isActive(root)) return [];
@@ -108,7 +112,10 @@ function deviceStillInAccount(own: OwnAccount, root: Store, key: PubKey): Reason
   return coded("device-still-in-account", { device, key: toHex(key), team: teamName(root) }, text);
 }
 
-/** The word with which a user selects a device in a command: its name, or its key if that name could select another device. */
+/**
+ * The word with which a user selects a device in a command: its name, or its key if that name could select another
+ * device.
+ */
 function selectorOf(own: OwnAccount, key: PubKey): string {
   const name = own.nameOf(key);
   const { system } = own.rootOrThrow();
@@ -123,7 +130,9 @@ function addedByRemovedDevice(own: OwnAccount, root: Store): Reason[] {
   return [coded("team-doubtful", { team }, text)];
 }
 
-/** A phrase *covers* a team if it has a recovery key there. A team without tickets must be upgraded to level 4 first. */
+/**
+ * A phrase *covers* a team if it has a recovery key there. A team without tickets must be upgraded to level 4 first.
+ */
 function notCoveredByPhrase(own: OwnAccount, root: Store): Reason[] {
   const { phraseKey } = own.notes;
   if (phraseKey === undefined || isCovered(root, phraseKey)) return [];

@@ -1,8 +1,9 @@
 /**
  * Derives the genesis of an account's root store from the recovery phrase (accounts.md). Pure.
  *
- * An ordinary genesis has a random nonce and the present time. Here the signer, the nonce and the time are all fixed by the phrase.
- * So a recovery needs no link to know which store to ask for, and two devices that create the account separately get the same store.
+ * An ordinary genesis has a random nonce and the present time. Here the signer, the nonce and the time are all fixed by
+ * the phrase. So a recovery needs no link to know which store to ask for, and two devices that create the account
+ * separately get the same store.
  */
 import { createGenesis, parseGenesis, type Offered, type Store } from "@lattice/kernel";
 import { equalBytes, sha256Parts, signerFromSeed, utf8, type Hash } from "@lattice/model";
@@ -22,7 +23,10 @@ export function accountSeed(phrase: string): Uint8Array {
   return sha256Parts(SEED_CONTEXT, secretOfPhrase(phrase));
 }
 
-/** `type` is the encrypted form of `ACCOUNT_TYPE`. Every release must compute the same bytes, or a phrase would lose its account. */
+/**
+ * `type` is the encrypted form of `ACCOUNT_TYPE`. Every release must compute the same bytes, or a phrase would lose its
+ * account.
+ */
 export function accountGenesis(phrase: string, type: StoreType): Offered & { hash: Hash } {
   return createGenesis({
     type,
@@ -35,8 +39,8 @@ export function accountGenesis(phrase: string, type: StoreType): Offered & { has
 }
 
 /**
- * Whether this is the public key of the account's phrase. The genesis has a hash of that key as its nonce. So a thief cannot write
- * a note with another key, whose phrase would then get into all future teams.
+ * Whether this is the public key of the account's phrase. The genesis has a hash of that key as its nonce. So a thief
+ * cannot write a note with another key, whose phrase would then get into all future teams.
  */
 export function isPhraseKeyOf({ history }: Store, phraseKey: Uint8Array): boolean {
   const { nonce } = parseGenesis(history.genesis.intention);

@@ -1,10 +1,11 @@
 /**
- * Reads and writes the notes of an account: the encrypted records in its root that list the person's teams, and that let
- * their devices admit each other to those teams (accounts.md).
+ * Reads and writes the notes of an account: the encrypted records in its root that list the person's teams, and that
+ * let their devices admit each other to those teams (accounts.md).
  *
- * A note is a system op of a kind that the table of members does not know. Notes are only added, so a thief with a stolen
- * device can hide no team. A note is *cut* if its author was removed as of an earlier time. Such a cut can take honest notes
- * too. So a cut listing still leads to its team, and a cut former phrase still opens, but other cut notes have no effect.
+ * A note is a system op of a kind that the table of members does not know. Notes are only added, so a thief with a
+ * stolen device can hide no team. A note is *cut* if its author was removed as of an earlier time. Such a cut can take
+ * honest notes too. So a cut listing still leads to its team, and a cut former phrase still opens, but other cut notes
+ * have no effect.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf, keySourceOf, type KeySource, type Origin } from "@lattice/kernel/internal";
@@ -26,7 +27,10 @@ export interface Notes {
   readonly teams: ReadonlyMap<string, ListedTeam>;
   /** The `bytesKey` of each keeper that holds the account under a token of its own, and not as the guest of a team. */
   readonly ownKeepers: ReadonlySet<string>;
-  /** The phrases of earlier accounts. Cut notes count too, because only such a phrase can remove the device that has noted it. */
+  /**
+   * The phrases of earlier accounts. Cut notes count too, because only such a phrase can remove the device that has
+   * noted it.
+   */
   readonly formerPhrases: readonly account.FormerPhrase[];
 }
 
@@ -34,13 +38,17 @@ export interface ListedTeam {
   readonly genesisHash: Hash;
   /** The team's name in the first of `listings`. */
   readonly name: string;
-  /** At least one, and the best first: uncut ones before cut ones, and then those that know the team's latest change. */
+  /**
+   * At least one, and the best first: uncut ones before cut ones, and then those that know the team's latest change.
+   */
   readonly listings: readonly Listing[];
   /** The person has left or destroyed the team. */
   readonly isGone: boolean;
 }
 
-/** A note with a link to a team. One that names `devices` adds the team to the account; the others only renew the link. */
+/**
+ * A note with a link to a team. One that names `devices` adds the team to the account; the others only renew the link.
+ */
 interface Listing extends Omit<account.Listing, "link"> {
   readonly link: TeamLink;
   readonly author: PubKey;

@@ -1,6 +1,7 @@
 /**
- * Says which teams and devices an account has, and whether it is *saved*: whether the recovery phrase and a keeper would bring all
- * of it back after the loss of every device. Commands and apps show this status, and a sign-out relies on it (accounts.md).
+ * Says which teams and devices an account has, and whether it is *saved*: whether the recovery phrase and a keeper
+ * would bring all of it back after the loss of every device. Commands and apps show this status, and a sign-out relies
+ * on it (accounts.md).
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, hlcToMs, idTimestamp, type Hash, type PubKey, type Reason } from "@lattice/model";
@@ -99,7 +100,10 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   };
 }
 
-/** Whether a keeper has all of the account. One that has none of its teams does not count, because it deletes it after 30 days. */
+/**
+ * Whether a keeper has all of the account. One that has none of its teams does not count, because it deletes it after
+ * 30 days.
+ */
 export async function isAccountKept({ own, keepers }: AccountParts): Promise<boolean> {
   const { root } = own;
   return root !== undefined && (await isOnKeeper(own, root, (keeper) => keepers.isWanted(keeper)));
@@ -128,7 +132,9 @@ async function teamStatus(own: OwnAccount, listed: ListedTeam): Promise<AccountT
   return { ...base, state: "member", role, isSaved, copies };
 }
 
-/** Whether a new device could find the team through the account, admit itself with the phrase, and then get all data. */
+/**
+ * Whether a new device could find the team through the account, admit itself with the phrase, and then get all data.
+ */
 function couldRecoveryEnter(own: OwnAccount, root: Store): boolean {
   const { phraseKey } = own.notes;
   return (

@@ -1,8 +1,10 @@
 /**
- * One person's account: an encrypted root store that lists their teams and devices. With it, one recovery phrase brings back all
- * teams, one link adds a device to all of them, and one removal takes a stolen device out of all of them (accounts.md). Service.
+ * One person's account: an encrypted root store that lists their teams and devices. With it, one recovery phrase brings
+ * back all teams, one link adds a device to all of them, and one removal takes a stolen device out of all of them
+ * (accounts.md). Service.
  *
- * This class is what the rest of the node and the API call. Most operations have a file of their own, and work on these parts:
+ * This class is what the rest of the node and the API call. Most operations have a file of their own, and work on these
+ * parts:
  *
  *   OwnAccount      which root the account is, its notes and its phrase
  *   AccountKeepers  keeps the account on the keepers of its teams
@@ -117,7 +119,10 @@ export class Account {
     return [accountHexIn(inventory), pendingMove(inventory)?.accountHex].includes(toHex(genesisHash));
   }
 
-  /** Whether this is the account's root, and that keeper holds it only for the sake of a team, without a token of its own. */
+  /**
+   * Whether this is the account's root, and that keeper holds it only for the sake of a team, without a token of its
+   * own.
+   */
   isGuest(root: Store, keeper: PubKey): boolean {
     return this.isRoot(root) && !this.#own.notes.ownKeepers.has(bytesKey(keeper));
   }
@@ -160,17 +165,23 @@ export class Account {
     return await accountStatus(this.#parts);
   }
 
-  /** Returns the child of the account that holds the person's private data of this type, and creates it if necessary. */
+  /**
+   * Returns the child of the account that holds the person's private data of this type, and creates it if necessary.
+   */
   privateStore(type: string): Promise<Entry> {
     return this.#own.privateStore(type);
   }
 
-  /** The recovery keys in a root that belong to phrases of earlier accounts, and with which the user can no longer act. */
+  /**
+   * The recovery keys in a root that belong to phrases of earlier accounts, and with which the user can no longer act.
+   */
   lostPhrases(root: Store): PubKey[] {
     return lostRecoveryKeys(this.#own.notes, root);
   }
 
-  /** Returns the phrase with the highest rank in a root: the given one, or that of an earlier account, which it opens. */
+  /**
+   * Returns the phrase with the highest rank in a root: the given one, or that of an earlier account, which it opens.
+   */
   seniorPhrase(root: Store, phrase: string): string {
     return seniorPhrase(this.#own.notes, root, phrase);
   }
@@ -211,8 +222,8 @@ export class Account {
   }
 
   /**
-   * Joins a team with an invite, for all devices of the account. `phrase` is that of a person who has one, but no account yet.
-   * A link to a team, or an invite for a device, serves only that one team, and leaves the account out.
+   * Joins a team with an invite, for all devices of the account. `phrase` is that of a person who has one, but no
+   * account yet. A link to a team, or an invite for a device, serves only that one team, and leaves the account out.
    */
   async *joinTeam(invite: string, { phrase, ...choices }: JoinChoices = {}): AsyncIterable<JoinStep> {
     const { ports } = this.#own;
@@ -223,8 +234,8 @@ export class Account {
     if (isForDevice) return yield* startJoin(invite, choices, ports);
 
     await prepareForNewTeam(this.#tasks, phrase);
-    // If this device is still leaving the team, it finishes that first. The person's other keys have gone already, and they can
-    // only return together.
+    // If this device is still leaving the team, it finishes that first. The person's other keys have gone already, and
+    // they can only return together.
     const copy = this.#own.storeOf(genesisHash);
     if (copy && ports.departures.stateOf(copy)?.kind === "leaving")
       await ports.departures.leave(copy, choices);
@@ -241,8 +252,8 @@ export class Account {
   }
 
   /**
-   * Giving a new account to a keeper takes many round trips, and serves nobody until the phrase is saved. A page keeps running,
-   * so it shows the team first, and `confirmPhrase` waits for the keeper instead.
+   * Giving a new account to a keeper takes many round trips, and serves nobody until the phrase is saved. A page keeps
+   * running, so it shows the team first, and `confirmPhrase` waits for the keeper instead.
    */
   async #settleAfterJoin(team: Store | undefined): Promise<void> {
     const { ports, unsavedPhrase } = this.#own;
@@ -253,7 +264,10 @@ export class Account {
     this.#settling = this.settle(team).catch(() => undefined);
   }
 
-  /** A former member must wait for an admin's readmission. The background task repeats the join until then, also after a restart. */
+  /**
+   * A former member must wait for an admin's readmission. The background task repeats the join until then, also after a
+   * restart.
+   */
   async #keepAskingBack(team: Hash, invite: string): Promise<void> {
     const { inventory } = this.#own.ports;
     await setAbsence(inventory, team, "asked-back");
@@ -261,14 +275,20 @@ export class Account {
     void this.#tasks.fetches.runAfresh();
   }
 
-  /** Puts a team that the person had left back on the list. A readmission alone does not, because the person may not want it. */
+  /**
+   * Puts a team that the person had left back on the list. A readmission alone does not, because the person may not
+   * want it.
+   */
   async relist(root: Store): Promise<void> {
     if (this.#own.listed(root)?.isGone !== true) return;
     await setEntering(this.#own.ports.inventory, root.genesisHash, true);
     await this.settle(root);
   }
 
-  /** Does the background work now, and sends the account and these teams to their keepers, because the process may end next. */
+  /**
+   * Does the background work now, and sends the account and these teams to their keepers, because the process may end
+   * next.
+   */
   settle(...teams: (Store | undefined)[]): Promise<void> {
     return this.#tasks.settle(...teams);
   }
@@ -286,7 +306,10 @@ export class Account {
     return this.#move.run(request, enter);
   }
 
-  /** Replaces a lost phrase: moves to a new account, whose phrase stays on this device until it is confirmed. Returns warnings. */
+  /**
+   * Replaces a lost phrase: moves to a new account, whose phrase stays on this device until it is confirmed. Returns
+   * warnings.
+   */
   async renew(request: Pick<MoveRequest, "force" | "signal">): Promise<Reason[]> {
     const own = this.#own;
     own.activeRootOrThrow();
@@ -296,7 +319,10 @@ export class Account {
     return warnings;
   }
 
-  /** Returns the phrase, and throws unless the link leads to its account. Otherwise a move would give all teams to a stranger. */
+  /**
+   * Returns the phrase, and throws unless the link leads to its account. Otherwise a move would give all teams to a
+   * stranger.
+   */
   phraseOfLink(link: string, phrase: string | undefined): string {
     const { genesisHash } = decodeInviteToken(ticketOfLink(link));
     if (phrase === undefined)
@@ -308,8 +334,8 @@ export class Account {
   }
 
   /**
-   * Makes a link with which another device joins the account. `make` writes its ticket. Throws while the phrase is on this device,
-   * because with it this device would outrank the others.
+   * Makes a link with which another device joins the account. `make` writes its ticket. Throws while the phrase is on
+   * this device, because with it this device would outrank the others.
    */
   async link(
     make = (root: Store): Promise<MadeInvite> => this.#own.ports.people.addDevice(root),
@@ -353,14 +379,20 @@ export class Account {
     return destroyTeam(this.#own, genesisHash);
   }
 
-  /** Leaves or destroys all teams, and destroys the account. If it has ended already, this only removes the copies. Returns warnings. */
+  /**
+   * Leaves or destroys all teams, and destroys the account. If it has ended already, this only removes the copies.
+   * Returns warnings.
+   */
   delete(request: LeaveRequest): Promise<Reason[]> {
     return this.#own
       .inTurn(() => deleteAccount(this.#parts, request))
       .finally(() => this.#tasks.noteChange());
   }
 
-  /** Takes this device out of the account and its teams. Throws unless the phrase and a keeper would bring everything back. */
+  /**
+   * Takes this device out of the account and its teams. Throws unless the phrase and a keeper would bring everything
+   * back.
+   */
   async signOut(signal: AbortSignal): Promise<void> {
     await this.settle();
     await signOut(this.#parts, signal);

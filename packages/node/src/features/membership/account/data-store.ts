@@ -1,8 +1,9 @@
 /**
  * Finds the child store in which a team or an account keeps its data.
  *
- * Only a child store can have a *window*: a time after which its old writes are pruned. So the root of a team has only the members,
- * and its data is in a child of the same type with a fixed name. Users know both stores by the name of the root.
+ * Only a child store can have a *window*: a time after which its old writes are pruned. So the root of a team has only
+ * the members, and its data is in a child of the same type with a fixed name. Users know both stores by the name of the
+ * root.
  */
 import { decodeOps, type Store } from "@lattice/kernel";
 import { cipherOf, SEALED_EXTRA_BYTES } from "@lattice/kernel/internal";
@@ -13,7 +14,10 @@ export const ROWS_TYPE = "core:rows";
 const TABLES_CHILD = "app-tables";
 const OTHER_CHILD = "team-data";
 
-/** The number of writes that a store had when it was last found empty. Only a further write makes another search necessary. */
+/**
+ * The number of writes that a store had when it was last found empty. Only a further write makes another search
+ * necessary.
+ */
 const writeCountWhenEmpty = new WeakMap<Store, number>();
 
 export function dataChildName(type: string): string {
@@ -36,7 +40,10 @@ export function dataChildOf(catalog: StoreCatalog, root: Entry): Entry | undefin
   return hasOwnTables ? undefined : child;
 }
 
-/** Whether nobody has written data to a store. Changes of the members do not count, nor do the empty writes of an upgrade. */
+/**
+ * Whether nobody has written data to a store. Changes of the members do not count, nor do the empty writes of an
+ * upgrade.
+ */
 export function hasNoData(store: Store): boolean {
   const { local, snapshot } = store.history;
   const { count } = local.summary();

@@ -1,6 +1,7 @@
 /**
- * Removes a lost or stolen device from an account, and then from every team (accounts.md). The account goes first, so that a thief
- * learns of no further team. The devices that the removed one has added go with it, because they may be the thief's.
+ * Removes a lost or stolen device from an account, and then from every team (accounts.md). The account goes first, so
+ * that a thief learns of no further team. The devices that the removed one has added go with it, because they may be
+ * the thief's.
  *
  *   in-account → out-of-account → in-teams → untold → done
  *
@@ -70,7 +71,9 @@ export async function removeDevice(accountParts: AccountParts, request: RemovalR
   return state.removal;
 }
 
-/** A cut in the past also undoes the device's admissions since then. The user must choose what happens to those people. */
+/**
+ * A cut in the past also undoes the device's admissions since then. The user must choose what happens to those people.
+ */
 function mayEvictUnasked(request: RemovalRequest): boolean {
   const hasChosen = request.force || request.keepsAdmitted || request.evictsAdmitted;
   return request.sinceMs !== undefined && !request.isDryRun && !hasChosen;
@@ -131,7 +134,10 @@ function isRemovedSince(account: Store, device: PubKey, sinceMs: number | undefi
   return isOut && isCutSince(account, device, sinceMs);
 }
 
-/** With the phrase, this node enters the teams that it lacks or that a thief has removed it from, so that it can act there. */
+/**
+ * With the phrase, this node enters the teams that it lacks or that a thief has removed it from, so that it can act
+ * there.
+ */
 async function prepareTeams({ plan }: In<"out-of-account">, { own, joiner }: Parts): Promise<RemovalState> {
   const { phrase, signal, isDryRun } = plan;
   assert(isDryRun !== true, "a dry run removes no stranger and enters no team");

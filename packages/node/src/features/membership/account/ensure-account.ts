@@ -1,6 +1,6 @@
 /**
- * Gives a device an account when it first needs one. Users never create an account themselves: it comes with the first team that
- * they create or join, or with the first link for another device.
+ * Gives a device an account when it first needs one. Users never create an account themselves: it comes with the first
+ * team that they create or join, or with the first link for another device.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, LatticeError, reason } from "@lattice/model";
@@ -8,7 +8,10 @@ import type { AccountTasks } from "./background/account-tasks.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { needsExistingPhrase } from "./phrase-errors.ts";
 
-/** Makes sure that a team which this device creates or joins next gets the account's phrase, and all its present devices. */
+/**
+ * Makes sure that a team which this device creates or joins next gets the account's phrase, and all its present
+ * devices.
+ */
 export async function prepareForNewTeam(tasks: AccountTasks, phrase: string | undefined): Promise<void> {
   const { own } = tasks.parts;
   const root = await ensureAccount(tasks, phrase);

@@ -1,12 +1,15 @@
-/** Makes this device a member of an account that exists elsewhere. Linking a device and a recovery both begin with this step. */
+/**
+ * Makes this device a member of an account that exists elsewhere. Linking a device and a recovery both begin with this
+ * step.
+ */
 import type { Hash } from "@lattice/model";
 import { startJoin, type JoinChoices } from "../joining/joining.ts";
 import type { AccountTasks } from "./background/account-tasks.ts";
 import { lastStepOf } from "./last-step.ts";
 
 /**
- * Chooses the root as this node's account, and joins it. `token` is another device's ticket, or a link to the root if `choices`
- * has the phrase. A join that fails before the node has a copy leaves no account.
+ * Chooses the root as this node's account, and joins it. `token` is another device's ticket, or a link to the root if
+ * `choices` has the phrase. A join that fails before the node has a copy leaves no account.
  */
 export async function enterAccount(
   tasks: AccountTasks,

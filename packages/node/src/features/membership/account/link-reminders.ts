@@ -1,8 +1,9 @@
 /**
  * Reminds a user to keep a link to each store that is not in an account.
  *
- * A recovery phrase alone does not say which store to recover, or where its keepers are. An account lists that for its teams. For
- * any other store the user must keep a link, and must make a new one when the store has replaced all keepers that the link names.
+ * A recovery phrase alone does not say which store to recover, or where its keepers are. An account lists that for its
+ * teams. For any other store the user must keep a link, and must make a new one when the store has replaced all keepers
+ * that the link names.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, reason, toHex, type Reason } from "@lattice/model";
@@ -32,7 +33,10 @@ export class LinkReminders {
       await this.#options.inventory.putSetting(settingOf(root), keepers);
   }
 
-  /** Returns the reminder for a root, if one is due. `isOutdated` says that the user has a link, which leads only to former keepers. */
+  /**
+   * Returns the reminder for a root, if one is due. `isOutdated` says that the user has a link, which leads only to
+   * former keepers.
+   */
   of(root: Store): { readonly isOutdated: boolean; readonly text: Reason } | undefined {
     const { account } = this.#options;
     const keepers = this.#keepersOf(root);

@@ -1,9 +1,10 @@
 /**
- * The two ends of a *link*: a token with which a new device joins the account of the device that has made it (accounts.md).
+ * The two ends of a *link*: a token with which a new device joins the account of the device that has made it
+ * (accounts.md).
  *
- * The link only admits the new device to the account. The new device then writes its consent there, the old one admits it to
- * each team, and the new one fetches those teams. Background tasks do all that. The functions here wait for them, so that a
- * command can tell its user when the device is ready.
+ * The link only admits the new device to the account. The new device then writes its consent there, the old one admits
+ * it to each team, and the new one fetches those teams. Background tasks do all that. The functions here wait for them,
+ * so that a command can tell its user when the device is ready.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, LatticeError, reason, reasonOf, type PubKey } from "@lattice/model";
@@ -18,8 +19,8 @@ import { awaitReceipts } from "./sources/holders.ts";
 import { missingTeams } from "./teams/team-copies.ts";
 
 /**
- * Runs on the device that has made the link, and waits until another one has used it. Returns that device's name. `isDone` says
- * whether all teams have admitted it, and their keepers know that.
+ * Runs on the device that has made the link, and waits until another one has used it. Returns that device's name.
+ * `isDone` says whether all teams have admitted it, and their keepers know that.
  */
 export async function awaitLinked(
   tasks: AccountTasks,
@@ -37,7 +38,8 @@ export async function awaitLinked(
     throw new LatticeError("invite-expired", "no device has used the link in ten minutes: make a new one");
   const device = findUser()!;
 
-  // A team below level 4 has no tickets, and admits further devices only with the phrase. Waiting for it would not help.
+  // A team below level 4 has no tickets, and admits further devices only with the phrase. Waiting for it would not
+  // help.
   const awaitsAdmission = ({ system }: Store): boolean =>
     system.admissionOf(device) === undefined && system.hasTickets();
   const isSettled = async (): Promise<boolean> =>
@@ -57,7 +59,10 @@ function userOf({ system }: Store, ticket: InviteToken): PubKey | undefined {
   return users.find((key) => system.isMember(key));
 }
 
-/** Runs on the new device, and joins the link's account. `isDone` says whether the device has all teams, and their keepers know it. */
+/**
+ * Runs on the new device, and joins the link's account. `isDone` says whether the device has all teams, and their
+ * keepers know it.
+ */
 export async function joinByLink(
   tasks: AccountTasks,
   link: string,
@@ -71,7 +76,8 @@ export async function joinByLink(
   await enterAccount(tasks, { genesisHash, token: ticket }, { name, signal }).catch(explainForLink);
 
   const hasAllTeams = async (): Promise<boolean> => {
-    // The phrase key is the first note of every account. Without it, an empty list of teams only means unreadable notes.
+    // The phrase key is the first note of every account. Without it, an empty list of teams only means unreadable
+    // notes.
     if (own.notes.phraseKey === undefined) return false;
     await tasks.fetches.runAfresh();
     return missingTeams(own).length === 0 && (await tasks.tellAllKeepers());
@@ -85,7 +91,10 @@ export async function joinByLink(
   return { isDone };
 }
 
-/** The other device words its refusal as if the link were an invite to a team. This rethrows it with advice that fits a link. */
+/**
+ * The other device words its refusal as if the link were an invite to a team. This rethrows it with advice that fits a
+ * link.
+ */
 function explainForLink(cause: unknown): never {
   const { code, details } = LatticeError.from(cause);
   if (code === "invite-used" || code === "invite-expired") {

@@ -1,12 +1,13 @@
 /**
  * This node's copy of its account. Service.
  *
- * An account is an encrypted root store whose members are the devices of one person. Its notes list that person's teams, and
- * its children hold their private tables. This class knows which root that is and what state it is in, and it creates and
- * discards the copy. All operations of the account build on it.
+ * An account is an encrypted root store whose members are the devices of one person. Its notes list that person's
+ * teams, and its children hold their private tables. This class knows which root that is and what state it is in, and
+ * it creates and discards the copy. All operations of the account build on it.
  *
- * The account's genesis follows from its recovery phrase. A phrase that this device has drawn is *unsaved*: it stays in the
- * settings until the user has typed it back. After that, the device has only the phrase's public key, the *phrase key*.
+ * The account's genesis follows from its recovery phrase. A phrase that this device has drawn is *unsaved*: it stays in
+ * the settings until the user has typed it back. After that, the device has only the phrase's public key, the *phrase
+ * key*.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -129,8 +130,8 @@ export class OwnAccount {
   }
 
   /**
-   * Whether nothing would be lost with the account, so that another one may replace it. A first join that fails leaves such
-   * an account behind. Also true if there is none.
+   * Whether nothing would be lost with the account, so that another one may replace it. A first join that fails leaves
+   * such an account behind. Also true if there is none.
    */
   get isUnused(): boolean {
     const { catalog, people } = this.ports;
@@ -195,7 +196,9 @@ export class OwnAccount {
     return this.#notesByRoot.get(root)!;
   }
 
-  /** What the notes say about a team, even one that the person has left. Undefined if the account has never listed it. */
+  /**
+   * What the notes say about a team, even one that the person has left. Undefined if the account has never listed it.
+   */
   listed({ genesisHash }: { readonly genesisHash: Hash }): ListedTeam | undefined {
     return this.notes.teams.get(bytesKey(genesisHash));
   }
@@ -256,7 +259,10 @@ export class OwnAccount {
     if (!isPhraseKeyOf(this.rootOrThrow(), keysOfPhrase(phrase).publicKey)) throw wrongPhrase(OTHER_PHRASE);
   }
 
-  /** Deletes the phrase from this device, because the user has shown that they have it. Throws unless it is the account's. */
+  /**
+   * Deletes the phrase from this device, because the user has shown that they have it. Throws unless it is the
+   * account's.
+   */
   async confirmPhrase(phrase: string): Promise<void> {
     this.assertPhrase(phrase);
     if (this.unsavedPhrase !== undefined) await setUnsavedPhrase(this.ports.inventory, undefined);
@@ -314,7 +320,10 @@ export class OwnAccount {
     return root;
   }
 
-  /** Makes a root this node's account, even before the node has it. Throws `already-exists` if another account is in use. */
+  /**
+   * Makes a root this node's account, even before the node has it. Throws `already-exists` if another account is in
+   * use.
+   */
   async choose(genesisHash: Hash, unsavedPhrase?: string): Promise<void> {
     const { inventory } = this.ports;
     if (accountHexIn(inventory) === toHex(genesisHash)) return;

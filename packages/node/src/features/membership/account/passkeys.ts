@@ -1,9 +1,10 @@
 /**
- * Lets a user sign in with a passkey instead of the twelve words of their account's recovery phrase (accounts.md). Service.
+ * Lets a user sign in with a passkey instead of the twelve words of their account's recovery phrase (accounts.md).
+ * Service.
  *
- * A passkey computes a secret, which a page passes in. The phrase is encrypted for that secret, and written to the account's root
- * as a *box*. A new device has no copy of the account, so it shows a keeper a *claim*, which is a hash of the secret. The keeper
- * answers with the box that fits, and the device then recovers with the phrase as usual.
+ * A passkey computes a secret, which a page passes in. The phrase is encrypted for that secret, and written to the
+ * account's root as a *box*. A new device has no copy of the account, so it shows a keeper a *claim*, which is a hash
+ * of the secret. The keeper answers with the box that fits, and the device then recovers with the phrase as usual.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, equalBytes, LatticeError, reason, reasonOf, type Hash } from "@lattice/model";
@@ -27,7 +28,10 @@ interface KeeperRequest {
 interface AddRequest extends KeeperRequest {
   /** Default: the one on this device. */
   readonly phrase?: string | undefined;
-  /** Whether a password manager syncs the passkey, so that it outlasts this device. Only then is the phrase deleted here. */
+  /**
+   * Whether a password manager syncs the passkey, so that it outlasts this device. Only then is the phrase deleted
+   * here.
+   */
   readonly isSynced: boolean;
 }
 
@@ -40,14 +44,20 @@ export class Passkeys {
     this.#own = tasks.parts.own;
   }
 
-  /** Returns what a page needs to create a passkey. Throws if `add` would lack the phrase, so that no useless passkey is made. */
+  /**
+   * Returns what a page needs to create a passkey. Throws if `add` would lack the phrase, so that no useless passkey is
+   * made.
+   */
   prepare(phrase: string | undefined): { genesisHash: Hash; personName: string } {
     const own = this.#own;
     this.#phraseOrThrow(phrase);
     return { genesisHash: own.activeRootOrThrow().genesisHash, personName: own.ports.people.name };
   }
 
-  /** Writes the box, and rehearses a sign-in: it resolves only once the keeper has given the phrase back. It can be repeated. */
+  /**
+   * Writes the box, and rehearses a sign-in: it resolves only once the keeper has given the phrase back. It can be
+   * repeated.
+   */
   async add(passkey: Passkey, request: AddRequest): Promise<void> {
     const own = this.#own;
     const root = own.activeRootOrThrow();
@@ -96,7 +106,9 @@ export class Passkeys {
     return otherMembers({ members }, own.ports.self)[0];
   }
 
-  /** A keeper may hand out the box now, and still delete the account later because it holds none of the account's teams. */
+  /**
+   * A keeper may hand out the box now, and still delete the account later because it holds none of the account's teams.
+   */
   async #willKeepAccount({ peer }: Named, root: Store): Promise<boolean> {
     const { own, keepers } = this.#tasks.parts;
     const lagging = await own.encryption.keepers.untold(root);
@@ -107,7 +119,10 @@ export class Passkeys {
     );
   }
 
-  /** The claim travels in a request to join, which admits nobody. Undefined if the keeper has no box that the passkey opens. */
+  /**
+   * The claim travels in a request to join, which admits nobody. Undefined if the keeper has no box that the passkey
+   * opens.
+   */
   async #fetchPhrase(passkey: Passkey, keeper: Named, signal: AbortSignal): Promise<string | undefined> {
     const { self, clock, reach } = this.#own.ports;
     const { genesisHash } = passkey;

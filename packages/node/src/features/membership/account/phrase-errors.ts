@@ -13,7 +13,10 @@ export function needsPhrase(why: string): LatticeError {
   return new LatticeError("permission-denied", coded("phrase-needed", {}, text));
 }
 
-/** The person has a phrase from before they had an account. A new account must use that phrase, and not draw a second one. */
+/**
+ * The person has a phrase from before they had an account. A new account must use that phrase, and not draw a second
+ * one.
+ */
 export function needsExistingPhrase(): LatticeError {
   const text = reason`this device's person has a recovery phrase already: ${advice("save-account", "save the account")} with it first`;
   return new LatticeError("failed-precondition", coded("phrase-needed", {}, text));

@@ -1,8 +1,9 @@
 /**
- * Brings an account and its teams to this device with the recovery phrase, as after the loss of all other devices (accounts.md).
+ * Brings an account and its teams to this device with the recovery phrase, as after the loss of all other devices
+ * (accounts.md).
  *
- * The phrase determines the account's genesis, so the user needs no link: only the address of a keeper or device that has the
- * account. The account then lists the teams. Each step can be repeated.
+ * The phrase determines the account's genesis, so the user needs no link: only the address of a keeper or device that
+ * has the account. The account then lists the teams. Each step can be repeated.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, LatticeError, reason, reasonOf, say, type Reason } from "@lattice/model";
@@ -18,11 +19,16 @@ import type { TeamFailure } from "./teams/team-joiner.ts";
 
 export interface RecoveryRequest extends Pick<JoinChoices, "name" | "force" | "signal"> {
   readonly phrase: string;
-  /** An address or a token of a keeper, or an address or a link of another device. A node that has the account, or has imported it, needs none. */
+  /**
+   * An address or a token of a keeper, or an address or a link of another device. A node that has the account, or has
+   * imported it, needs none.
+   */
   readonly keeper?: string | undefined;
 }
 
-/** Enters the account with its phrase, and then each team that it has ever listed. Returns the teams that have failed. */
+/**
+ * Enters the account with its phrase, and then each team that it has ever listed. Returns the teams that have failed.
+ */
 export function recover(tasks: AccountTasks, request: RecoveryRequest): Promise<TeamFailure[]> {
   return tasks.parts.joiner.duringRecovery(() => runRecovery(tasks, request));
 }

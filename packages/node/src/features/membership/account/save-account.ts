@@ -1,8 +1,10 @@
 /**
- * Saves an account at its user's request: adds all root stores of this node to it, so that one phrase brings them back (accounts.md).
+ * Saves an account at its user's request: adds all root stores of this node to it, so that one phrase brings them back
+ * (accounts.md).
  *
- * This serves a node with stores from before it had an account, which it then finds or creates. It also repairs an account: it
- * finishes a move that a crash has interrupted, and lists again the teams that only a removed device has added.
+ * This serves a node with stores from before it had an account, which it then finds or creates. It also repairs an
+ * account: it finishes a move that a crash has interrupted, and lists again the teams that only a removed device has
+ * added.
  */
 import type { Store } from "@lattice/kernel";
 import { coded, equalBytes, type Reason } from "@lattice/model";
@@ -59,7 +61,10 @@ async function finishMove(own: OwnAccount, move: Move, phrase: string | undefine
   return warnings;
 }
 
-/** Catches a mistyped phrase, which would create an account that is not the person's. A node without any phrase accepts each. */
+/**
+ * Catches a mistyped phrase, which would create an account that is not the person's. A node without any phrase accepts
+ * each.
+ */
 function assertPhraseOfStores(own: OwnAccount, phrase: string): void {
   const { publicKey } = keysOfPhrase(phrase);
   const { phraseKey } = own.ports.people.newcomer;
@@ -70,8 +75,8 @@ function assertPhraseOfStores(own: OwnAccount, phrase: string): void {
 }
 
 /**
- * Another device of the person may have created the account already, so the keepers of this node's stores are asked for it. If
- * none has it, this device creates it too. Both copies have the same genesis, and merge later.
+ * Another device of the person may have created the account already, so the keepers of this node's stores are asked for
+ * it. If none has it, this device creates it too. Both copies have the same genesis, and merge later.
  */
 async function findAccount(tasks: AccountTasks, phrase: string): Promise<void> {
   const { own } = tasks.parts;
@@ -91,7 +96,10 @@ async function ensureDespiteOtherPhrase(own: OwnAccount, phrase: string | undefi
   await own.inTurn(() => own.ensure(phrase));
 }
 
-/** Adds the account's phrase to each root that lacks it, and lists the root. Returns a warning if any has got the phrase only now. */
+/**
+ * Adds the account's phrase to each root that lacks it, and lists the root. Returns a warning if any has got the phrase
+ * only now.
+ */
 async function listAllRoots(own: OwnAccount): Promise<Reason[]> {
   const { people } = own.ports;
   const phraseKey = people.newcomer.phraseKey!;

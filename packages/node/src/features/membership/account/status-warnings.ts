@@ -1,8 +1,8 @@
 /**
  * The warnings in the status of an account, which say why the phrase and a keeper would not bring everything back.
  *
- * They include the findings that the node reports anyway. The rest concern choices, such as a team without a keeper, or come
- * from other features, and show only to a user who asks for the account's status.
+ * They include the findings that the node reports anyway. The rest concern choices, such as a team without a keeper, or
+ * come from other features, and show only to a user who asks for the account's status.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, adviceIn, coded, counted, equalBytes, reason, type Reason } from "@lattice/model";
@@ -67,8 +67,8 @@ export function isAboutToBeListed(own: OwnAccount, root: Store): boolean {
 }
 
 /**
- * A new device takes no checkpoint that a revocation has cut, so it would lack all writes that this checkpoint has replaced.
- * Pruning reports such a checkpoint with the advice to prune again.
+ * A new device takes no checkpoint that a revocation has cut, so it would lack all writes that this checkpoint has
+ * replaced. Pruning reports such a checkpoint with the advice to prune again.
  */
 export function cutCheckpointWarnings({ ports }: OwnAccount, root: Store): Reason[] {
   return ports.catalog
@@ -92,8 +92,8 @@ function copyWarnings(own: OwnAccount, root: Store): Reason[] {
 }
 
 /**
- * Warns of files that neither a keeper nor this device has. Waiting does not help if their only holder is gone. The team would
- * then never be saved, and nothing else would say why.
+ * Warns of files that neither a keeper nor this device has. Waiting does not help if their only holder is gone. The
+ * team would then never be saved, and nothing else would say why.
  */
 export async function absentFileWarnings({ ports }: OwnAccount, root: Store): Promise<Reason[]> {
   const team = teamName(root);

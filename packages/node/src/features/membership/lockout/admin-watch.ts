@@ -1,10 +1,11 @@
 /**
  * Warns if a team could lose its last admin, or seems to have lost all of them. Service.
  *
- * Only admins can invite and remove members, and no server can appoint a new one. So an admin is warned while its device has the
- * only admin's key, and other members are warned when no admin has been seen for `ADMIN_ABSENT_DAYS`.
+ * Only admins can invite and remove members, and no server can appoint a new one. So an admin is warned while its
+ * device has the only admin's key, and other members are warned when no admin has been seen for `ADMIN_ABSENT_DAYS`.
  *
- * An admin who finds nothing new signs no new receipt. So silence counts only from the first write that no admin has confirmed.
+ * An admin who finds nothing new signs no new receipt. So silence counts only from the first write that no admin has
+ * confirmed.
  */
 import type { Store } from "@lattice/kernel";
 import { askAdmin } from "@lattice/kernel/internal";
@@ -54,7 +55,9 @@ export class AdminWatch implements NodeFeature {
     return [...this.#onlyAdminWarning(root), ...devicelessPeople(root, this.#ports.clock.now())];
   }
 
-  /** Saves when the admins' silence began. That time comes from each author's latest write, which later writes replace. */
+  /**
+   * Saves when the admins' silence began. That time comes from each author's latest write, which later writes replace.
+   */
   onSessionSame({ store: root }: SyncSession): Promise<void> | undefined {
     const { inventory } = this.#ports;
     if (!this.#isTeam(root) || root.roster.can(root.author, "admin")) return undefined;
@@ -64,8 +67,8 @@ export class AdminWatch implements NodeFeature {
   }
 
   /**
-   * Whether this is a usable team that this node is a member of: an encrypted root with a child for its data. Other stores get no
-   * warning, because they often link the machines of one operator, who backs up their identities.
+   * Whether this is a usable team that this node is a member of: an encrypted root with a child for its data. Other
+   * stores get no warning, because they often link the machines of one operator, who backs up their identities.
    */
   #isTeam(root: Store): boolean {
     const { catalog } = this.#ports;
@@ -105,7 +108,10 @@ export class AdminWatch implements NodeFeature {
     return [coded("admins-absent", { team: teamName(root), days }, text)];
   }
 
-  /** The time of the first known write after the last sign of an admin. Undefined if there is none, or if that sign is less than a day old. */
+  /**
+   * The time of the first known write after the last sign of an admin. Undefined if there is none, or if that sign is
+   * less than a day old.
+   */
   #silentSinceMs(root: Store): number | undefined {
     const { catalog, clock, holdings, inventory } = this.#ports;
     const stores = [root, ...catalog.below(root)];

@@ -1,8 +1,8 @@
 /**
  * Tells an admin about people whose last device has just left a team, but whose recovery phrase is still in it.
  *
- * Such a person may only have signed out, and will return with the phrase. Or they have left for good, but had lost the phrase and
- * so could not remove it. The log shows both alike, so an admin must decide whether to remove them.
+ * Such a person may only have signed out, and will return with the phrase. Or they have left for good, but had lost the
+ * phrase and so could not remove it. The log shows both alike, so an admin must decide whether to remove them.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";

@@ -1,8 +1,9 @@
 /**
  * Knows the teams in which this device has its person's only key. Service.
  *
- * A person stays in a team through their devices and their recovery phrase. Without a second device or a saved phrase, giving up
- * this device's key locks them out. An app's sign-out asks here before it does that, and `AdminWatch` asks the same about admins.
+ * A person stays in a team through their devices and their recovery phrase. Without a second device or a saved phrase,
+ * giving up this device's key locks them out. An app's sign-out asks here before it does that, and `AdminWatch` asks
+ * the same about admins.
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, idText, toHex, type PubKey } from "@lattice/model";
@@ -51,8 +52,8 @@ export class SoleKeys implements NodeFeature {
   }
 
   /**
-   * Whether one of these keys would work after the loss of this device. Another device that has deleted its copy does not count,
-   * because it may have signed out and given up its key.
+   * Whether one of these keys would work after the loss of this device. Another device that has deleted its copy does
+   * not count, because it may have signed out and given up its key.
    */
   outlastsDevice(root: Store, keys: readonly PubKey[]): boolean {
     const { self, receipts } = this.#ports;
@@ -70,8 +71,8 @@ export class SoleKeys implements NodeFeature {
   }
 
   /**
-   * The teams whose copies were deleted while this device had the only key. It can still join those again, but not after a sign-out.
-   * They are given by id, because their names were deleted with the copies.
+   * The teams whose copies were deleted while this device had the only key. It can still join those again, but not
+   * after a sign-out. They are given by id, because their names were deleted with the copies.
    */
   forgotten(): string[] {
     return (this.#ports.inventory.setting(this.#setting) ?? "").split(" ").filter(Boolean);

@@ -1,9 +1,9 @@
 /**
  * Encrypts a recovery phrase for a passkey, so that the passkey can stand in for the words (accounts.md). Pure.
  *
- * A passkey computes a secret, and two values follow from it: the key pair that opens the *box* with the phrase, and a *claim*.
- * Boxes are stored in the account's root, where keepers can read them. A device that signs in shows its claim to a keeper, and gets
- * the box whose *mark*, a hash of its content and the claim, fits.
+ * A passkey computes a secret, and two values follow from it: the key pair that opens the *box* with the phrase, and a
+ * *claim*. Boxes are stored in the account's root, where keepers can read them. A device that signs in shows its claim
+ * to a keeper, and gets the box whose *mark*, a hash of its content and the claim, fits.
  */
 import { deriveKeyPair, open, seal, type KeyPair } from "@lattice/keyring/hpke";
 import { equalBytes, SEED_BYTES, sha256Parts, utf8, type Hash, type Random } from "@lattice/model";
@@ -39,7 +39,10 @@ export function claimOf({ genesisHash, secret }: Passkey): Uint8Array {
   return sha256Parts(CLAIM_CONTEXT, genesisHash, secret);
 }
 
-/** Whether the box was made for this claim. A stolen device does not know the claim, so it cannot hide the box behind false ones. */
+/**
+ * Whether the box was made for this claim. A stolen device does not know the claim, so it cannot hide the box behind
+ * false ones.
+ */
 export function isClaimed({ sealed, mark }: account.PasskeyBox, claim: Uint8Array): boolean {
   return equalBytes(mark, markOf(sealed, claim));
 }

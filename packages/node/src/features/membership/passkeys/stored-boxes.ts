@@ -1,9 +1,10 @@
 /**
- * Writes and finds the *boxes* in the root of an account. A box is a copy of the recovery phrase that one passkey opens (accounts.md).
+ * Writes and finds the *boxes* in the root of an account. A box is a copy of the recovery phrase that one passkey opens
+ * (accounts.md).
  *
- * It is a system op of a kind that the table of members does not know. Unlike the account's notes, the op is not encrypted, because
- * a keeper must find it for a device that signs in. A box counts even beyond the cut of its author's removal. Otherwise a stolen
- * device could remove that author, and lock its person out.
+ * It is a system op of a kind that the table of members does not know. Unlike the account's notes, the op is not
+ * encrypted, because a keeper must find it for a device that signs in. A box counts even beyond the cut of its author's
+ * removal. Otherwise a stolen device could remove that author, and lock its person out.
  */
 import type { Store } from "@lattice/kernel";
 import { HASH_BYTES } from "@lattice/model";

@@ -1,9 +1,11 @@
 /**
- * Keeps an account on keepers, so that the phrase can bring it back after the loss of all devices (accounts.md). Service.
+ * Keeps an account on keepers, so that the phrase can bring it back after the loss of all devices (accounts.md).
+ * Service.
  *
- * A keeper is a server that stores encrypted copies, usually for those who show a token. A newcomer has no token, so a keeper
- * also holds an account as the *guest* of a team that it holds. That team is the *host*. In the background, this class offers
- * the account to the keepers of its teams, renews those requests, and takes it from keepers that have none of its teams.
+ * A keeper is a server that stores encrypted copies, usually for those who show a token. A newcomer has no token, so a
+ * keeper also holds an account as the *guest* of a team that it holds. That team is the *host*. In the background, this
+ * class offers the account to the keepers of its teams, renews those requests, and takes it from keepers that have none
+ * of its teams.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -32,8 +34,8 @@ interface Host {
 export class AccountKeepers {
   readonly #own: OwnAccount;
   /**
-   * The `bytesKey` of each keeper that has refused a session for the account. It may have an old copy or none. It takes the
-   * account as a guest only from a device that it knows, so it is asked again until it knows this one.
+   * The `bytesKey` of each keeper that has refused a session for the account. It may have an old copy or none. It takes
+   * the account as a guest only from a device that it knows, so it is asked again until it knows this one.
    */
   readonly #refusing = new Set<string>();
   #whyRequestFailed: Reason | undefined;
@@ -81,7 +83,9 @@ export class AccountKeepers {
     this.#refusing.add(bytesKey(keeper));
   }
 
-  /** Whether a keeper has a token for the account, or holds one of its teams. A team that this device lacks counts too. */
+  /**
+   * Whether a keeper has a token for the account, or holds one of its teams. A team that this device lacks counts too.
+   */
   isWanted(keeper: PubKey): boolean {
     const isMissing = (copy: Store | undefined): boolean => copy === undefined;
     return (
@@ -91,7 +95,10 @@ export class AccountKeepers {
     );
   }
 
-  /** Whether the account's best link to a team names the keeper. Only teams whose copy on this device passes the test count. */
+  /**
+   * Whether the account's best link to a team names the keeper. Only teams whose copy on this device passes the test
+   * count.
+   */
   #isInLinkOfTeam(keeper: PubKey, test: (copy: Store | undefined) => boolean): boolean {
     const own = this.#own;
     return own.notes.teams
@@ -110,7 +117,8 @@ export class AccountKeepers {
   #isRequestDue(root: Store, host: Host): boolean {
     const { inventory, clock, membership, connector } = this.#own.ports;
     const { identity } = host.keeper;
-    // A live session of the team shows that the keeper knows this device as a member, and that the team still has that keeper.
+    // A live session of the team shows that the keeper knows this device as a member, and that the team still has that
+    // keeper.
     if (connector.session(host.team, identity)?.isLive !== true) return false;
     if (!membership.isKeeper(root, identity)) return membership.keepersOf(root).length < KEEPERS_MAX;
 
@@ -128,8 +136,8 @@ export class AccountKeepers {
 
     const choice = { token: addressOf(host.keeper), host: host.team.genesisHash, signal };
     const knewThisDevice = ports.connector.session(root, identity)?.isLive === true;
-    // `name` also writes the keeper's addresses to the account. Teams may know one keeper by different addresses, which must
-    // not turn each request into a write.
+    // `name` also writes the keeper's addresses to the account. Teams may know one keeper by different addresses, which
+    // must not turn each request into a write.
     if (this.#hasAddressOf(root, host.keeper)) await askKeeper(root, choice, ports);
     else await encryption.keepers.name(root, choice);
 
@@ -163,7 +171,8 @@ export class AccountKeepers {
     );
     if (unwanted.length === 0) return;
 
-    // Unwanted keepers are better than none. They stay, unless they fill all places while a team's keeper waits for one.
+    // Unwanted keepers are better than none. They stay, unless they fill all places while a team's keeper waits for
+    // one.
     const isNoneWanted = unwanted.length === all.length;
     const isPlaceNeeded = (): boolean => all.length >= KEEPERS_MAX && this.#hosts().length > 0;
     if (isNoneWanted && !isPlaceNeeded()) return;
@@ -182,7 +191,10 @@ export class AccountKeepers {
     }
   }
 
-  /** Another device may still be in a team that this one is out of. It would add that team's keeper again after each removal. */
+  /**
+   * Another device may still be in a team that this one is out of. It would add that team's keeper again after each
+   * removal.
+   */
   #mayServeOtherDevice(root: Store, keeper: PubKey): boolean {
     const own = this.#own;
     const isOutOfTeam = (copy: Store | undefined): boolean => copy !== undefined && !own.isActive(copy);

@@ -82,7 +82,10 @@ export class AccountTasks {
     this.#changes.publish("change");
   }
 
-  /** Does the background work now, and sends the account and these teams to their keepers, because the process may end next. */
+  /**
+   * Does the background work now, and sends the account and these teams to their keepers, because the process may end
+   * next.
+   */
   async settle(...teams: (Store | undefined)[]): Promise<void> {
     const { own } = this.parts;
     const tellKeepers = (roots: (Store | undefined)[]): Promise<unknown> =>
@@ -97,7 +100,10 @@ export class AccountTasks {
     await tellKeepers([...teams, own.root]);
   }
 
-  /** Writes what is due. Resolves with whether the keepers of the account and of all its teams then have the latest writes. */
+  /**
+   * Writes what is due. Resolves with whether the keepers of the account and of all its teams then have the latest
+   * writes.
+   */
   async tellAllKeepers(): Promise<boolean> {
     const { own } = this.parts;
     await this.writes.run();
@@ -108,8 +114,8 @@ export class AccountTasks {
   }
 
   /**
-   * Waits until the condition holds, and resolves with false if the time is up first. It checks after each change, and also
-   * at intervals, because a keeper's receipt arrives without an event here.
+   * Waits until the condition holds, and resolves with false if the time is up first. It checks after each change, and
+   * also at intervals, because a keeper's receipt arrives without an event here.
    */
   async until(
     condition: () => boolean | Promise<boolean>,

@@ -1,9 +1,9 @@
 /**
  * What a device writes without a user's request, so that its account and its teams stay in step (accounts.md).
  *
- * It consents to being admitted by the person's other devices, lists its new teams in the account, renews their links there,
- * and admits the other devices to those teams. `AccountTasks` calls it after every change, so each step first checks whether
- * it is due.
+ * It consents to being admitted by the person's other devices, lists its new teams in the account, renews their links
+ * there, and admits the other devices to those teams. `AccountTasks` calls it after every change, so each step first
+ * checks whether it is due.
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes } from "@lattice/model";
@@ -16,7 +16,9 @@ import { admitDevices, writeConsents } from "./device-admission.ts";
 
 export class AutomaticWrites {
   readonly #own: OwnAccount;
-  /** The person's name in the account at the last look. Only a change of it may replace the name that this node uses. */
+  /**
+   * The person's name in the account at the last look. Only a change of it may replace the name that this node uses.
+   */
   #personName: string | undefined;
 
   constructor(own: OwnAccount) {
@@ -55,7 +57,9 @@ export class AutomaticWrites {
     }
   }
 
-  /** Makes this node use the account's phrase for future teams, and the person's name if another device has changed it. */
+  /**
+   * Makes this node use the account's phrase for future teams, and the person's name if another device has changed it.
+   */
   async #adoptPhraseAndName(root: Store): Promise<void> {
     const { people } = this.#own.ports;
     const { phraseKey } = this.#own.notes;
@@ -75,8 +79,8 @@ export class AutomaticWrites {
   }
 
   /**
-   * A device that was offline must hear which devices the account has removed before it admits any. A thief's device would not
-   * tell it, so it needs a sync with a keeper if the account has one.
+   * A device that was offline must hear which devices the account has removed before it admits any. A thief's device
+   * would not tell it, so it needs a sync with a keeper if the account has one.
    */
   #knowsRemovals(root: Store): boolean {
     const { connector, membership } = this.#own.ports;
@@ -86,7 +90,10 @@ export class AutomaticWrites {
       .some(({ peer, isLive }) => isLive && (!hasKeeper || membership.isKeeper(root, peer)));
   }
 
-  /** A listing names the team's latest changes by id. So it waits while writes are unsent, because redating those changes their ids. */
+  /**
+   * A listing names the team's latest changes by id. So it waits while writes are unsent, because redating those
+   * changes their ids.
+   */
   #isRenewalDue(team: Store): boolean {
     const own = this.#own;
     const isShareable = team.isOpen && team.history.unsent.isEmpty;

@@ -1,11 +1,12 @@
 /**
  * Admits the other devices of an account to its teams, as a background task (accounts.md).
  *
- * A key joins a person only with its own consent. So each device writes a *standing consent* for each other device into the
- * account: a signature that lets any person with that other device admit it. It can then be admitted while it is offline.
+ * A key joins a person only with its own consent. So each device writes a *standing consent* for each other device into
+ * the account: a signature that lets any person with that other device admit it. It can then be admitted while it is
+ * offline.
  *
- * A device admits only those that it has linked itself, and those that the account had when it entered the team. Otherwise it
- * would admit what a thief has linked, even to a team that has removed the thief.
+ * A device admits only those that it has linked itself, and those that the account had when it entered the team.
+ * Otherwise it would admit what a thief has linked, even to a team that has removed the thief.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
@@ -67,7 +68,10 @@ function nextAdmission(
   return undefined;
 }
 
-/** The devices that this node should admit. One that the team has ever known is left out, because it may have been removed. */
+/**
+ * The devices that this node should admit. One that the team has ever known is left out, because it may have been
+ * removed.
+ */
 function dueDevices(own: OwnAccount, team: Store): PubKey[] {
   const { self } = own.ports;
   // A team below level 4 admits further devices only with the phrase.
@@ -81,8 +85,8 @@ function dueDevices(own: OwnAccount, team: Store): PubKey[] {
 }
 
 /**
- * Whether this node has made the link with which a device entered the account. A link is a ticket, which any holder can use.
- * So the device counts only when the ticket's closing has confirmed it as the intended user.
+ * Whether this node has made the link with which a device entered the account. A link is a ticket, which any holder can
+ * use. So the device counts only when the ticket's closing has confirmed it as the intended user.
  */
 function hasLinked({ system, author }: Store, device: PubKey): boolean {
   const ticket = system.op(system.admissionOf(device)!)?.author as PubKey | undefined;

@@ -38,7 +38,10 @@ export class RetryingTask {
     return this.#latestRun;
   }
 
-  /** Like `run`, but also returns to the shortest pause. Call it after something has happened that may let the work succeed. */
+  /**
+   * Like `run`, but also returns to the shortest pause. Call it after something has happened that may let the work
+   * succeed.
+   */
   runAfresh(): Promise<void> {
     this.#pauseMs = ACCOUNT_RETRY_MS_MIN;
     return this.run();

@@ -1,9 +1,10 @@
 /**
  * Deletes a person's account, for all their devices (accounts.md).
  *
- * First `endAccount` leaves the teams that have other people, destroys the rest, and destroys the account. Then this device
- * makes sure that other nodes have heard of all that, and only then deletes its copies. If the account has ended already, only
- * the second half runs. So repeating a deletion finishes what has failed, and it also cleans up the person's other devices.
+ * First `endAccount` leaves the teams that have other people, destroys the rest, and destroys the account. Then this
+ * device makes sure that other nodes have heard of all that, and only then deletes its copies. If the account has ended
+ * already, only the second half runs. So repeating a deletion finishes what has failed, and it also cleans up the
+ * person's other devices.
  */
 import type { Store } from "@lattice/kernel";
 import { assert, coded, codeIn, equalBytes, LatticeError, type PubKey, type Reason } from "@lattice/model";
@@ -59,7 +60,10 @@ async function endAccount({ own, joiner }: AccountParts, request: LeaveRequest):
   return [...ofMissingTeams, ...ofLeftTeams];
 }
 
-/** A team's other members decide whether it is left or destroyed, so all teams are synced and checked before any is changed. */
+/**
+ * A team's other members decide whether it is left or destroyed, so all teams are synced and checked before any is
+ * changed.
+ */
 async function endTeams(own: OwnAccount, request: LeaveRequest): Promise<Reason[]> {
   const teams = own.teams();
   const areSynced = await Promise.all(teams.map((root) => syncBeforeEnding(own, root, request)));
@@ -77,13 +81,16 @@ async function endTeams(own: OwnAccount, request: LeaveRequest): Promise<Reason[
   return warnings;
 }
 
-/** Resolves with whether this device has the latest state of a root. Without `force`, it throws if the device has not. */
+/**
+ * Resolves with whether this device has the latest state of a root. Without `force`, it throws if the device has not.
+ */
 async function syncBeforeEnding(own: OwnAccount, root: Store, request: LeaveRequest): Promise<boolean> {
   const { membership, custody } = own.ports;
   if (membership.peersOf(root).length === 0) return true;
 
   let isSynced = await custody.catchUp(root, request.signal);
-  // A root without other people would be destroyed. That needs all its keepers, because any of them may know of a newcomer.
+  // A root without other people would be destroyed. That needs all its keepers, because any of them may know of a
+  // newcomer.
   if (isSynced && !hasOtherPeople(root)) isSynced = await own.encryption.keepers.tell(root);
   if (!isSynced && request.force !== true) throw teamUnreachable(teamName(root));
   return isSynced;
@@ -97,7 +104,10 @@ function hasOtherPeople({ system, author }: Store): boolean {
   return system.allKeys().some((key) => isPresent(key) && !isOwn(key));
 }
 
-/** Sends a departure or a destruction to other nodes. Without `force`, it throws if that would be lost with this device's copy. */
+/**
+ * Sends a departure or a destruction to other nodes. Without `force`, it throws if that would be lost with this
+ * device's copy.
+ */
 async function deliverLastWrites(own: OwnAccount, root: Store, request: LeaveRequest): Promise<void> {
   const { departures } = own.ports;
   if (departures.stateOf(root)?.kind === "leaving") await departures.leave(root, { signal: request.signal });

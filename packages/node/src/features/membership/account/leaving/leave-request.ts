@@ -15,8 +15,8 @@ export interface LeaveRequest {
 }
 
 /**
- * Returns the account's phrase: the given one, or else the one that is still on this device. Without either, it throws an error
- * that names the `action`, unless the user says that the phrase is lost.
+ * Returns the account's phrase: the given one, or else the one that is still on this device. Without either, it throws
+ * an error that names the `action`, unless the user says that the phrase is lost.
  */
 export function phraseFor(own: OwnAccount, request: LeaveRequest, action: string): string | undefined {
   const phrase = request.phrase ?? own.unsavedPhrase;

@@ -1,6 +1,6 @@
 /**
- * Takes a person out of a team with all their devices and phrases, or destroys the team, and notes in their account that the team
- * is gone (accounts.md). Leaving starts in any of these states:
+ * Takes a person out of a team with all their devices and phrases, or destroys the team, and notes in their account
+ * that the team is gone (accounts.md). Leaving starts in any of these states:
  *
  *   missing  --enterWithPhrase--> any of the others; it stays missing if the phrase is lost
  *   member   --leaveAsPerson----> out
@@ -92,7 +92,10 @@ async function enterWithPhrase(
   return stateInCopy(own, listed.genesisHash);
 }
 
-/** Removes the person's other keys, and then this device. Returns a warning if older keys stay, as they do without the oldest phrase. */
+/**
+ * Removes the person's other keys, and then this device. Returns a warning if older keys stay, as they do without the
+ * oldest phrase.
+ */
 export async function leaveAsPerson(own: OwnAccount, root: Store, request: LeaveRequest): Promise<Reason[]> {
   const { system } = root;
   const { force = false, signal } = request;
@@ -107,7 +110,10 @@ export async function leaveAsPerson(own: OwnAccount, root: Store, request: Leave
   return remainingNames.length === 0 ? [] : [keysRemain(team, [...new Set(remainingNames)].join(", "))];
 }
 
-/** Chooses the phrase that removes the person's other keys, if any. With `isPartial`, keys that outrank the remover may stay. */
+/**
+ * Chooses the phrase that removes the person's other keys, if any. With `isPartial`, keys that outrank the remover may
+ * stay.
+ */
 function authorityIn(
   own: OwnAccount,
   root: Store,

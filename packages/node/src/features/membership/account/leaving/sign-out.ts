@@ -1,7 +1,8 @@
 /**
- * Takes this device out of its account and its teams, if nothing is lost by that. The person stays in all of them, and can come
- * back with the phrase. This is the first half of an app's sign-out: the caller then deletes the copies. A forced sign-out skips
- * this file, which is why its refusals advise `force`. What happens depends on the state of the account:
+ * Takes this device out of its account and its teams, if nothing is lost by that. The person stays in all of them, and
+ * can come back with the phrase. This is the first half of an app's sign-out: the caller then deletes the copies. A
+ * forced sign-out skips this file, which is why its refusals advise `force`. What happens depends on the state of the
+ * account:
  *
  *   unused   The account has nothing yet, and is discarded.
  *   active   The device checks that all is saved, and leaves the teams and the account.
@@ -20,7 +21,10 @@ import { usableCopyOf } from "../teams/team-copies.ts";
 
 type AccountState = { kind: "unused" } | { kind: "active" | "leaving" | "ended"; root: Store };
 
-/** Throws unless the phrase and a keeper bring back all that this device has. Then takes the device off the lists of members. */
+/**
+ * Throws unless the phrase and a keeper bring back all that this device has. Then takes the device off the lists of
+ * members.
+ */
 export async function signOut(parts: AccountParts, signal: AbortSignal): Promise<void> {
   const { own } = parts;
   const state = stateOf(own);
@@ -28,8 +32,8 @@ export async function signOut(parts: AccountParts, signal: AbortSignal): Promise
   if (state.kind === "ended") assertPrivateRowsSent(own, state.root);
   if (state.kind === "active") await leaveAll(parts, [...own.otherRoots(), state.root], signal);
 
-  // The caller deletes only copies that another node has confirmed, and nobody confirms one for a former member. So the copies
-  // of teams that the person has left are deleted here.
+  // The caller deletes only copies that another node has confirmed, and nobody confirms one for a former member. So the
+  // copies of teams that the person has left are deleted here.
   for (const { genesisHash, isGone } of own.notes.teams.values()) {
     const copy = own.storeOf(genesisHash);
     if (copy !== undefined && isGone && own.ports.departures.isOutside(copy)) await own.removeCopy(copy);
@@ -43,7 +47,9 @@ function stateOf(own: OwnAccount): AccountState {
   return { kind: own.ports.departures.stateOf(root) ? "leaving" : "active", root };
 }
 
-/** No keeper confirms anything for a device whose account has ended, so this checks only what the device knows already. */
+/**
+ * No keeper confirms anything for a device whose account has ended, so this checks only what the device knows already.
+ */
 function assertPrivateRowsSent({ ports: { catalog, holdings } }: OwnAccount, root: Store): void {
   const hasUnsentRows = (child: Store): boolean => !hasNoData(child) && holdings.hasUnsentWrites(child);
   if (!catalog.below(root).some(hasUnsentRows)) return;
@@ -96,7 +102,10 @@ function unconfirmed(what: string): Reason {
   return reason`no keeper has confirmed ${what}: ${advice("retry", "try again")} when one is online`;
 }
 
-/** The phrase does not bring back a team that has removed its person, and this copy may be the last one with some writes. */
+/**
+ * The phrase does not bring back a team that has removed its person, and this copy may be the last one with some
+ * writes.
+ */
 function assertOutOfNoTeam(own: OwnAccount): void {
   for (const listed of own.notes.teams.values()) {
     const copy = usableCopyOf(own, listed);

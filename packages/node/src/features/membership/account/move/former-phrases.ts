@@ -1,9 +1,10 @@
 /**
  * Keeps the phrases of a person's earlier accounts usable after a move to a new one (accounts.md).
  *
- * In each team, a phrase acts through a *recovery key*, and a key can remove only the younger keys of its person. The phrase that
- * a move adds to a team is younger than the device, and so could not remove it after a theft. The new account therefore keeps the
- * words of the old phrase in a note, encrypted for the new phrase. A user who types the new one can then act with both.
+ * In each team, a phrase acts through a *recovery key*, and a key can remove only the younger keys of its person. The
+ * phrase that a move adds to a team is younger than the device, and so could not remove it after a theft. The new
+ * account therefore keeps the words of the old phrase in a note, encrypted for the new phrase. A user who types the new
+ * one can then act with both.
  */
 import type { Store } from "@lattice/kernel";
 import { open, seal, type KeyPair } from "@lattice/keyring/hpke";
@@ -16,7 +17,10 @@ import type { OwnAccount } from "../own-account.ts";
 
 const CONTEXT = utf8("lattice/former-phrase/1");
 
-/** Writes the note, unless the account has one that says as much. Without the words, it only says that the phrase is no stranger's. */
+/**
+ * Writes the note, unless the account has one that says as much. Without the words, it only says that the phrase is no
+ * stranger's.
+ */
 export async function noteFormerPhrase(
   own: OwnAccount,
   phraseKey: Uint8Array,
@@ -60,7 +64,10 @@ export function withFormerPhrases({ formerPhrases }: Notes, phrase: string): str
   return [phrase, ...formerPhrases.flatMap((each) => openFormerPhrase(each, keys) ?? [])];
 }
 
-/** Returns the phrase, or a former one that it opens, whichever has the oldest recovery key of this node's person in the root. */
+/**
+ * Returns the phrase, or a former one that it opens, whichever has the oldest recovery key of this node's person in the
+ * root.
+ */
 export function seniorPhrase(notes: Notes, root: Store, phrase: string): string {
   if (notes.formerPhrases.length === 0) return phrase;
   const candidates = withFormerPhrases(notes, phrase).map((words) => ({
@@ -80,15 +87,17 @@ export function usableRecoveryKeys({ phraseKey, formerPhrases }: Notes, root: St
   return root.system.recoveryKeysOf(root.author).filter((key) => includesKey(usable, key));
 }
 
-/** The recovery keys of former phrases with which nobody can act in a root, usually because the move lacked their words. */
+/**
+ * The recovery keys of former phrases with which nobody can act in a root, usually because the move lacked their words.
+ */
 export function lostRecoveryKeys(notes: Notes, root: Store): PubKey[] {
   const usable = usableRecoveryKeys(notes, root);
   return formerRecoveryKeys(notes, root).filter((key) => !includesKey(usable, key));
 }
 
 /**
- * The youngest recovery key of this node's person that came after the account's, and that the account does not know. Another
- * device has added it: either in a move that this one has not made yet, or as a thief.
+ * The youngest recovery key of this node's person that came after the account's, and that the account does not know.
+ * Another device has added it: either in a move that this one has not made yet, or as a thief.
  */
 export function newerRecoveryKey(notes: Notes, root: Store): PubKey | undefined {
   const oldestFirst = root.system.recoveryKeysOf(root.author);

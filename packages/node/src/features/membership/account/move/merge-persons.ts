@@ -1,9 +1,10 @@
 /**
  * Makes one member of a team out of two, when a device moves to another account (accounts.md).
  *
- * A user who has joined a team from both accounts is two persons there. The *source* is the person that this device belongs to,
- * and the *target* is the person of the new account. The user has given both phrases, so this device can sign with a recovery
- * key of each: the target's admits the device, and the source's revokes it. The source ends with its last device.
+ * A user who has joined a team from both accounts is two persons there. The *source* is the person that this device
+ * belongs to, and the *target* is the person of the new account. The user has given both phrases, so this device can
+ * sign with a recovery key of each: the target's admits the device, and the source's revokes it. The source ends with
+ * its last device.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
@@ -41,7 +42,8 @@ export function mayMerge(root: Store, { source, target }: Merge): boolean {
   const { system, roster, author, gate } = root;
   const mayWrite = system.hasTickets() && !gate.check("device-write");
   if (!mayWrite || !isOwnPerson(root, source.key) || !roster.mayRevoke(source.key, author)) return false;
-  // A device whose role was ever lowered has revocations. They would end its new grant too, and only an admin lifts them.
+  // A device whose role was ever lowered has revocations. They would end its new grant too, and only an admin lifts
+  // them.
   const hasRevocations = system.revocationsOf(author) !== undefined;
   return !hasRevocations || roster.can(target.key, "admin") || roster.can(source.key, "admin");
 }
@@ -122,7 +124,10 @@ function revokeKeys(
   return actor.write(plan.steps(random, cutOf).revocations);
 }
 
-/** The warning for a user who is still two persons. `sourceKey` is any key of the source, which this device may have left. */
+/**
+ * The warning for a user who is still two persons. `sourceKey` is any key of the source, which this device may have
+ * left.
+ */
 export function twoMembers(root: Store, sourceKey: PubKey): Reason {
   const team = teamName(root);
   const member = root.system.personName(sourceKey);

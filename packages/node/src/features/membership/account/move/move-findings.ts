@@ -1,9 +1,9 @@
 /**
  * The warnings about a device's move from one account to another (accounts.md).
  *
- * A move takes along one device, and adds the new account's phrase to its teams. Some things stay behind, and the new phrase
- * cannot remove devices that are older than it. The device that has moved warns of that. The devices that have not moved warn
- * when they see a phrase that they do not know.
+ * A move takes along one device, and adds the new account's phrase to its teams. Some things stay behind, and the new
+ * phrase cannot remove devices that are older than it. The device that has moved warns of that. The devices that have
+ * not moved warn when they see a phrase that they do not know.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
@@ -75,14 +75,20 @@ export function newerPhraseFindings(own: OwnAccount, root: Store): Reason[] {
   return [coded("newer-phrase", { team: teamName(root), device }, text)];
 }
 
-/** Whether the person has lost a phrase of this team, and none of their other phrases and devices can remove this device. */
+/**
+ * Whether the person has lost a phrase of this team, and none of their other phrases and devices can remove this
+ * device.
+ */
 export function outranksAccount(own: OwnAccount, root: Store, device: PubKey): boolean {
   const keys = [...usableRecoveryKeys(own.notes, root), ...own.devices];
   const hasLostPhrase = lostRecoveryKeys(own.notes, root).length > 0;
   return hasLostPhrase && !keys.some((key) => root.roster.mayRevoke(key, device));
 }
 
-/** Warns of such a device while it is active. The user cannot remove it, so a long silent one would be a warning without end. */
+/**
+ * Warns of such a device while it is active. The user cannot remove it, so a long silent one would be a warning without
+ * end.
+ */
 export function outrankedFindings(own: OwnAccount, root: Store, device: PubKey): Reason[] {
   const { clock, holdings } = own.ports;
   if (clock.now() - holdings.activeMs(root, device) >= CUT_WARNING_MS) return [];

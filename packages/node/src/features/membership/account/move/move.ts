@@ -1,13 +1,14 @@
 /**
  * Moves this device, with its teams and private tables, into another account of its user (accounts.md). Service.
  *
- * A user needs that if they have two accounts, or have lost their phrase. The device keeps its key, and so its roles in the teams.
- * The old account is never written to, so its other devices keep working.
+ * A user needs that if they have two accounts, or have lost their phrase. The device keeps its key, and so its roles in
+ * the teams. The old account is never written to, so its other devices keep working.
  *
  *   no move --#begin--> begun --#begin--> entering --enter--> entered --#finish--> no move, in the new account
  *      ^------goBack------┴------------------┘
  *
- * A `PendingMove` is saved in the three middle stages. The stage itself is not saved; `stageOf` derives it, also after a crash.
+ * A `PendingMove` is saved in the three middle stages. The stage itself is not saved; `stageOf` derives it, also after
+ * a crash.
  */
 import { LatticeError, reason, toHex, type Reason } from "@lattice/model";
 import { Turns } from "../../../../turns.ts";
@@ -90,7 +91,8 @@ export class Move {
     own.activeRootOrThrow();
     await people.usePhrase(keysOfPhrase(phrase).publicKey);
 
-    // The old account may be gone, because an earlier attempt has transferred and deleted it. One that is only closed has not been.
+    // The old account may be gone, because an earlier attempt has transferred and deleted it. One that is only closed
+    // has not been.
     const { formerEntry } = own;
     if (formerEntry !== undefined && former === undefined) {
       const text = reason`the old account is not open: ${formerEntry.problem}`;
@@ -105,7 +107,9 @@ export class Move {
     return warnings;
   }
 
-  /** Returns to the old account, unless this device has entered the new one. The node also calls this when it starts. */
+  /**
+   * Returns to the old account, unless this device has entered the new one. The node also calls this when it starts.
+   */
   async goBack(): Promise<void> {
     const own = this.#own;
     const { inventory, people } = own.ports;

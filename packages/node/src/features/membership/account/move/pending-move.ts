@@ -1,5 +1,6 @@
 /**
- * What a node saves while it moves from one account to another, so that it can finish the move or go back after a crash.
+ * What a node saves while it moves from one account to another, so that it can finish the move or go back after a
+ * crash.
  *
  * The node's own settings name the new account during that time. This record has their earlier values.
  */

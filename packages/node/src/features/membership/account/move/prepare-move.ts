@@ -1,8 +1,8 @@
 /**
  * The first step of a device's move to another account, while it is still in the old one (accounts.md).
  *
- * A move takes along only what is on this device, and then deletes its copy of the old account. So this step fetches the teams
- * and private files, and refuses a move that would lose something. The user can override that with `force`.
+ * A move takes along only what is on this device, and then deletes its copy of the old account. So this step fetches
+ * the teams and private files, and refuses a move that would lose something. The user can override that with `force`.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
@@ -44,8 +44,8 @@ export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): 
 }
 
 /**
- * An account that has only ever had this device has no news. One that has ended gets none, and one without a keeper may have
- * lost its other devices permanently.
+ * An account that has only ever had this device has no news. One that has ended gets none, and one without a keeper may
+ * have lost its other devices permanently.
  */
 function needsNoSync(own: OwnAccount, account: Store): boolean {
   const hasHadOnlyThisDevice = account.system.allKeys().length === FOUNDING_KEY_COUNT;
@@ -54,8 +54,8 @@ function needsNoSync(own: OwnAccount, account: Store): boolean {
 }
 
 /**
- * A phrase that this device adds to a team ranks below it, and could not remove it after a theft. So the move needs the old phrase,
- * unless the new one is in all teams already.
+ * A phrase that this device adds to a team ranks below it, and could not remove it after a theft. So the move needs the
+ * old phrase, unless the new one is in all teams already.
  */
 function assertInAllTeams(own: OwnAccount, newPhrase: string): void {
   const { publicKey } = keysOfPhrase(newPhrase);

@@ -1,8 +1,9 @@
 /**
  * Takes the private tables along when a device moves from one account to another (accounts.md).
  *
- * The private tables are the rows that an app keeps for one person, in a child store of the account. The two accounts have
- * different keys, and the new one may have rows of its own. So the rows and their files are written again, and merged.
+ * The private tables are the rows that an app keeps for one person, in a child store of the account. The two accounts
+ * have different keys, and the new one may have rows of its own. So the rows and their files are written again, and
+ * merged.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
@@ -11,7 +12,9 @@ import { fetchFiles, recodeFiles } from "../../../history/copy/copy-files.ts";
 import { dataChildName, hasNoData, ROWS_TYPE } from "../data-store.ts";
 import type { OwnAccount } from "../own-account.ts";
 
-/** Fetches the files that an account's private rows refer to. Resolves with whether this device then has all of them. */
+/**
+ * Fetches the files that an account's private rows refer to. Resolves with whether this device then has all of them.
+ */
 export async function fetchPrivateFiles(
   own: OwnAccount,
   account: Store,
@@ -24,7 +27,10 @@ export async function fetchPrivateFiles(
   return unavailable.length === 0;
 }
 
-/** Copies the rows of the account `former` into this node's present one. Repeating it writes nothing twice. Returns warnings. */
+/**
+ * Copies the rows of the account `former` into this node's present one. Repeating it writes nothing twice. Returns
+ * warnings.
+ */
 export async function copyPrivateTables(
   own: OwnAccount,
   former: Store,
@@ -68,7 +74,9 @@ async function syncNewAccount(own: OwnAccount, signal: AbortSignal): Promise<voi
   throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
 }
 
-/** Whether a copy of the private tables takes all data that this device has in an account, so that it can delete that. */
+/**
+ * Whether a copy of the private tables takes all data that this device has in an account, so that it can delete that.
+ */
 export function hasOnlyTables(own: OwnAccount, account: Store): boolean {
   const { catalog } = own.ports;
   const tables = tablesOf(own, account);

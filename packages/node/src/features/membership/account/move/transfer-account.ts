@@ -1,8 +1,8 @@
 /**
  * The last step of a device's move, when it is a member of both the former account and the new one (accounts.md).
  *
- * It gives the new account the former one's phrases, teams and private tables, and then deletes this device's copy of the former
- * account. Each part can be repeated, so a second attempt finishes what a crash has interrupted.
+ * It gives the new account the former one's phrases, teams and private tables, and then deletes this device's copy of
+ * the former account. Each part can be repeated, so a second attempt finishes what a crash has interrupted.
  */
 import type { Store } from "@lattice/kernel";
 import type { Reason } from "@lattice/model";
@@ -68,7 +68,9 @@ async function transferTeam(own: OwnAccount, root: Store, newPhrase: string): Pr
   return warnings;
 }
 
-/** The user is in the team twice, once from each account. This makes the two persons one if it can. Returns warnings. */
+/**
+ * The user is in the team twice, once from each account. This makes the two persons one if it can. Returns warnings.
+ */
 async function joinPerson(
   own: OwnAccount,
   root: Store,

@@ -1,9 +1,9 @@
 /**
- * Reads from the log of an account or a team what has happened to a device: whether it belongs to this node's person, whether and
- * as of when it was removed, and which devices it has added.
+ * Reads from the log of an account or a team what has happened to a device: whether it belongs to this node's person,
+ * whether and as of when it was removed, and which devices it has added.
  *
- * The removal of a device saves no progress, and asks these questions to find what is left to do. The answers must hold even if a
- * thief has written to the log with a stolen device.
+ * The removal of a device saves no progress, and asks these questions to find what is left to do. The answers must hold
+ * even if a thief has written to the log with a stolen device.
  */
 import type { Store } from "@lattice/kernel";
 import { bytesKey, equalBytes, type PubKey } from "@lattice/model";
@@ -11,7 +11,9 @@ import { KeyKind } from "@lattice/systemstore";
 import { revocationsIn } from "../../members/revocations.ts";
 import { spareFounding } from "../../people/spare-founding.ts";
 
-/** Whether another key has taken this one out of the root. A device that has signed out has only stepped down by itself. */
+/**
+ * Whether another key has taken this one out of the root. A device that has signed out has only stepped down by itself.
+ */
 export function wasRemoved({ system }: Store, key: PubKey): boolean {
   if (system.admissionOf(key) === undefined || system.isMember(key)) return false;
   const changedBy = system.lastChangeOf(key)?.by;
@@ -23,14 +25,19 @@ export function hasAnyGrant({ system }: Store, key: PubKey): boolean {
   return (system.standingOf(key)?.terms.length ?? 0) > 0;
 }
 
-/** Whether a key has had a grant in this node's person. All grants count, because a thief can make its key show in another person. */
+/**
+ * Whether a key has had a grant in this node's person. All grants count, because a thief can make its key show in
+ * another person.
+ */
 export function hasBelongedToOwnPerson({ system, author }: Store, key: PubKey): boolean {
   const ownPerson = system.personOf(author);
   // A grant that names no person makes the key a person of its own.
   return system.standingOf(key)?.terms.some(({ person = key }) => equalBytes(person, ownPerson)) === true;
 }
 
-/** Whether an earlier removal already cuts the device's writes from `sinceMs` on. Always true if no time is asked for. */
+/**
+ * Whether an earlier removal already cuts the device's writes from `sinceMs` on. Always true if no time is asked for.
+ */
 export function isCutSince(root: Store, device: PubKey, sinceMs: number | undefined): boolean {
   // A cut spares the writes that have created the root, so its time may be later than the one that was asked for.
   const wantedMs = spareFounding(root, [device], sinceMs);
@@ -50,8 +57,8 @@ export function earliestCutMs({ system }: Store, device: PubKey): number | undef
 }
 
 /**
- * The devices that one has added, directly or through others, except `kept` and what those have added. Admissions beyond a cut
- * count too, because an honest device may have admitted such a device to a team before the cut arrived.
+ * The devices that one has added, directly or through others, except `kept` and what those have added. Admissions
+ * beyond a cut count too, because an honest device may have admitted such a device to a team before the cut arrived.
  */
 export function devicesAddedBy({ system }: Store, device: PubKey, kept: readonly PubKey[]): PubKey[] {
   const keptIds = new Set(kept.map(bytesKey));
@@ -71,7 +78,10 @@ export function devicesAddedBy({ system }: Store, device: PubKey, kept: readonly
   return [...descendants.values()].filter((key) => !inviteIds.has(bytesKey(key)));
 }
 
-/** The members of an account's root that belong to another person than the one that has founded it. A thief can admit those. */
+/**
+ * The members of an account's root that belong to another person than the one that has founded it. A thief can admit
+ * those.
+ */
 export function strangersIn({ system, history }: Store): PubKey[] {
   const accountPerson = history.genesis.intention.author;
   return system.memberKeys().filter((key) => !equalBytes(system.personOf(key), accountPerson));

@@ -1,4 +1,7 @@
-/** The types of a device's removal from an account and all its teams: the request, the plan that follows from it, and the result. */
+/**
+ * The types of a device's removal from an account and all its teams: the request, the plan that follows from it, and
+ * the result.
+ */
 import type { Store } from "@lattice/kernel";
 import type { PubKey, Reason } from "@lattice/model";
 import type { RoleOutcome, RoleRequest } from "../../members/role-steps.ts";
@@ -6,7 +9,9 @@ import type { TeamFailure } from "../teams/team-joiner.ts";
 
 export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evictsAdmitted"> {
   readonly device: PubKey;
-  /** Also cuts the device's writes from this time on. Default: the time of its earlier removal from the account, or now. */
+  /**
+   * Also cuts the device's writes from this time on. Default: the time of its earlier removal from the account, or now.
+   */
   readonly sinceMs?: number | undefined;
   /** Devices that stay, although the removed one has added them. */
   readonly keep?: readonly PubKey[] | undefined;
@@ -18,7 +23,10 @@ export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evi
   readonly signal: AbortSignal;
 }
 
-/** What the removal from the account has decided, and each team then follows. Its `keep` has all devices that the account keeps. */
+/**
+ * What the removal from the account has decided, and each team then follows. Its `keep` has all devices that the
+ * account keeps.
+ */
 export interface RemovalPlan extends RemovalRequest {
   /** The devices that go: `device`, and then those that it has added. */
   readonly devices: readonly PubKey[];

@@ -1,8 +1,8 @@
 /**
  * Repeats in one team the removal of a device that its account has decided (accounts.md).
  *
- * The device may be stolen, so the plan also names the devices that it has added, and may cut its writes since the theft. What
- * the team's log shows as done is skipped, so the removal can be repeated.
+ * The device may be stolen, so the plan also names the devices that it has added, and may cut its writes since the
+ * theft. What the team's log shows as done is skipped, so the removal can be repeated.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -55,7 +55,10 @@ export async function removeFromTeam(
   return removals;
 }
 
-/** A device that is out of a team can still act there with the phrase, as after a thief has removed it. Without one, the person has left. */
+/**
+ * A device that is out of a team can still act there with the phrase, as after a thief has removed it. Without one, the
+ * person has left.
+ */
 function mayActIn({ ports }: OwnAccount, root: Store): boolean {
   const { system, author } = root;
   if (system.admissionOf(author) === undefined) return false;
@@ -76,8 +79,8 @@ interface Target {
 }
 
 function isRevocationDue(own: OwnAccount, root: Store, { device, plan }: Target): boolean {
-  // A thief can write a teammate's key into the account, but cannot make it a device of this person in the team. Only the
-  // device that the user has named may be in another person here, because a thief can move the stolen key itself.
+  // A thief can write a teammate's key into the account, but cannot make it a device of this person in the team. Only
+  // the device that the user has named may be in another person here, because a thief can move the stolen key itself.
   const isOwn =
     hasBelongedToOwnPerson(root, device) ||
     (device === plan.device && hasBelongedToOwnPerson(own.rootOrThrow(), device));
@@ -107,8 +110,9 @@ async function removeOne(
 }
 
 /**
- * Undoes the checkpoints that the removal has cut, with which a thief may have erased data. While a thief's destruction of the
- * team counts, no child store is fetched. So those checkpoints may show only now, and the children are fetched first.
+ * Undoes the checkpoints that the removal has cut, with which a thief may have erased data. While a thief's destruction
+ * of the team counts, no child store is fetched. So those checkpoints may show only now, and the children are fetched
+ * first.
  */
 async function undoCheckpoints({ ports }: OwnAccount, root: Store, signal: AbortSignal): Promise<void> {
   if (!root.roster.can(root.author, "admin")) return;

@@ -1,8 +1,8 @@
 /**
  * Revokes a device of this node's person in one root, which is the account or one of its teams.
  *
- * A key can revoke only the younger keys of its person, and the order differs from root to root. So each root decides by itself
- * whether this device signs, or the recovery key of the phrase.
+ * A key can revoke only the younger keys of its person, and the order differs from root to root. So each root decides
+ * by itself whether this device signs, or the recovery key of the phrase.
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes } from "@lattice/model";
@@ -23,7 +23,8 @@ export async function revokeDevice(
   const { device, sinceMs, keep = [], isDryRun = false, force = false, signal } = request;
   const phrase = phraseToSignWith(own, root, request);
 
-  // No other person belongs in an account. So the people that the device has admitted there go, without a question to the user.
+  // No other person belongs in an account. So the people that the device has admitted there go, without a question to
+  // the user.
   const isAccount = root === own.root;
   const evictsStrangers = isAccount && !isDryRun && strangersIn(root).length > 0;
   return await new RoleChanges(own.ports).remove(root, {
@@ -39,7 +40,10 @@ export async function revokeDevice(
   });
 }
 
-/** Undefined if this device signs by itself. Throws if only the phrase can remove the device, and the user has not given it. */
+/**
+ * Undefined if this device signs by itself. Throws if only the phrase can remove the device, and the user has not given
+ * it.
+ */
 function phraseToSignWith(
   own: OwnAccount,
   root: Store,

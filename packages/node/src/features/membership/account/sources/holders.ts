@@ -1,8 +1,8 @@
 /**
  * Says which keepers and other devices could bring an account or a team back after the loss of this device.
  *
- * The feature `custody` judges each such *holder* by its receipts, and gives it a *standing*. An account is stricter: a holder that
- * has been silent for `HOLDER_SILENT_DAYS` may be gone, and no longer counts, whatever it has confirmed.
+ * The feature `custody` judges each such *holder* by its receipts, and gives it a *standing*. An account is stricter: a
+ * holder that has been silent for `HOLDER_SILENT_DAYS` may be gone, and no longer counts, whatever it has confirmed.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
@@ -30,8 +30,8 @@ export function devicesWithAll(own: OwnAccount, root: Store): Promise<PubKey[]> 
 }
 
 /**
- * Gives the other devices a moment to confirm the first writes of a new one, in the teams without a keeper. Otherwise the new
- * device would say that no other has the team which it has just fetched from one.
+ * Gives the other devices a moment to confirm the first writes of a new one, in the teams without a keeper. Otherwise
+ * the new device would say that no other has the team which it has just fetched from one.
  */
 export async function awaitReceipts(own: OwnAccount): Promise<void> {
   const { custody, membership } = own.ports;
@@ -39,7 +39,10 @@ export async function awaitReceipts(own: OwnAccount): Promise<void> {
   await Promise.all(unkept.map((root) => custody.refresh(root)));
 }
 
-/** Whether another device of the person syncs the team. It may lack the latest writes, as any device does that is off for a night. */
+/**
+ * Whether another device of the person syncs the team. It may lack the latest writes, as any device does that is off
+ * for a night.
+ */
 export function hasSecondDevice(own: OwnAccount, root: Store): boolean {
   const { receipts, lastSeen } = own.ports;
   const hasDeletedCopy = (key: PubKey): boolean =>

@@ -1,8 +1,8 @@
 /**
  * Finds the keepers and devices from which a device can get its account and its teams.
  *
- * A join asks the peers that a link names. A recovery has no link to the account, and the account's links to its teams may be old.
- * So the callers build a link from these *sources*.
+ * A join asks the peers that a link names. A recovery has no link to the account, and the account's links to its teams
+ * may be old. So the callers build a link from these *sources*.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, equalBytes, LatticeError, reason, reasonOf } from "@lattice/model";
@@ -25,8 +25,8 @@ interface Choice {
 const ITS_STATUS = advice("show-its-node", "its status");
 
 /**
- * Returns the members in a team's link, and then the account's keepers and other devices. The link names only the members at the
- * time when the account listed the team, and those may all be gone.
+ * Returns the members in a team's link, and then the account's keepers and other devices. The link names only the
+ * members at the time when the account listed the team, and those may all be gone.
  */
 export function sourcesOfTeam(own: OwnAccount, { members }: StoreLink): Sources {
   const { book } = own.ports.reach;
@@ -43,8 +43,8 @@ export function sourcesOfTeam(own: OwnAccount, { members }: StoreLink): Sources 
 }
 
 /**
- * Returns the peer that the user has named, or else those that this node's `copy` of the account knows. Throws `invalid-argument` if
- * there is neither.
+ * Returns the peer that the user has named, or else those that this node's `copy` of the account knows. Throws
+ * `invalid-argument` if there is neither.
  */
 export async function sourcesOfAccount(
   own: OwnAccount,
@@ -61,7 +61,8 @@ export async function sourcesOfAccount(
 
   if (copy !== undefined) {
     const keepers = own.encryption.keepers.listOf(copy).present.map(sourceOf);
-    // A copy that is not this node's account yet, such as an imported one, is not the one whose devices `own` knows.
+    // `knownDevices` reads this node's account. An imported copy may not be that yet, and then only its keepers are
+    // asked.
     return copy === own.root ? [...keepers, ...knownDevices(own)] : keepers;
   }
 

@@ -1,13 +1,16 @@
 /**
- * Chooses the address of a keeper that the status of an account shows. A recovery needs one beside the phrase, so users copy it by
- * hand. It should therefore be short, and work from as many places as possible.
+ * Chooses the address of a keeper that the status of an account shows. A recovery needs one beside the phrase, so users
+ * copy it by hand. It should therefore be short, and work from as many places as possible.
  */
 import { parseBrowserEndpoint, parseEndpoint, scopeOf, SCOPES } from "@lattice/net";
 import { KEEPER_PORT } from "../../../../limits.ts";
 import { addressOf } from "../../../secrecy/keepers/ask-keeper.ts";
 import type { NamedKeeper } from "../../../../stores/keeper-list.ts";
 
-/** Prefers a public address to a private one, and that to one of this machine. If none has a short form, returns the keeper's long one. */
+/**
+ * Prefers a public address to a private one, and that to one of this machine. If none has a short form, returns the
+ * keeper's long one.
+ */
 export function writtenAddress(keeper: NamedKeeper): string {
   // `SCOPES` goes from far to near.
   const nearness = (address: string): number => SCOPES.indexOf(scopeOf(address));

@@ -14,8 +14,8 @@ export function missingTeams(own: OwnAccount): ListedTeam[] {
 }
 
 /**
- * This node's open copy of a team. An unfinished join can leave a copy that has never admitted this node, or that it cannot
- * decrypt, and neither counts. A copy of a team that has removed this node does.
+ * This node's open copy of a team. An unfinished join can leave a copy that has never admitted this node, or that it
+ * cannot decrypt, and neither counts. A copy of a team that has removed this node does.
  */
 export function usableCopyOf(own: OwnAccount, { genesisHash }: ListedTeam): Store | undefined {
   const copy = own.storeOf(genesisHash);
@@ -23,7 +23,9 @@ export function usableCopyOf(own: OwnAccount, { genesisHash }: ListedTeam): Stor
   return wasAdmitted && !lacksAllKeys(copy) ? copy : undefined;
 }
 
-/** The block `locked` names the authors whose writes this node cannot read. It names none if the node has no key at all. */
+/**
+ * The block `locked` names the authors whose writes this node cannot read. It names none if the node has no key at all.
+ */
 export function lacksAllKeys({ gate }: Store): boolean {
   return gate.find("locked")?.authors.length === 0;
 }

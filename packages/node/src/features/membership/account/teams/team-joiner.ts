@@ -110,7 +110,9 @@ export class TeamJoiner {
     await this.#joinByLinks(team, choices).catch(() => this.#askBack(team, signal));
   }
 
-  /** Shows the invite with which this device has asked to come back once more, because an admin may be reachable now. */
+  /**
+   * Shows the invite with which this device has asked to come back once more, because an admin may be reachable now.
+   */
   async #askBack({ genesisHash }: ListedTeam, signal: AbortSignal): Promise<void> {
     const { ports } = this.#own;
     const invite = keptInvite(ports.inventory, genesisHash);
@@ -128,8 +130,8 @@ export class TeamJoiner {
   }
 
   /**
-   * Enters teams with the phrase, and returns those that have failed. It also tries the teams that are noted as gone, because a
-   * thief may have written that note. Their failures are expected, and not returned.
+   * Enters teams with the phrase, and returns those that have failed. It also tries the teams that are noted as gone,
+   * because a thief may have written that note. Their failures are expected, and not returned.
    */
   async enterAll(
     choices: ChoicesWithPhrase,
@@ -167,8 +169,8 @@ export class TeamJoiner {
   }
 
   /**
-   * Tries the account's phrase, and then those of the person's earlier accounts. A stolen device can remove the phrase that it
-   * has added when it moved to this account, but not the older one.
+   * Tries the account's phrase, and then those of the person's earlier accounts. A stolen device can remove the phrase
+   * that it has added when it moved to this account, but not the older one.
    */
   async #joinWithAnyPhrase(team: ListedTeam, choices: ChoicesWithPhrase): Promise<Store> {
     const errors: unknown[] = [];

@@ -2,8 +2,8 @@
  * Writes a *listing* into an account: a note with the name of a team and a link to it, through which the person's other
  * devices and a recovery find the team (accounts.md).
  *
- * A listing is renewed whenever the team changes its keepers or removes somebody. Its link then leads to the present keepers,
- * and lets a recovery refuse a peer that hides the removal.
+ * A listing is renewed whenever the team changes its keepers or removes somebody. Its link then leads to the present
+ * keepers, and lets a recovery refuse a peer that hides the removal.
  */
 import type { Store } from "@lattice/kernel";
 import { compareBytes, equalBytes, type PubKey } from "@lattice/model";
@@ -14,7 +14,10 @@ import { revocationsIn } from "../../members/revocations.ts";
 import { isCovered, isKnownPhrase } from "../../people/phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
 
-/** Adds a team to the account, and the account's phrase to the team. This node then admits `devices` to it in the background. */
+/**
+ * Adds a team to the account, and the account's phrase to the team. This node then admits `devices` to it in the
+ * background.
+ */
 export async function listTeam(own: OwnAccount, root: Store, devices: readonly PubKey[]): Promise<void> {
   const { people } = own.ports;
   if (devices.length > 0 && shouldAddPhrase(root, people.newcomer.phraseKey)) await people.cover(root);
@@ -54,7 +57,10 @@ function linkTo(own: OwnAccount, root: Store): string {
   return encodeStoreLink({ ...link, members: [...keepers, ...others.slice(0, LISTED_MEMBERS_MAX)] });
 }
 
-/** The id of the team's latest revocation or change of keepers; ids sort by time. It is empty if the team has had neither. */
+/**
+ * The id of the team's latest revocation or change of keepers; ids sort by time. It is empty if the team has had
+ * neither.
+ */
 function latestChangeOf(own: OwnAccount, root: Store): Uint8Array {
   let latest: Uint8Array = own.encryption.keepers.listOf(root).changeId ?? new Uint8Array(0);
   for (const { id } of revocationsIn(root.system).values()) if (compareBytes(id, latest) > 0) latest = id;

@@ -1,7 +1,7 @@
 /**
- * What one device remembers across restarts about the teams of its account: those that it is entering, those that its person is
- * out of, and the invites with which it has asked to come back. Unlike the account's notes, these settings are not shared with
- * other devices. A setting is stored as an empty text if it has no value.
+ * What one device remembers across restarts about the teams of its account: those that it is entering, those that its
+ * person is out of, and the invites with which it has asked to come back. Unlike the account's notes, these settings
+ * are not shared with other devices. A setting is stored as an empty text if it has no value.
  */
 import { equalBytes, fromHex, toHex, type Hash } from "@lattice/model";
 import type { Inventory } from "../../../../stores/inventory.ts";
@@ -16,7 +16,10 @@ type Absence =
   /** This device has asked to come back, and waits for an admin. */
   | "asked-back";
 
-/** The teams that this node has begun to create or join. It lists each in the account once it is a member, also after a crash. */
+/**
+ * The teams that this node has begun to create or join. It lists each in the account once it is a member, also after a
+ * crash.
+ */
 export function enteringTeams(inventory: Inventory): Hash[] {
   const hexes = inventory.setting(ENTERING)?.match(/\w+/g) ?? [];
   return hexes.map((hex) => fromHex(hex) as Hash);
