@@ -1,14 +1,22 @@
 /**
- * Writes the cuts that revocations still lack in child stores (weaver.md §7). Every admin's node does this, because the
- * revoker may not hold a child, and children are created later too. Service.
+ * Writes the cuts that revocations still lack in child stores (weaver.md §7). Service.
+ *
+ * A revocation is an op in the root. In each child, the member's writes count until an admin writes a *cut* there, which names
+ * the last ones that stay. The revoker writes those that it can. But it may not be an admin or hold every child, and children are
+ * created later too. So every admin's node calls `follow` whenever a store or its sessions change.
+ *
+ * A cut keeps only what its author has. So most of this file decides when a copy is complete enough. A revocation's `untilMs` is
+ * its time: the member's writes before it should stay, and the *late* ones should go.
  */
 import { bytesKey, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import { writeCut, type Store } from "@lattice/kernel";
 import { cutTipIds } from "@lattice/kernel/internal";
+import type { weaver } from "@lattice/proto";
 import { CUT_TIPS_MAX, mayAdminister } from "@lattice/systemstore";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
 import type { Holdings } from "../../copies/receipts/holdings.ts";
 import type { Upgrades } from "../../health/upgrade/upgrade.ts";
+import { includesBytes } from "./key-checks.ts";
 import { revocationsIn, timeOf, type Revocation } from "./revocations.ts";
 import { unkeptTips } from "./seen-writes.ts";
 import type { MemberPorts } from "../../copies/receipts/member-ports.ts";
@@ -19,14 +27,17 @@ export interface ChildCutsOptions extends MemberPorts {
   readonly pruning: CheckpointSource;
 }
 
-/** See `Pruning`. */
+/** Finds the admin's op that names a snapshot, and says whether that op still has effect. See `Pruning`. */
 interface CheckpointSource {
   checkpoint(store: Store, name: Uint8Array): { readonly counts: boolean } | undefined;
 }
 
 export class ChildCuts {
   readonly #options: ChildCutsOptions;
-  /** By session and revocation. The end of a sync calls `follow`, which must not start another. */
+  /**
+   * The syncs of `#fetchRest`, by session and by the name of the revocation. An ended one stays, because the end of a sync
+   * calls `follow`, which must not start another.
+   */
   readonly #syncs = new WeakMap<object, Map<string, "running" | "ended">>();
 
   constructor(options: ChildCutsOptions) {
@@ -40,28 +51,35 @@ export class ChildCuts {
   mayCut(child: Store, { member, untilMs }: Pick<Revocation, "member" | "untilMs">): boolean {
     const { connector, holdings } = this.#options;
     if (!isWhole(child) || this.#mayGoBack(child)) return false;
+    // A chain arrives in order, so a copy with a late write has the member's writes before it too.
     if (hasLateWrite(child, { member, untilMs })) return true;
+
     const sessions = connector.sessions(child);
-    if (sessions.length > 0 && sessions.every(({ isLive }) => !isLive)) return false;
+    const isCatchingUp = sessions.length > 0 && sessions.every(({ isLive }) => !isLive);
+    if (isCatchingUp) return false;
     return holdings.isFetched(child) && !this.#lacksWrites(child, member);
   }
 
   /**
-   * Writes what a store lacks: the fence, and in a child the cuts. Never rejects; a later call tries again. With `isDue`, it does not
-   * wait for more writes, because a checkpoint is about to make the present ones final.
+   * Writes what a store lacks: in a child the cuts, and in any store the *fence*, which is a raise of the level that pauses
+   * outdated software. Never rejects; a later call tries again.
+   *
+   * With `isDue`, it does not wait for more writes, because a checkpoint is about to make the present ones final.
    */
   async follow(store: Store, { isDue = false } = {}): Promise<void> {
     const { catalog, upgrades } = this.#options;
     try {
       const root = catalog.rootOf(store)?.store;
+      // A root without level ops has no revocations.
       if (root?.system.hasLevelOps() !== true || !root.roster.can(root.author, "admin")) return;
       const revocations = [...revocationsIn(root.system).values()];
-      if ((revocations.length === 0 && !root.system.hasPeople()) || store.gate.check("automatic-write"))
-        return;
-      const due = store !== root && isWhole(store) ? revocations : [];
+      const needsFence = revocations.length > 0 || root.system.hasPeople();
+      if (!needsFence || store.gate.check("automatic-write")) return;
+
+      const toCut = store !== root && isWhole(store) ? revocations : [];
       await Promise.all([
         upgrades.raiseLevel(store, upgrades.fenceOf(root)),
-        ...due.map((each) => this.#complete(store, each, isDue && hasWritesOf(store, each.member))),
+        ...toCut.map((each) => this.#complete(store, each, isDue && hasWritesOf(store, each.member))),
       ]);
     } catch {
       // The disk is full, or the store was closed.
@@ -69,8 +87,10 @@ export class ChildCuts {
   }
 
   /**
-   * Whether a revocation has no cut in this child yet, so that the member's later writes still count there. An owner that stays an
-   * admin loses no right in a child. After a hand-over, it may be the only holder, and cannot write its own cut.
+   * Whether a revocation has no cut in this child yet, so that the member's later writes still count there.
+   *
+   * An owner that stays an admin needs no cut, because it loses no right in a child. It might never get one either: after a
+   * hand-over, it may be the only holder of the child, and a member cannot write its own cut.
    */
   lacksCut(child: Store): boolean {
     return revocationsIn(this.#options.membership.of(child))
@@ -81,41 +101,54 @@ export class ChildCuts {
       );
   }
 
+  /** Writes the cut of one revocation, or adds to it. Several cuts of one revocation add up. */
   async #complete(child: Store, revocation: Revocation, isDue: boolean): Promise<void> {
+    // A hostile admin can give a revocation the name of one against this node. This node's cut would then have no effect,
+    // and it would write that again and again.
+    const againstThisNode = this.#options.membership.of(child).standingOf(child.author)?.revocations ?? [];
+    if (includesBytes(againstThisNode, revocation.name)) return;
+
+    const cut = child.system.cutOf(revocation.name);
+    if (cut === undefined) await this.#writeFirstCut(child, revocation, isDue);
+    else await this.#amendCut(child, revocation, cut);
+  }
+
+  async #writeFirstCut(child: Store, revocation: Revocation, isDue: boolean): Promise<void> {
     const { name, member, by, children, untilMs } = revocation;
-    const isAdmin = (key: Uint8Array): boolean => child.roster.can(key as PubKey, "admin");
-    const write = async (tips: IntentionId[]): Promise<void> =>
-      void (await writeCut(child, { revocation: name, member, tips }));
-    const cut = child.system.cutOf(name);
-    // A hostile admin can give two revocations one name. This node's cut would have no effect, again and again.
-    const against = this.#options.membership.of(child).standingOf(child.author)?.revocations ?? [];
-    if (against.some((each) => equalBytes(each, name))) return;
-    if (cut?.by.some(isAdmin) === true) {
-      const tips = unkeptTips(child, revocation, cut);
-      return tips.length > 0 ? await write(tips) : undefined;
-    }
-    // A former admin could still extend its cut, unless a present one repeats it.
-    if (cut !== undefined)
-      return this.#mayGoBack(child)
-        ? undefined
-        : await write(cut.tips.slice(0, CUT_TIPS_MAX) as IntentionId[]);
-    // A recovery key has no node that would make up for a cut that a crash has lost. Its person's devices do that.
+    // The revoker lists the children in which it has written the cut itself, so that one is on its way. That does not hold
+    // if this node is the revoker: a crash has then lost the cut. A recovery key has no node, so its person's devices stand in.
     const own = [child.author, ...this.#options.membership.of(child).recoveryKeysOf(child.author)];
     const isInTransit =
-      !own.some((key) => equalBytes(key, by)) &&
-      isAdmin(by) &&
-      children.some((id) => equalBytes(id, child.id));
+      !includesBytes(own, by) && child.roster.can(by, "admin") && includesBytes(children, child.id);
     if (isInTransit) return;
-    if (!isDue && this.mayCut(child, revocation) && !hasLateWrite(child, revocation)) {
-      // The call that waits for the sync writes the cut.
+
+    const mayLackLastWrites = !isDue && this.mayCut(child, revocation) && !hasLateWrite(child, revocation);
+    if (mayLackLastWrites) {
+      // The call that has started the sync writes the cut.
       if (this.#isFetching(child, revocation)) return;
       await this.#fetchRest(child, revocation);
     }
+
+    // The sync may have brought another admin's cut, or shown that writes are missing.
     if (child.system.cutOf(name) === undefined && (isDue || this.mayCut(child, revocation)))
-      await write(cutTipIds(child, member, untilMs));
+      await writeCut(child, { revocation: name, member, tips: cutTipIds(child, member, untilMs) });
   }
 
-  /** The revocation comes through the root's session, so it can overtake the member's last writes in the child's. */
+  async #amendCut(child: Store, revocation: Revocation, cut: weaver.CutRow): Promise<void> {
+    const write = (tips: IntentionId[]) =>
+      writeCut(child, { revocation: revocation.name, member: revocation.member, tips });
+    const isByPresentAdmin = cut.by.some((key) => child.roster.can(key as PubKey, "admin"));
+    if (isByPresentAdmin) {
+      // The revoker may have seen writes that have arrived here only after the cut.
+      const tips = unkeptTips(child, revocation, cut);
+      if (tips.length > 0) await write(tips);
+    } else if (!this.#mayGoBack(child)) {
+      // A former admin could still extend its cut, unless a present one repeats it.
+      await write(cut.tips.slice(0, CUT_TIPS_MAX) as IntentionId[]);
+    }
+  }
+
+  /** Syncs once with each peer. The revocation comes through the root's session, so it can overtake the member's last writes in the child's. */
   async #fetchRest(child: Store, { name }: Revocation): Promise<void> {
     const { clock, connector } = this.#options;
     const key = bytesKey(name);
@@ -123,7 +156,8 @@ export class ChildCuts {
       connector.sessions(child).map(async (session) => {
         const syncs = this.#syncs.get(session) ?? new Map<string, "running" | "ended">();
         if (syncs.has(key)) return;
-        this.#syncs.set(session, syncs.set(key, "running"));
+        syncs.set(key, "running");
+        this.#syncs.set(session, syncs);
         await syncWithPeer(child, session.peer, { clock, connector, signal: undefined });
         syncs.set(key, "ended");
       }),
@@ -137,8 +171,9 @@ export class ChildCuts {
   }
 
   /**
-   * Whether the copy stands on a checkpoint that does not count. A thief may have invented what it covers, and the cuts that it covers
-   * have lost their tips. A cut that rests on either would erase writes when the store goes back.
+   * Whether the copy begins at a snapshot whose checkpoint does not count, so that the store may go back to the log before it.
+   * A thief may have invented the writes that the snapshot covers, and the cuts that it covers have lost their tips. A new cut
+   * that relies on either would erase writes when the store goes back.
    */
   #mayGoBack(child: Store): boolean {
     const { snapshot } = child.history;
@@ -150,19 +185,15 @@ export class ChildCuts {
   /** Whether another member or a keeper has confirmed writes of `author` that are not here. */
   #lacksWrites(child: Store, author: PubKey): boolean {
     const { membership, receipts } = this.#options;
-    return membership
-      .peersOf(child)
-      .some(
-        (peer) =>
-          !equalBytes(peer, author) &&
-          receipts
-            .of(child, peer)
-            ?.tips.some((tip) => equalBytes(tip.author, author) && !child.history.holds(tip)),
-      );
+    const hasMore = (peer: PubKey) =>
+      receipts
+        .of(child, peer)
+        ?.tips.some((tip) => equalBytes(tip.author, author) && !child.history.holds(tip));
+    return membership.peersOf(child).some((peer) => !equalBytes(peer, author) && hasMore(peer));
   }
 }
 
-/** Whether the copy has this node's own writes, and knows its system ops. */
+/** Whether the copy has all of this node's own writes, and has applied its system ops, which include the cuts so far. */
 function isWhole({ gate, state }: Store): boolean {
   return !gate.find("returning") && !gate.find("missing-own-writes") && !state?.isSystemBehind;
 }
@@ -174,7 +205,7 @@ function hasLateWrite(
   return history.local.tips(member).some(({ id }) => timeOf(id) >= untilMs);
 }
 
-/** Leaves out those that a snapshot covers. */
+/** Whether the member has writes that a cut could concern. A genesis, whose `seq` is 0, and those that a snapshot covers are final. */
 function hasWritesOf({ history }: Store, member: PubKey): boolean {
   return history.local.tips(member).some((tip) => tip.seq > 0 && !history.snapshot?.coverage.covers(tip));
 }

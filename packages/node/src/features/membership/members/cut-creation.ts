@@ -1,4 +1,10 @@
-/** A child store that an admin has created beyond the cut of its revocation. Its parent no longer lists it. */
+/**
+ * Recognizes a child store whose creation a revocation has undone (weaver.md §7).
+ *
+ * An admin creates a child with a `ChildAdd` op in its parent. If the admin is revoked, and that op lies beyond the revocation's
+ * *cut*, it is void, and the parent no longer lists the child. Nodes may still have the child, with writes that users want. So they
+ * treat it as archived, and an import accepts it. The void op is the only remaining link from the parent to it.
+ */
 import { decodeIntention, equalBytes, type Hash, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { VoidReason, type SystemState } from "@lattice/systemstore";
@@ -8,15 +14,13 @@ export interface CutCreation {
   readonly childAdd: weaver.ChildAdd;
 }
 
-/** Undefined if the parent lists the child, or has never done so. */
+/** `child` is a genesis hash. Undefined if the parent lists that child, or has no cut op for it. */
 export function cutCreation(parent: SystemState, child: Hash): CutCreation | undefined {
   if (parent.child(child) !== undefined) return undefined;
-  for (const {
-    author,
-    op: { op },
-    void: reason,
-  } of parent.ops()) {
-    if (reason !== VoidReason.cut || op.oneofKind !== "childAdd") continue;
+  for (const { author, op: systemOp, void: voidReason } of parent.ops()) {
+    const { op } = systemOp;
+    if (voidReason !== VoidReason.cut || op.oneofKind !== "childAdd") continue;
+    // For a malformed genesis, the result is a text that says what is wrong.
     const genesis = decodeIntention(op.childAdd.genesisBody);
     if (typeof genesis !== "string" && equalBytes(genesis.hash, child))
       return { author, childAdd: op.childAdd };

@@ -1,11 +1,15 @@
 /**
- * Lets this node leave a store, and writes down that a reader has left (weaver.md §7). Service.
+ * Lets this node leave a root store, and says whether it has left or was removed (weaver.md §7, §10). Service.
  *
  *   handing-over → announcing → announced → confirmed → left --(30 days)--> the copy is deleted
  *   any of these → staying
  *
- * The stage follows from the saved `Leaving`, the log and the sessions, so a departure continues after a restart.
- * The node hands over before it announces, because members then close their sessions at once.
+ * Members close their sessions with a node as soon as it has no role. So it first *hands over*: it makes sure that others hold
+ * all its writes and files. Only then does it announce its departure, with a step down to no role. A reader cannot write
+ * that, so it sends a signed *notice*, and a member writes it. This feature also does that for other readers.
+ *
+ * The stage follows from the saved `Leaving`, the log and the sessions, so a departure continues after a restart. The node
+ * calls `advance` whenever one of those may have changed.
  */
 import {
   advice,
@@ -58,17 +62,21 @@ export interface DeparturesOptions extends MemberPorts {
 type Stage =
   /** Members have yet to confirm that they hold all that this node has. */
   | { kind: "handing-over" }
+  /** This node has yet to write its step down, or as a reader, to get a member to write it. */
   | { kind: "announcing" }
   /** This node has no role any more, and waits until a member shows that it knows that. */
   | { kind: "announced" }
+  /** A member knows that this node is out. The time of that has yet to be saved. */
   | { kind: "confirmed" }
+  /** The copy stays for 30 days. It stays for good if this node was removed before it could hand over. */
   | { kind: "left"; isCopyDue: boolean }
-  /** It has a role after all: after a readmission, or as the last owner, who is warned of that. */
+  /** The departure is off, because this node was readmitted, or has become the last owner. */
   | { kind: "staying" };
 
 export class Departures implements NodeFeature {
   readonly #options: DeparturesOptions;
-  readonly #offers = new WeakMap<Store, Promise<void>>();
+  /** The attempt to hand over that is running for a root. */
+  readonly #handOvers = new WeakMap<Store, Promise<void>>();
   /** The writes and files that no member confirmed in the last attempt. */
   readonly #risks = new WeakMap<Store, readonly Risk[]>();
 
@@ -76,16 +84,19 @@ export class Departures implements NodeFeature {
     this.#options = options;
   }
 
-  /** Resolves when a member has confirmed it, or after a short wait. The node then continues by itself. */
+  /** Resolves when a member has confirmed the departure, or after a short wait. The node then continues by itself. */
   async leave(root: Store, { signal }: { signal?: AbortSignal | undefined } = {}): Promise<void> {
-    const { catalog, membership, connector, clock, random } = this.#options;
+    const { catalog, clock, random } = this.#options;
     if (root.parent !== undefined)
       throw new LatticeError(
         "failed-precondition",
         reason`a child store has the same members as its root: leave the root, or ${advice("choose-children", "choose its children")} there`,
       );
+
     if (this.#leaving(root) === undefined) {
-      if (!catalog.entryOf(root) || !root.roster.can(root.author, "read") || this.#isShutOut(root))
+      const isMember =
+        catalog.entryOf(root) && root.roster.can(root.author, "read") && !this.#isShutOut(root);
+      if (!isMember)
         throw new LatticeError(
           "failed-precondition",
           reason`this node is not a member: ${advice("delete-copy", "deleting the store")} removes its copy`,
@@ -93,27 +104,37 @@ export class Departures implements NodeFeature {
       assertNotLastOwner(root);
       await this.#save(root, { nonce: random.bytes(NONCE_BYTES) });
     }
-    await withTimeout({ clock, timeoutMs: LEAVE_WAIT_MS, signal }, async (over) => {
-      // Offering files can take much longer.
-      const ended = new Promise((resolve) => over.addEventListener("abort", resolve));
-      const syncAll = (stores: readonly Store[]): Promise<unknown> =>
-        Promise.all(
-          stores.flatMap((store) => {
-            connector.retryNow(store);
-            return membership.peersOf(store).map(async (peer) => {
-              await syncWithPeer(store, peer, { clock, connector, signal: over });
-              await Promise.race([this.advance(root), ended]);
-            });
-          }),
-        );
-      await syncAll([root, ...catalog.below(root)]);
-      if (this.#leaving(root)?.leftMs === undefined && !over.aborted) await syncAll([root]);
-    });
+
+    await withTimeout({ clock, timeoutMs: LEAVE_WAIT_MS, signal }, (over) => this.#hurry(root, over));
     // The sync may have shown that the other owners have gone.
     if (root.isOpen) assertNotLastOwner(root);
   }
 
-  /** A reader's notice may be on its way. If the node became a writer meanwhile, nobody would take its writes any more. */
+  /** Syncs with all peers now, and advances after each sync, until the signal aborts. */
+  async #hurry(root: Store, signal: AbortSignal): Promise<void> {
+    const { catalog, membership, connector, clock } = this.#options;
+    // Handing over files can take much longer than the caller waits, and goes on in the background.
+    const aborted = new Promise((resolve) => signal.addEventListener("abort", resolve));
+    const syncAll = (stores: readonly Store[]): Promise<unknown> =>
+      Promise.all(
+        stores.flatMap((store) => {
+          connector.retryNow(store);
+          return membership.peersOf(store).map(async (peer) => {
+            await syncWithPeer(store, peer, { clock, connector, signal });
+            await Promise.race([this.advance(root), aborted]);
+          });
+        }),
+      );
+
+    // The first round hands over and announces. The second one delivers the step down, and gets its confirmation.
+    await syncAll([root, ...catalog.below(root)]);
+    if (this.#leaving(root)?.leftMs === undefined && !signal.aborted) await syncAll([root]);
+  }
+
+  /**
+   * Blocks the user's writes in a root that this node leaves, and in its children. That includes a reader: it may be promoted
+   * while its notice is on the way, and nobody would take its writes afterwards.
+   */
   attach(store: Store): void {
     const { catalog } = this.#options;
     store.gate.set("leaving", () => catalog.rootOf(store)?.row.leaving && { kind: "leaving" });
@@ -131,6 +152,8 @@ export class Departures implements NodeFeature {
     const entry = catalog.entryOf(root);
     if (entry?.row.leaving === undefined) return;
     const { leaving } = entry.row;
+
+    // The stage "announced" has no step of its own: it waits for a member.
     const stage = this.#stageOf(root, leaving);
     if (stage.kind === "handing-over") await this.#handOver(root, leaving);
     else if (stage.kind === "announcing") await this.#announce(root, leaving);
@@ -143,15 +166,22 @@ export class Departures implements NodeFeature {
     const { connector, clock } = this.#options;
     const isMember = root.roster.can(root.author, "read");
     const isAnnounced = hasStepDown(root, root.author, nonce);
+    // A node that has a role in spite of its step down was readmitted, or the step down is void.
     if ((isAnnounced && isMember) || root.roster.isLastOwner(root.author)) return { kind: "staying" };
+
     const isInSync = connector.sessions(root).some(({ isSame }) => isSame);
     const isRefused = this.#refusedBy(root) !== undefined;
     if (leftMs !== undefined) {
-      // A node that was removed before it could announce anything has no step down that a readmission would lift.
+      // A node that was removed before it could announce anything has no step down that a readmission would lift. It knows
+      // that it is back because members sync with it again.
       if (isMember && isInSync && !isRefused) return { kind: "staying" };
       return { kind: "left", isCopyDue: isHandedOver && clock.now() - leftMs >= LEFT_KEEP_MS };
     }
-    if (isAnnounced ? isRefused || isInSync : this.#isShutOut(root)) return { kind: "confirmed" };
+
+    // A member has the step down if it refuses this node, or has the same writes. A node without a step down in its log is
+    // out if it is shut out: a member has written its notice, or has removed it.
+    const isConfirmed = isAnnounced ? isRefused || isInSync : this.#isShutOut(root);
+    if (isConfirmed) return { kind: "confirmed" };
     if (!isMember) return { kind: "announced" };
     return { kind: isHandedOver ? "announcing" : "handing-over" };
   }
@@ -162,31 +192,42 @@ export class Departures implements NodeFeature {
     assert(isHandedOver, "a node hands over before it announces that it leaves");
     if (root.roster.can(root.author, "write"))
       return await writeStepDown(root, { role: Role.UNSPECIFIED, nonce });
+
+    // A peer's software is unknown until its hello has arrived, and release 0.1 does not know the notice.
     const { signature } = signNotice(signer, root.genesisHash, nonce);
     for (const session of connector.sessions(root))
       if (session.software !== undefined && !isRelease01(session.software))
         session.send({ oneofKind: "leave", leave: { nonce, signature } });
   }
 
-  /** Callers share one attempt, which takes the next step too. */
+  /** Concurrent callers share one attempt. If that succeeds, it announces the departure too. */
   #handOver(root: Store, leaving: Leaving): Promise<void> | undefined {
-    const { catalog, copyGuard, connector } = this.#options;
-    if (connector.sessions(root).length === 0) return undefined;
+    if (this.#options.connector.sessions(root).length === 0) return undefined;
+    const attempt =
+      this.#handOvers.get(root) ??
+      this.#tryToHandOver(root, leaving).finally(() => this.#handOvers.delete(root));
+    this.#handOvers.set(root, attempt);
+    return attempt;
+  }
+
+  async #tryToHandOver(root: Store, leaving: Leaving): Promise<void> {
+    const { catalog, copyGuard } = this.#options;
+    // The departure may have ended or changed during the attempt, which must not bring the old one back.
     const letGo = async (): Promise<void> => {
       if (this.#leaving(root) === leaving) await this.#save(root, { ...leaving, isHandedOver: true });
     };
-    const attempt = async (): Promise<void> => {
-      const open = await copyGuard.offer(root);
-      // The copy may have been deleted meanwhile.
-      const entry = catalog.entryOf(root);
-      this.#risks.set(root, open.length > 0 || !entry ? open : await copyGuard.release(entry, { letGo }));
-      if (this.#leaving(root)?.isHandedOver === true) await this.#advance(root);
-    };
-    const offer = this.#offers.get(root) ?? attempt().finally(() => this.#offers.delete(root));
-    this.#offers.set(root, offer);
-    return offer;
+
+    // `offer` gets members to take what they lack. `release` asks them to confirm everything, and calls `letGo` if they do.
+    let risks = await copyGuard.offer(root);
+    // The copy may have been deleted meanwhile.
+    const entry = catalog.entryOf(root);
+    if (risks.length === 0 && entry) risks = await copyGuard.release(entry, { letGo });
+    this.#risks.set(root, risks);
+
+    if (this.#leaving(root)?.isHandedOver === true) await this.#advance(root);
   }
 
+  /** Receives the notices of readers that leave. */
   extend({ store, peer }: Pick<SessionPort, "store" | "peer">): SessionExtension {
     const leave = (notice: sync.Leave): void => {
       checkShape("leave", notice.signature.length === SIGNATURE_BYTES);
@@ -200,6 +241,7 @@ export class Departures implements NodeFeature {
     const stepDown = { member, role: Role.UNSPECIFIED, nonce, signature };
     if (root.parent !== undefined || !root.roster.can(member, "read")) return;
     if (!verifyNotice(stepDown, root.genesisHash) || hasStepDown(root, member, nonce)) return;
+    // `check` returns a block if this node may not write unasked now.
     if (root.gate.check("automatic-write")) return;
     await root.submitSystem({ oneofKind: "stepDown", stepDown });
   }
@@ -219,10 +261,13 @@ export class Departures implements NodeFeature {
     return root.parent === undefined ? this.warnings(root) : [];
   }
 
+  /** A node that has left needs no warning, because the user has asked for that. */
   warnings(store: Store): Reason[] {
     const { catalog, clock } = this.#options;
     const state = this.stateOf(store);
     if (state !== undefined) return state.kind === "left" ? [] : [coded(state.kind, {}, state.text)];
+
+    // For a while, this node explains why it has not left, unless another owner has come since.
     const { store: root, row } = catalog.rootOf(store) ?? {};
     const hasStayed = row?.stayedMs !== undefined && clock.now() - row.stayedMs < STAY_WARNING_MS;
     return hasStayed && root?.roster.isLastOwner(root.author) ? [stayWarning(root)] : [];
@@ -233,6 +278,7 @@ export class Departures implements NodeFeature {
     const { catalog, membership, clock } = this.#options;
     const root = catalog.rootOf(store)?.store;
     if (root === undefined) return undefined;
+
     const leaving = this.#leaving(root);
     if (leaving?.leftMs !== undefined) {
       const inMs = leaving.leftMs + LEFT_KEEP_MS - clock.now();
@@ -242,6 +288,7 @@ export class Departures implements NodeFeature {
           : "its copy stays, because no member has confirmed that it holds everything";
       return { kind: "left", text: `this node has left the store; ${copy}` };
     }
+
     if (leaving !== undefined) {
       const risks = leaving.isHandedOver === true ? [] : (this.#risks.get(root) ?? []);
       const condition =
@@ -250,12 +297,15 @@ export class Departures implements NodeFeature {
           : `another member has taken ${risksText(risks)}`;
       return { kind: "leaving", text: `this node leaves the store as soon as ${condition}` };
     }
+
+    // This node knows of its removal from its own log, or else from the refusal of a member.
     const why = membership.whyRemoved(root, root.author) ?? this.#removal(root);
     return why
       ? { kind: "removed", text: `${why}: it keeps its copy, but its new writes do not count` }
       : undefined;
   }
 
+  /** A session that is in sync clears a saved refusal, by the same rule that saves one. */
   onSessionSame(session: SyncSession): Promise<void> {
     return this.onSessionEnded(session);
   }
@@ -265,19 +315,23 @@ export class Departures implements NodeFeature {
     const { catalog, stores } = this.#options;
     const row = catalog.entryOf(store)?.row;
     if (row === undefined || store.parent !== undefined) return;
+
+    // `isLive` says that this session had caught up, so its peer had accepted this node, unless it has ended with a refusal.
     const refuser = this.#refusedBy(store)?.peer;
-    const isAccepted = this.#isSyncing(store) || (isLive && !(refuser && equalBytes(refuser, peer)));
+    const hasPeerRefused = refuser !== undefined && equalBytes(refuser, peer);
+    const isAccepted = this.#isSyncing(store) || (isLive && !hasPeerRefused);
     const removal = isAccepted ? undefined : this.#removal(store);
     if (removal !== row.removal) await stores.putRow(store, { ...row, removal });
   }
 
-  /** The words of a member that refuses this node now, or else the saved ones, as long as another member is left. */
+  /** The words of a member that refuses this node now. Otherwise the saved ones, unless this node syncs again or has no peers left. */
   #removal(root: Store): string | undefined {
     const { catalog, membership } = this.#options;
     const refusal = this.#refusedBy(root);
     if (refusal !== undefined) return quote(membership.labelOf(root, refusal.peer), refusal.message);
     const saved = catalog.entryOf(root)?.row.removal;
-    return saved && !this.#isSyncing(root) && membership.peersOf(root).length > 0 ? saved : undefined;
+    const stillApplies = saved && !this.#isSyncing(root) && membership.peersOf(root).length > 0;
+    return stillApplies ? saved : undefined;
   }
 
   /** A refusal comes without proof, so it decides nothing while another member still syncs with this node. */
@@ -298,12 +352,14 @@ export class Departures implements NodeFeature {
     return this.#options.catalog.entryOf(root)?.row.leaving;
   }
 
+  /** Saves the progress of a departure. `undefined` ends it. */
   async #save(root: Store, leaving: Leaving | undefined): Promise<void> {
     const { catalog, stores, receipts, clock } = this.#options;
     const stayedMs = root.roster.isLastOwner(root.author) ? clock.now() : undefined;
     const entry = catalog.entryOf(root);
     assert(entry !== undefined && root.parent === undefined, "a node leaves only a root that it has");
     await stores.putRow(root, { ...entry.row, leaving, stayedMs });
+    // A node that has handed over withdraws its receipts, so that members no longer count on its copy.
     receipts.announce([root, ...catalog.below(root)]);
   }
 }
@@ -313,16 +369,17 @@ function quote(source: string, claim: string): string {
   return claim.startsWith(`${source} `) ? claim : `${source} says that ${claim}`;
 }
 
-/** Includes a step down that has no effect, because no other owner was left. */
+/** Whether the log has the member's step down with this nonce, even if that is void because no other owner was left. */
 function hasStepDown({ system, roster }: Store, member: PubKey, nonce: Uint8Array): boolean {
   const name = revocationName(member, nonce);
   if (system.standingOf(member)?.revocations.some((each) => equalBytes(each, name)) === true) return true;
+
+  // The standing lists only the steps down that count. A void one leaves its author an owner.
   if (!roster.can(member, "own")) return false;
-  for (const {
-    author,
-    op: { op },
-  } of system.ops())
+  for (const { author, op: systemOp } of system.ops()) {
+    const { op } = systemOp;
     if (op.oneofKind === "stepDown" && equalBytes(author, member) && equalBytes(op.stepDown.nonce, nonce))
       return true;
+  }
   return false;
 }

@@ -1,8 +1,14 @@
+/**
+ * Predicts which roles a planned revocation leaves, before it is written. Its plan and its preview need that.
+ *
+ * A revocation *cuts* some ops of its target, which then have no effect. A grant of a role, or `Term`, that is cut gives nothing. Its
+ * key can then give nothing either, so the loss spreads. A revocation that is cut no longer ends the grant that it was against.
+ */
 import { bytesKey, compareBytes, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { Role, type SystemState } from "@lattice/systemstore";
 
-/** Predicts the grants that each key has left after a cut. A grant gives no more than its author has left, so a loss spreads. */
+/** Returns a function that lists the grants which a key would have left, each with the role that it would still give. */
 export function grantsAfterCut(
   system: SystemState,
   isCut: (op: Pick<weaver.Term, "id" | "by">) => boolean,
@@ -10,15 +16,18 @@ export function grantsAfterCut(
   const grants = system
     .allKeys()
     .flatMap((key) => system.standingOf(key)?.terms.map((term) => ({ key, term })) ?? []);
+
+  // A key gets its role before it grants one, so one pass in the order of the ids is enough.
+  grants.sort((a, b) => compareBytes(a.term.id, b.term.id));
   const left = new Map<string, weaver.Term[]>();
-  // A grant is later than that of its author, except the creator's.
-  for (const { key, term } of grants.sort((a, b) => compareBytes(a.term.id, b.term.id))) {
+  for (const { key, term } of grants) {
+    // The creator's grant has no earlier one that could limit it.
     const ofAuthor = left.get(bytesKey(term.by)) ?? [term];
-    const role = isCut(term)
-      ? Role.UNSPECIFIED
-      : Math.min(term.role, Math.max(...ofAuthor.map((each) => each.role)));
+    const roleOfAuthor = Math.max(...ofAuthor.map((each) => each.role));
+    const role = isCut(term) ? Role.UNSPECIFIED : Math.min(term.role, roleOfAuthor);
     const revocations = term.revocations.filter((each) => !isCut(each));
     left.set(bytesKey(key), [...(left.get(bytesKey(key)) ?? []), { ...term, role, revocations }]);
   }
+
   return (key) => left.get(bytesKey(key))?.filter(({ role }) => role !== Role.UNSPECIFIED) ?? [];
 }

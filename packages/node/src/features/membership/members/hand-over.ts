@@ -1,10 +1,17 @@
-/** Makes a person the only owner. */
+/**
+ * Makes another person, the *heir*, the only owner of a root store (people.md §5).
+ *
+ * Among owners, the earlier grant ranks higher. So a promotion alone would leave the heir below all present owners, and any of
+ * them could remove it. A hand-over therefore also lowers every other owner key to admin. The *actor*, which signs the ops, must
+ * outrank them all. It is this node or the recovery key of its person, and it steps down last.
+ */
 import { equalBytes, LatticeError, type PubKey, type Random } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { KeyKind, Role } from "@lattice/systemstore";
+import { Role } from "@lattice/systemstore";
 import type { Actor } from "../people/actor.ts";
 import { isUnconfirmed, presentKeys } from "../people/grants.ts";
 import { closingSteps } from "../people/closings.ts";
+import { includesBytes, isInvite } from "./key-checks.ts";
 import type { Revoker } from "./revoker.ts";
 import {
   devicesAmong,
@@ -16,7 +23,7 @@ import {
   type RoleOutcome,
 } from "./role-steps.ts";
 
-/** All other owners become admins, so that it outranks them. */
+/** `member` is any key of the heir. */
 export async function handOver(
   root: Store,
   request: Pick<Acting, "member" | "actor" | "isDryRun" | "isSynced">,
@@ -27,6 +34,8 @@ export async function handOver(
   const from = roleOfPerson(root, member);
   if (from === Role.UNSPECIFIED || isOwnPerson(root, member))
     throw new LatticeError("invalid-argument", "first place can go only to another person that is a member");
+
+  // A device that its own person has not confirmed yet cannot get a role from another person.
   const heirs = presentKeys(system, member);
   const unconfirmed = heirs.find((key) => isUnconfirmed(system, key));
   if (unconfirmed !== undefined)
@@ -34,20 +43,22 @@ export async function handOver(
       "failed-precondition",
       `${system.memberName(unconfirmed) || "a device"} cannot become an owner yet: wait until the device that has added it has synced, or remove it`,
     );
-  const isRival = (key: PubKey): boolean =>
-    roster.can(key, "own") &&
-    system.kindOf(key) !== KeyKind.INVITE &&
-    ![actor.key, ...heirs].some((each) => equalBytes(each, key));
-  const findTargets = () => system.allKeys().filter(isRival);
+
+  const isOtherOwner = (key: PubKey): boolean =>
+    roster.can(key, "own") && !isInvite(system, key) && !includesBytes([actor.key, ...heirs], key);
+  const findTargets = () => system.allKeys().filter(isOtherOwner);
   const lowering = { actor, targets: findTargets(), findTargets, role: Role.ADMIN, isSynced };
   const granting = { actor, role: Role.OWNER };
   const promoted = heirs.filter((key) => !roster.can(key, "own"));
+
+  // Dry runs come first, so that nothing is written unless the actor may take both steps.
   await grantRole(root, promoted, { ...granting, isDryRun: true });
   const revoked = await revoker.revoke(root, { ...lowering, isDryRun: true });
   const devices = devicesAmong(root, [...promoted, ...lowering.targets, actor.key]);
   const warnings = [
     "modified software can undo this with the key or the phrase that has created the store: if that is in hostile hands, copy the store",
   ];
+
   if (isDryRun !== true) {
     await grantRole(root, promoted, granting);
     await revoker.revoke(root, lowering);
@@ -57,11 +68,11 @@ export async function handOver(
   return { ...revoked, from, to: Role.OWNER, devices, warnings };
 }
 
-/** A step down closes none, and the token would go on making owners. */
+/** An invite is a key with a role. The actor's step down closes none of its invites, so they would go on making owners. */
 async function closeOwnerInvites(root: Store, actor: Actor, random: Random): Promise<void> {
   const { system, roster } = root;
   const isDue = (key: PubKey): boolean =>
-    system.kindOf(key) === KeyKind.INVITE &&
+    isInvite(system, key) &&
     roster.can(key, "own") &&
     roster.grantsOf(key).some(({ by }) => equalBytes(by, actor.key));
   const steps = system

@@ -1,4 +1,10 @@
-/** Gives back their effect to the writes that a revocation has cut unseen (weaver.md §7). */
+/**
+ * Lets an admin keep the writes that a revocation has cut only because its author had not seen them (weaver.md §7).
+ *
+ * A revocation's *cut* names the member's last writes that count. One that the member made earlier, but had not yet sent to the
+ * revoker, is *missed*, and has no effect. Cuts of one revocation add up, so this writes a further one into each store with such
+ * writes. The member itself stays revoked.
+ */
 import { assertEffect, writeCut, type Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
 import { equalBytes, LatticeError, type Clock, type PubKey } from "@lattice/model";
@@ -6,7 +12,11 @@ import { TICKET_LEVEL } from "@lattice/systemstore";
 import type { Membership } from "../../../stores/membership.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { MemberReadiness, Upgrades } from "../../health/upgrade/upgrade.ts";
+import { includesBytes } from "./key-checks.ts";
 import { missedWrites, type MissedWrites } from "./missed-writes.ts";
+
+/** A time that is later than any write, and still fits the 48 bits of a timestamp. */
+const END_OF_TIME_MS = 2 ** 47;
 
 export interface KeepRequest {
   readonly devices: readonly PubKey[];
@@ -16,7 +26,7 @@ export interface KeepRequest {
 }
 
 export interface Kept {
-  /** Those with cut writes of the devices. `cutCount` of them are later, and stay cut. */
+  /** The stores with cut writes of the devices. `cutCount` of those writes are dated too late, and stay cut. */
   readonly stores: readonly { store: Store; name: string; keptCount: number; cutCount: number }[];
   /** Whether the level of the root rises, which cannot be undone. */
   readonly raisesLevel: boolean;
@@ -31,7 +41,7 @@ interface KeepPorts {
   readonly upgrades: Upgrades;
 }
 
-/** Resolves when that is on disk, and the writes show. */
+/** Resolves when the new cuts are on disk, and the writes show. */
 export async function keepWrites(root: Store, request: KeepRequest, ports: KeepPorts): Promise<Kept> {
   const { clock, catalog, membership, upgrades } = ports;
   const { devices, untilMs, isDryRun } = request;
@@ -40,33 +50,40 @@ export async function keepWrites(root: Store, request: KeepRequest, ports: KeepP
     throw new LatticeError("invalid-argument", "the time up to which writes are kept must be in the past");
   if (devices.every((key) => equalBytes(key, root.author)))
     throw new LatticeError("permission-denied", "a member cannot keep its own cut writes: ask another admin");
+
+  // Only a complete state knows which writes are cut.
   const stores = [root, ...catalog.below(root)];
   await Promise.all(stores.map(async ({ state }) => await state?.rebuilt()));
   const missedIn = (store: Store, limitMs: number | undefined): MissedWrites[] =>
     missedWrites(store, root.system, limitMs).filter(
-      ({ member }) => !equalBytes(member, root.author) && devices.some((key) => equalBytes(key, member)),
+      ({ member }) => !equalBytes(member, root.author) && includesBytes(devices, member),
     );
   const countOf = (all: readonly MissedWrites[]): number => all.reduce((sum, { count }) => sum + count, 0);
+
   const counts = stores.flatMap((store) => {
     const keptCount = countOf(missedIn(store, untilMs));
-    const allCount = countOf(missedIn(store, ALWAYS_MS));
+    const allCount = countOf(missedIn(store, END_OF_TIME_MS));
     const name = catalog.nameOf(catalog.entryOf(store)!);
     return allCount === 0 ? [] : { store, name, keptCount, cutCount: allCount - keptCount };
   });
   const due = counts.filter(({ keptCount }) => keptCount > 0).map(({ store }) => store);
+
+  // A root accepts a cut of its own only from the level that has tickets.
   const raisesLevel = due.includes(root) && root.system.levelNow() < TICKET_LEVEL;
-  const outdated = (raisesLevel ? membership.peersOf(root) : [])
+  const affectedPeers = raisesLevel ? membership.peersOf(root) : [];
+  const outdated = affectedPeers
     .map((peer) => ({ peer, readiness: upgrades.levelOf(peer, TICKET_LEVEL) }))
     .filter(({ readiness }) => readiness !== "ready");
   if (isDryRun === true) return { stores: counts, raisesLevel, outdated };
+
   if (raisesLevel) await upgrades.raiseFence(root, TICKET_LEVEL);
   for (const store of due) {
     for (const { member, cuts } of missedIn(store, untilMs))
-      for (const cut of cuts) assertEffect(store, await writeCut(store, { ...cut, member }));
+      for (const cut of cuts) {
+        const written = await writeCut(store, { ...cut, member });
+        assertEffect(store, written);
+      }
     await store.state?.rebuilt();
   }
   return { stores: counts, raisesLevel, outdated };
 }
-
-/** Later than any write. */
-const ALWAYS_MS = 2 ** 47;

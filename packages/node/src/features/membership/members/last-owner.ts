@@ -1,13 +1,19 @@
+/**
+ * The messages for a node that cannot leave or step down, because a root store must keep an owner (weaver.md §7).
+ *
+ * The node checks that before it starts. But two owners can leave at the same time, each relying on the other. The step down of
+ * the last one then has no effect, and that node gets a warning.
+ */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
 import { teamName } from "../../../stores/store-name.ts";
 
-/** Throws `failed-precondition` if the store would have no owner without this node, or without its person. */
+/** Throws `failed-precondition` if the store would have no owner without this node, or with `isPerson`, without its person. */
 export function assertNotLastOwner(root: Store, { isPerson = false } = {}): void {
   if (root.roster.isLastOwner(root.author, { isPerson }))
     throw new LatticeError(
       "failed-precondition",
-      coded("only-owner", { team: teamName(root) }, reason`this node is the only owner: ${remedy(root, "")}`),
+      coded("only-owner", { team: teamName(root) }, reason`this node is the only owner: ${remedy(root)}`),
     );
 }
 
@@ -20,8 +26,9 @@ export function stayWarning(root: Store): Reason {
   );
 }
 
-function remedy({ system, author }: Store, nextStep: string): Reason {
-  return system.memberKeys().length === system.devicesOf(author).length
+function remedy({ system, author }: Store, nextStep = ""): Reason {
+  const isOnlyPerson = system.memberKeys().length === system.devicesOf(author).length;
+  return isOnlyPerson
     ? reason`${advice("destroy", "destroy the store to end it")}`
     : reason`${advice("name-owner", "make another member an owner first")}${nextStep}`;
 }

@@ -1,4 +1,10 @@
-/** Finds the writes that a revocation has cut only because its author had not seen them (weaver.md §7). */
+/**
+ * Finds the writes that a revocation has cut only because its author had not seen them (weaver.md §7).
+ *
+ * Say Ben writes on Monday, while he is offline, and Ann removes him on Tuesday. The revocation's *cut* keeps only what Ann had, so
+ * Ben's write has no effect, although it is dated before the revocation's *time*. Such a write is *missed*. Admins are warned of it,
+ * and can keep it with a further cut, because the cuts of one revocation add up. This file works out those cuts too.
+ */
 import type { Store } from "@lattice/kernel";
 import { isWithinCut, PoisonReason, tipsBefore } from "@lattice/kernel/internal";
 import { bytesKey, compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
@@ -6,99 +12,128 @@ import { Role, tipsOfWrites, type SystemState } from "@lattice/systemstore";
 import { CUT_WARNING_MS } from "../../../limits.ts";
 import { endedTerms, revocationsIn, type EndedTerm } from "./revocations.ts";
 
-/** Those of one device in one store. */
+/** The missed writes of one device in one store. */
 export interface MissedWrites {
   readonly member: PubKey;
   readonly count: number;
   /** When the last one has arrived here. */
   readonly arrivedMs: number;
-  /** The cuts that keep them. */
-  readonly cuts: readonly { readonly revocation: Uint8Array; readonly tips: IntentionId[] }[];
+  /** The cuts that would keep them. */
+  readonly cuts: readonly Cut[];
 }
 
-interface Found {
+interface Cut {
+  /** The name of the revocation. */
+  readonly revocation: Uint8Array;
+  /** The last writes that stay. */
+  readonly tips: IntentionId[];
+}
+
+/** One loss of a role: the revocations that have caused it, and the time before which writes should have that role. */
+type Stage = EndedTerm & { readonly limitMs: number };
+
+/** An entry is valid while the revocations are the same object, and the store's cut writes have the same version. */
+interface Cached {
   readonly revocations: unknown;
   readonly version: Uint8Array;
   readonly missed: readonly MissedWrites[];
 }
 
-const found = new WeakMap<Store, Found>();
+const cache = new WeakMap<Store, Cached>();
 
-/** Those that have arrived lately, so that an admin may still want them. */
+/** The missed writes that have arrived lately, so that an admin may still want them. `members` is the system table of the root. */
 export function recentlyMissed(store: Store, members: SystemState, nowMs: number): MissedWrites[] {
   const version = store.state?.cutWrites()?.version;
   const revocations = revocationsIn(members);
   if (version === undefined) return [];
-  let known = found.get(store);
-  if (known?.revocations !== revocations || !equalBytes(known.version, version))
-    found.set(store, (known = { revocations, version, missed: missedWrites(store, members) }));
-  return known.missed.filter(({ arrivedMs }) => nowMs - arrivedMs < CUT_WARNING_MS);
+
+  let cached = cache.get(store);
+  if (cached?.revocations !== revocations || !equalBytes(cached.version, version)) {
+    cached = { revocations, version, missed: missedWrites(store, members) };
+    cache.set(store, cached);
+  }
+  return cached.missed.filter(({ arrivedMs }) => nowMs - arrivedMs < CUT_WARNING_MS);
 }
 
-/** The cut writes from before `untilMs`. Default: the time of their revocation. */
+/** Finds the cut writes that are dated before `untilMs`, which by default is the time of their revocation. */
 export function missedWrites(store: Store, members: SystemState, untilMs?: number): MissedWrites[] {
   const ended = endedTerms(members, { withLowered: true });
-  return [...Map.groupBy(ended, ({ member }) => bytesKey(member)).values()].flatMap((terms) => {
-    const arrivals = new Map<string, number>();
-    const cuts = new Map(
-      terms.flatMap((term) => stagesOf(term, untilMs)).flatMap((stage) => cutsFor(store, stage, arrivals)),
-    );
-    if (arrivals.size === 0) return [];
-    const arrivedMs = arrivals.values().reduce((latest, each) => Math.max(latest, each));
-    return { member: terms[0]!.member, count: arrivals.size, arrivedMs, cuts: [...cuts.values()] };
+  const termsByMember = Map.groupBy(ended, ({ member }) => bytesKey(member));
+
+  return [...termsByMember.values()].flatMap((terms) => {
+    const arrivalById = new Map<string, number>();
+    // If several stages need a cut for one revocation, the last one wins.
+    const cutByRevocation = new Map<string, Cut>();
+    for (const stage of terms.flatMap((term) => stagesOf(term, untilMs)))
+      for (const cut of cutsFor(store, stage, arrivalById))
+        cutByRevocation.set(bytesKey(cut.revocation), cut);
+    if (arrivalById.size === 0) return [];
+
+    const arrivedMs = arrivalById.values().reduce((latest, each) => Math.max(latest, each));
+    return {
+      member: terms[0]!.member,
+      count: arrivalById.size,
+      arrivedMs,
+      cuts: [...cutByRevocation.values()],
+    };
   });
 }
 
-type Stage = EndedTerm & { readonly limitMs: number };
-
 /**
- * One for each role that the member has lost, the highest first. An admin that was lowered and later removed keeps the writes in
- * between only as a writer. So `untilMs` extends only the last stage.
+ * Returns one stage for each role that revocations have left of a grant, the highest first. An admin that was lowered and later
+ * removed keeps the writes in between only as a writer. So `untilMs` can extend only the last stage beyond its time.
  */
 function stagesOf(ended: EndedTerm, untilMs: number | undefined): Stage[] {
-  const roles = new Set(ended.revocations.map(({ role }) => Math.max(role, Role.READER)));
-  return [...roles]
+  // For writes, a removal is the same as a reader's role.
+  const rolesLeft = new Set(ended.revocations.map(({ role }) => Math.max(role, Role.READER)));
+  return [...rolesLeft]
     .sort((a, b) => b - a)
     .map((left: Role, at) => {
       const revocations = ended.revocations.filter(({ role }) => role <= left);
       const timeMs = Math.min(...revocations.map((each) => each.untilMs));
-      const limitMs = Math.min(untilMs ?? timeMs, at === roles.size - 1 ? Infinity : timeMs);
+      const isLast = at === rolesLeft.size - 1;
+      const limitMs = Math.min(untilMs ?? timeMs, isLast ? Infinity : timeMs);
       return { ...ended, revocations, limitMs };
     });
 }
 
-/** Adds each write to `arrivals`, by its id. */
+/** Returns the cuts that would keep the missed writes of a stage, and adds those writes to `arrivalById`. */
 function cutsFor(
   store: Store,
   { member, term, revocations, limitMs }: Stage,
-  arrivals: Map<string, number>,
-): [string, MissedWrites["cuts"][number]][] {
+  arrivalById: Map<string, number>,
+): Cut[] {
   const { history, state, system, parent } = store;
-  const present = revocations.flatMap(({ name }) => {
+  // In a root, the cut is a part of the revocation. A child has its own, or none yet.
+  const presentCuts = revocations.flatMap(({ name }) => {
     const cut = parent
       ? system.cutOf(name)
       : term.revocations.find((each) => equalBytes(each.name, name))!.cut;
-    return cut ? { revocation: name, kept: tipsOfWrites(cut) as IntentionId[] } : [];
+    return cut ? { revocation: name, tips: tipsOfWrites(cut) as IntentionId[] } : [];
   });
-  const cutsAgainst = (id: IntentionId) => present.filter(({ kept }) => !isWithinCut(store, id, kept));
-  const leadsToMissed = (tip: IntentionId): boolean => {
-    let isFound = false;
-    for (
-      let write = history.local.get(tip);
-      write?.intention.seq;
-      write = history.local.get(write.intention.storePrev)
-    ) {
-      const { id } = write.intention;
-      if (cutsAgainst(id).length === 0 || (term.isReturn && compareBytes(id, term.id) < 0)) break;
-      if (state?.poisonReason(id) !== PoisonReason.cut) continue;
-      arrivals.set(bytesKey(id), write.wallMs);
-      isFound = true;
+  const cutsAgainst = (id: IntentionId): Cut[] =>
+    presentCuts.filter(({ tips }) => !isWithinCut(store, id, tips));
+  // A readmission covers only later writes, so no cut of this grant can keep an earlier one.
+  const isBeforeReturn = (id: IntentionId): boolean => term.isReturn && compareBytes(id, term.id) < 0;
+
+  // A member has several tips if it has forked. Each branch is followed back to a write that all cuts keep, or to the genesis,
+  // whose `seq` is 0.
+  const tips: IntentionId[] = [];
+  for (const tip of tipsBefore(store, member, limitMs)) {
+    let hasMissedWrite = false;
+    let write = history.local.get(tip.intention.id);
+    while (write?.intention.seq) {
+      const { id, storePrev } = write.intention;
+      if (cutsAgainst(id).length === 0 || isBeforeReturn(id)) break;
+      if (state?.poisonReason(id) === PoisonReason.cut) {
+        arrivalById.set(bytesKey(id), write.wallMs);
+        hasMissedWrite = true;
+      }
+      write = history.local.get(storePrev);
     }
-    return isFound;
-  };
-  const tips = tipsBefore(store, member, limitMs)
-    .map(({ intention }) => intention.id)
-    .filter(leadsToMissed);
-  const short = new Set(tips.flatMap(cutsAgainst));
-  return Array.from(short, ({ revocation }) => [bytesKey(revocation), { revocation, tips }]);
+    if (hasMissedWrite) tips.push(tip.intention.id);
+  }
+
+  const tooShort = new Set(tips.flatMap(cutsAgainst));
+  return Array.from(tooShort, ({ revocation }) => ({ revocation, tips }));
 }

@@ -1,4 +1,13 @@
-/** Gives a former member a role again. */
+/**
+ * Gives a former member a role again, when an admin asks for it (people.md §3, §5).
+ *
+ * A person is a group of keys: devices, recovery keys and invites. Usually all keys that have gone together return together, each
+ * with a new grant. But a key can also be out because its admission is *cut*: it lies beyond the last op that a revocation of the
+ * admitter has kept. There are two such cases:
+ *
+ * - It has joined with an invite, or *ticket*, whose closing had not seen it. A further closing then keeps that use.
+ * - A revoked key has added it as a device. It returns to that person, or becomes a person of its own if a stranger could be behind it.
+ */
 import {
   advice,
   coded,
@@ -14,14 +23,15 @@ import {
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { weaver } from "@lattice/proto";
-import { KeyKind, mayEndGrant, Role, type SystemState } from "@lattice/systemstore";
+import { mayEndGrant, Role, type SystemState } from "@lattice/systemstore";
 import { actorOf, ownActor } from "../people/actor.ts";
 import { isUnconfirmed } from "../people/grants.ts";
 import { keysToReadmit } from "../people/has-gone-alone.ts";
 import { closingThatKeeps, cutUseOf, lacksOwnClosing } from "../people/tickets.ts";
+import { includesBytes, isInvite } from "./key-checks.ts";
 import { grantRole, isOwnPerson, NO_REVOCATION, roleOfPerson, type RoleOutcome } from "./role-steps.ts";
 
-/** The default role is the last one that it was granted. */
+/** The default role is the present one of the member's person, or else the last one that the member was granted. */
 export async function readmit(
   root: Store,
   member: PubKey,
@@ -33,25 +43,31 @@ export async function readmit(
       "failed-precondition",
       reason`${system.memberName(member) || "it"} is a member already: ${advice("change-role", "change its role instead")}`,
     );
-  if (await keepUse(root, member, { role, random }))
+
+  const isBack = await keepUse(root, member, { role, random });
+  if (isBack)
     return { from: Role.UNSPECIFIED, to: roster.roleOf(member), devices: [member], ...NO_REVOCATION };
+
   const cut = cutDeviceOf(system, member);
   const consent = cut?.consent;
+  const person = (consent?.person as PubKey | undefined) ?? member;
+  const last = roleOfPerson(root, person) || roster.lastRoleOf(member);
   // An admin can let a former owner back in, as an admin.
-  const last =
-    roleOfPerson(root, (consent?.person as PubKey | undefined) ?? member) || roster.lastRoleOf(member);
-  const to = role ?? (roster.can(root.author, "admin") ? roster.capped(last) : last);
+  const defaultRole = roster.can(root.author, "admin") ? roster.capped(last) : last;
+  const to = role ?? defaultRole;
+
   const actor = actorOf(root, undefined, clock);
   const keys = keysToReadmit(system, member);
   const granted = await grantRole(root, keys, { actor, role: to, consent });
+
+  const isOut = (key: PubKey): boolean => system.isFormerMember(key);
+  const warnings: Reason[] = [];
   // A revocation by an older key of the person counts again as soon as that key is back.
-  const warnings: Reason[] = granted
-    .filter((key) => system.isFormerMember(key))
-    .map(
-      (key) =>
-        reason`${system.memberName(key) || "a device"} stays out, because its own person has removed it: if it is safe, ${advice("readmit", "readmit it", toHex(key))} again`,
+  for (const key of granted.filter(isOut))
+    warnings.push(
+      reason`${system.memberName(key) || "a device"} stays out, because its own person has removed it: if it is safe, ${advice("readmit", "readmit it", toHex(key))} again`,
     );
-  for (const key of keys.filter((each) => isUnconfirmed(system, each) && system.isFormerMember(each)))
+  for (const key of keys.filter((each) => isUnconfirmed(system, each) && isOut(each)))
     warnings.push(
       `${system.memberName(key) || "a device"} stays out, because no other device of its person had confirmed it: that person can add a new one`,
     );
@@ -59,7 +75,7 @@ export async function readmit(
     warnings.push(
       `${system.memberName(member) || "the device"} returns as a person of its own: it stays if you remove the person that had added it`,
     );
-  if (keys.some((key) => system.recoveryKeys().some((each) => equalBytes(each, key))))
+  if (keys.some((key) => includesBytes(system.recoveryKeys(), key)))
     warnings.push(
       coded(
         "phrase-works-again",
@@ -67,7 +83,8 @@ export async function readmit(
         "the old recovery phrase works again: if it has leaked, remove the person, and send an invite for a new phrase",
       ),
     );
-  const devices = granted.filter((key) => !system.isFormerMember(key));
+
+  const devices = granted.filter((key) => !isOut(key));
   return {
     from: Role.UNSPECIFIED,
     to,
@@ -77,7 +94,10 @@ export async function readmit(
   };
 }
 
-/** A closing that has not seen a use has cut it. Another one that names it brings the newcomer back with all its writes. */
+/**
+ * If the closing of a ticket has cut the member's use of it, writes another closing that names that use. Unlike a new grant, that
+ * brings the newcomer back with all its writes. Returns whether the member is back.
+ */
 async function keepUse(
   root: Store,
   member: PubKey,
@@ -86,16 +106,20 @@ async function keepUse(
   const { system, author } = root;
   const use = cutUseOf(system, member);
   if (use === undefined) return false;
+
   const ticket = defined(system.inviteTermOf(use.ticket), "a ticket has a grant");
-  if ((role ?? ticket.role) !== ticket.role || !mayEndGrant(system, author, use.ticket, ticket)) return false;
-  const isOwn =
+  const wantsOtherRole = role !== undefined && role !== ticket.role;
+  if (wantsOtherRole || !mayEndGrant(system, author, use.ticket, ticket)) return false;
+
+  // A ticket with a `person` adds a device to it. If that person has closed the ticket, the closings of others do not count.
+  const wouldCount =
     ticket.person === undefined || isOwnPerson(root, use.ticket) || lacksOwnClosing(system, ticket);
-  if (isOwn) await ownActor(root).write(closingThatKeeps(root, use.ticket, { ids: [use.id], random }));
+  if (wouldCount) await ownActor(root).write(closingThatKeeps(root, use.ticket, { ids: [use.id], random }));
   return system.isMember(member);
 }
 
 interface CutDevice {
-  /** With this consent, a readmission puts it into that person. Without, it becomes a person of its own. */
+  /** The device's signed agreement to belong to a person. A readmission with it puts the device there, and one without makes it a person of its own. */
   readonly consent: weaver.Consent | undefined;
 }
 
@@ -105,18 +129,20 @@ function cutDeviceOf(system: SystemState, key: PubKey): CutDevice | undefined {
   if (claim === undefined) return undefined;
   const { author, consent } = claim;
   const person = consent.person as PubKey;
-  const isByInvite = system.kindOf(author) === KeyKind.INVITE;
+  const isByInvite = isInvite(system, author);
+
+  // At level 3, an invite is the first key of its user's person. So this key is a newcomer, and not an added device.
   if (isByInvite && equalBytes(author, person)) return undefined;
-  // No key of the person has vouched for it.
+  // The user of a ticket is a newcomer too if it is its own person. Otherwise no key of the person has vouched for it.
   if (system.isTicket(author)) return equalBytes(person, key) ? undefined : { consent: undefined };
+
   // Anybody who has seen the token could have used a closed invite, or one that another device has used too.
-  const isSuspect = isByInvite && (hasGrant(system, author) || admissionCountOf(system, author) > 1);
-  return {
-    consent: hasGrant(system, person) && isKeyOf(system, author, person) && !isSuspect ? consent : undefined,
-  };
+  const mayBeStranger = isByInvite && (hasGrant(system, author) || admissionCountOf(system, author) > 1);
+  const belongsToPerson = hasGrant(system, person) && isKeyOf(system, author, person) && !mayBeStranger;
+  return { consent: belongsToPerson ? consent : undefined };
 }
 
-/** The first admission of a key, if it names a person. An admin can name any. */
+/** The first admission of a key, if it names a person. That is only a claim, because an admin can name any person. */
 function claimOf(system: SystemState, key: PubKey): { author: PubKey; consent: weaver.Consent } | undefined {
   const id = system.admissionOf(key);
   const row = id && system.op(id);
@@ -124,13 +150,14 @@ function claimOf(system: SystemState, key: PubKey): { author: PubKey; consent: w
   return consent && { author: row!.author as PubKey, consent };
 }
 
-/** Includes a key that the person has added beyond a cut. */
+/** Whether the key belongs to the person, or would if its admission were not cut. */
 function isKeyOf(system: SystemState, key: PubKey, person: PubKey): boolean {
   if (hasGrant(system, key)) return equalBytes(system.personOf(key), person);
   const { consent } = cutDeviceOf(system, key) ?? {};
   return consent !== undefined && equalBytes(consent.person, person);
 }
 
+/** Whether any admission of the key counts, even if it was revoked later. */
 function hasGrant(system: SystemState, key: PubKey): boolean {
   return (system.standingOf(key)?.terms.length ?? 0) > 0;
 }

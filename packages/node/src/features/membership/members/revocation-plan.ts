@@ -1,4 +1,14 @@
-/** Works out which keys a removal or a lower role concerns, and the ops for it (people.md §5). Without people, that is one key. */
+/**
+ * Works out what the revocation of some keys, the *targets*, does to all others, and makes the ops for it (people.md §5).
+ * It only reads the root store. `Revoker` uses a plan for the preview, and writes its steps.
+ *
+ * Each target gets a *cut*: its last writes that still count. An op beyond that loses its effect, and so does a grant of
+ * a role, which the system table calls a `Term`. So a plan has more than the revocations:
+ *
+ *   grants       admit again the keys that should stay, although the grant that gave them their role is cut
+ *   closings     revoke the invites that the targets could use; an invite is a key too
+ *   withdrawals  only make members refuse an invite, which is closed after the next sync
+ */
 import { cutTips, type Store } from "@lattice/kernel";
 import { isWithinCut, revocationOp } from "@lattice/kernel/internal";
 import {
@@ -13,78 +23,61 @@ import {
 import type { weaver } from "@lattice/proto";
 import {
   keyInviteId,
-  KeyKind,
   mayAdminister,
   NONCE_BYTES,
   revocationName,
   roleOfSystemOp,
   Role,
-  type SystemState,
 } from "@lattice/systemstore";
 import { grantStep, isUnconfirmed, lastingKeys } from "../people/grants.ts";
 import { systemStep, type Step } from "../people/key-chain.ts";
 import { closingsOf, closingSteps, mayCloseLater, needsClosing, withdrawalOf } from "../people/closings.ts";
 import { grantsAfterCut } from "./grants-after-cut.ts";
+import { includesBytes, isDevice, isSamePerson } from "./key-checks.ts";
 
 export interface RevocationRequest {
   /** The key that writes the revocations. */
   readonly actor: PubKey;
+  /** In the removal of a device, that device comes first. */
   readonly targets: readonly PubKey[];
-  /** None removes them. */
+  /** The role that the targets keep. `Role.UNSPECIFIED` removes them. */
   readonly role: Role;
-  /** Also cuts their writes from this time on. */
+  /** Also cuts their writes from this time on. By default, the cut keeps all that this node has. */
   readonly sinceMs?: number | undefined;
-  /** Admits again the other people that they have admitted since then. */
+  /** Admits again the other people that the targets have admitted beyond the cut. */
   readonly keepsAdmitted?: boolean | undefined;
-  /** See `syncBeforeCut`. */
+  /** Whether this node has just synced, and so has probably seen all writes that the cut should keep. */
   readonly isSynced: boolean;
   readonly force?: boolean | undefined;
-  /** The rest of their person stays. */
+  /** Only the targets are removed, and the rest of their person stays. */
   readonly isOfDevice?: boolean;
   /** Devices that stay, although they may have joined with an invite of a target. */
   readonly spared?: readonly PubKey[];
 }
 
-/** A present key that has its role from one of the targets. With `isCut`, it loses it. */
+/** A present key that has its role from one of the targets. */
 export interface Dependent {
   readonly key: PubKey;
+  /** Whether it loses its role, unless it is admitted again. */
   readonly isCut: boolean;
-  /** Otherwise its role comes from another dependent that is cut. */
+  /** Whether the targets themselves have granted the role. Otherwise it comes from another dependent that is cut. */
   readonly isDirect: boolean;
 }
 
-/** A device, and all that it has added in turn. A thief could have dated those back, so their dates do not matter. */
-export function deviceAndOffspring(system: SystemState, device: PubKey, kept: readonly PubKey[]): PubKey[] {
-  const found = new Set([bytesKey(device)]);
-  const spared = new Set(kept.map(bytesKey));
-  const peopleOf = (key: PubKey): string[] =>
-    system.standingOf(key)?.terms.map(({ person = key }) => bytesKey(person)) ?? [];
-  const people = new Set(peopleOf(device));
-  // A thief can make a key show in another person, so this follows the first grant of each key in each person of the device.
-  const admissions = system
-    .allKeys()
-    .flatMap((key) =>
-      peopleOf(key).flatMap((person, at, all) =>
-        people.has(person) && all.indexOf(person) === at
-          ? { ...system.standingOf(key)!.terms[at]!, key }
-          : [],
-      ),
-    );
-  const added: PubKey[] = [];
-  // An admission is later than that of its author.
-  for (const { key, by } of admissions.sort((a, b) => compareBytes(a.id, b.id))) {
-    if (!found.has(bytesKey(by)) || found.has(bytesKey(key)) || spared.has(bytesKey(key))) continue;
-    found.add(bytesKey(key));
-    added.push(key);
-  }
-  return [device, ...added.filter((key) => system.kindOf(key) !== KeyKind.INVITE)];
+/** The ops that the actor writes, in this order. `revocations` and their `names` follow the order of the targets. */
+interface PlanSteps {
+  readonly grants: Step[];
+  readonly revocations: Step[];
+  readonly closings: Step[];
+  readonly names: Uint8Array[];
 }
 
 export class RevocationPlan {
   readonly #root: Store;
   readonly #request: RevocationRequest;
-  /** By `bytesKey` of each target. */
-  readonly #tips: ReadonlyMap<string, IntentionId[]>;
+  /** The cut of each target in the root, by its `bytesKey`. */
+  readonly #tipsByTarget: ReadonlyMap<string, IntentionId[]>;
+  /** Computed at the first call of `grantsLeft`. */
   #grantsLeft: ((key: PubKey) => weaver.Term[]) | undefined;
 
   constructor(root: Store, request: RevocationRequest) {
@@ -92,100 +85,100 @@ export class RevocationPlan {
     this.#request = request;
     const tipsOf = (key: PubKey): IntentionId[] =>
       cutTips(root, key, request.sinceMs).map(({ intention }) => intention.id);
-    this.#tips = new Map(request.targets.map((key) => [bytesKey(key), tipsOf(key)]));
-  }
-
-  /** Oldest first within each person. */
-  dependents(): Dependent[] {
-    const { system, roster } = this.#root;
-    const people = new Map(system.allKeys().map((key) => [bytesKey(system.personOf(key)), key]));
-    const present = [...people.values()]
-      .flatMap((key) => lastingKeys(system, key))
-      .filter((key) => roster.can(key, "read") && !this.#tips.has(bytesKey(key)))
-      .map((key) => ({ key, sponsors: this.#lastingGrants(key).map((term) => this.#sponsorOf(key, term)) }));
-    // A key whose admission is cut has admitted nobody, even if it is admitted again.
-    const lost = new Set<string>();
-    const isLost = (term: weaver.Term): boolean => this.#isCut(term) || lost.has(bytesKey(term.by));
-    for (let count = -1; count < lost.size;) {
-      count = lost.size;
-      for (const { key, sponsors } of present) if (sponsors.every(isLost)) lost.add(bytesKey(key));
-    }
-    return present.flatMap(({ key, sponsors }) => {
-      const isDirect = sponsors.every(({ by }) => this.#tips.has(bytesKey(by)));
-      const isCut = lost.has(bytesKey(key));
-      return isDirect || isCut ? { key, isCut, isDirect } : [];
-    });
+    this.#tipsByTarget = new Map(request.targets.map((key) => [bytesKey(key), tipsOf(key)]));
   }
 
   /**
-   * `names` and `revocations` follow the order of the targets. `childrenOf` returns the ids of the child stores in which the
-   * caller writes a target's cut, and what it has seen in the others, and the time.
+   * `childFieldsOf` returns what a target's revocation says about child stores: those in which the caller writes the cut,
+   * the writes that it has seen in the others, and the time at which later cuts end.
    */
   steps(
     random: Random,
-    childrenOf: (target: PubKey) => Pick<weaver.Revoke, "children" | "seen" | "atMs">,
-  ): { confirmations: Step[]; revocations: Step[]; closings: Step[]; names: Uint8Array[] } {
+    childFieldsOf: (target: PubKey) => Pick<weaver.Revoke, "children" | "seen" | "atMs">,
+  ): PlanSteps {
     const root = this.#root;
     const { actor, targets, role, sinceMs, isOfDevice } = this.#request;
     const nonces = targets.map(() => random.bytes(NONCE_BYTES));
     const revocations = targets.map((member, at) => {
-      const tips = defined(this.#tips.get(bytesKey(member)), "a plan has a cut for each target");
-      const revocation = { member, role, sinceMs, nonce: nonces[at]!, ...childrenOf(member) };
+      const tips = defined(this.#tipsByTarget.get(bytesKey(member)), "a plan has a cut for each target");
+      const revocation = { member, role, sinceMs, nonce: nonces[at]!, ...childFieldsOf(member) };
       return systemStep(revocationOp(root, { ...revocation, ...(isOfDevice && { isOfDevice }) }, tips), tips);
     });
+    const keepWrites = (key: PubKey): Step =>
+      grantStep(root.system, key, { role: Role.WRITER, liftsNothing: true });
     return {
-      confirmations: [
-        ...this.#confirmations(),
-        ...this.formerDevices().map((key) =>
-          grantStep(root.system, key, { role: Role.WRITER, liftsNothing: true }),
-        ),
-      ],
+      grants: [...this.#grantsForKeptDependents(), ...this.keptFormerDevices().map(keepWrites)],
       revocations,
       closings: this.closings(random),
       names: nonces.map((nonce) => revocationName(actor, nonce)),
     };
   }
 
-  /** The former devices of people who are kept. A new grant keeps their writes, and ends as the old one has: by their phrase, or their own step down. */
-  formerDevices(): PubKey[] {
+  /** Returns the oldest key of each person first, so that new grants in this order keep the ranks. */
+  dependents(): Dependent[] {
     const { system, roster } = this.#root;
-    if (this.#request.keepsAdmitted !== true || !roster.can(this.#request.actor, "admin")) return [];
-    const phrases = this.dependents().filter(
-      ({ key, isCut }) => isCut && roster.can(key, "write") && equalBytes(system.personOf(key), key),
-    );
-    return phrases.flatMap(({ key: first }) =>
-      system.keysOf(first).filter((key) => {
-        const isEnd = ({ by, role }: weaver.Revocation): boolean =>
-          role === Role.UNSPECIFIED && [first, key].some((each) => equalBytes(each, by));
-        const { terms } = system.standingOf(key)!;
-        const isDevice =
-          system.kindOf(key) === KeyKind.UNSPECIFIED &&
-          !isUnconfirmed(system, key) &&
-          !this.#tips.has(bytesKey(key));
-        return (
-          isDevice &&
-          terms.some(({ role }) => role >= Role.WRITER) &&
-          terms.every(({ revocations }) => revocations.some(isEnd))
-        );
-      }),
-    );
+    const oneKeyByPerson = new Map(system.allKeys().map((key) => [bytesKey(system.personOf(key)), key]));
+    const present = [...oneKeyByPerson.values()]
+      .flatMap((key) => lastingKeys(system, key))
+      .filter((key) => roster.can(key, "read") && !this.#isTarget(key))
+      .map((key) => ({ key, sources: this.#lastingGrants(key).map((term) => this.#sourceOf(key, term)) }));
+
+    // A key whose admission is cut has admitted nobody, even if it is admitted again. So the loss spreads, until a pass
+    // finds no further key.
+    const lost = new Set<string>();
+    const isLost = (term: weaver.Term): boolean => this.#isCut(term) || lost.has(bytesKey(term.by));
+    let lostCount: number;
+    do {
+      lostCount = lost.size;
+      for (const { key, sources } of present) if (sources.every(isLost)) lost.add(bytesKey(key));
+    } while (lost.size > lostCount);
+
+    return present.flatMap(({ key, sources }) => {
+      const isDirect = sources.every(({ by }) => this.#isTarget(by));
+      const isCut = lost.has(bytesKey(key));
+      return isDirect || isCut ? { key, isCut, isDirect } : [];
+    });
   }
 
-  /** Whether this op counts as that of an admin now, and no longer after the revocations. A new grant for its author comes too late for it. */
+  /**
+   * The former devices of the people who are admitted again, if they have stepped down, or their person's first key has
+   * removed them. A new grant keeps their writes. It lifts no revocation, so it ends as the old one has, and they stay out.
+   */
+  keptFormerDevices(): PubKey[] {
+    const { system, roster } = this.#root;
+    if (this.#request.keepsAdmitted !== true || !roster.can(this.#request.actor, "admin")) return [];
+
+    const isKeptDevice = (key: PubKey, firstKey: PubKey): boolean => {
+      if (!isDevice(system, key) || isUnconfirmed(system, key) || this.#isTarget(key)) return false;
+      const { terms } = system.standingOf(key)!;
+      const isOwnRemoval = ({ by, role }: weaver.Revocation): boolean =>
+        role === Role.UNSPECIFIED && includesBytes([firstKey, key], by);
+      const couldWrite = terms.some(({ role }) => role >= Role.WRITER);
+      return couldWrite && terms.every(({ revocations }) => revocations.some(isOwnRemoval));
+    };
+    // A person is named by its first key, which is usually its recovery key.
+    return this.dependents()
+      .filter(({ key, isCut }) => isCut && roster.can(key, "write") && equalBytes(system.personOf(key), key))
+      .flatMap(({ key: firstKey }) => system.keysOf(firstKey).filter((key) => isKeptDevice(key, firstKey)));
+  }
+
+  /**
+   * Whether this op counts as that of an admin now, and no longer after the revocations. It does not help if the plan
+   * admits its author again, because that grant is later than the op.
+   */
   cutsAdminOp(op: { readonly id: IntentionId; readonly author: PubKey }): boolean {
     const root = this.#root;
     const standing = root.system.standingOf(op.author);
     if (standing === undefined || mayAdminister(this.#request.role)) return false;
+
     const isWithin = (tips: readonly Uint8Array[]) => isWithinCut(root, op.id, tips as IntentionId[]);
     const countsUnder = (terms: weaver.Term[]): boolean =>
       mayAdminister(roleOfSystemOp({ ...standing, terms }, { id: op.id, isWithin }));
-    return (
-      countsUnder(standing.terms) &&
-      (this.#isCut({ id: op.id, by: op.author }) || !countsUnder(this.grantsLeft(op.author)))
-    );
+    if (!countsUnder(standing.terms)) return false;
+    return this.#isCut({ id: op.id, by: op.author }) || !countsUnder(this.grantsLeft(op.author));
   }
 
-  /** Without those that this plan writes. */
+  /** The grants that a key has left after the cuts, without the new ones of this plan. */
   grantsLeft(key: PubKey): weaver.Term[] {
     this.#grantsLeft ??= grantsAfterCut(this.#root.system, (op) => this.#isCut(op));
     return this.#grantsLeft(key);
@@ -201,79 +194,93 @@ export class RevocationPlan {
     return this.#invitesToEnd().filter((key) => !this.#closesLater(key));
   }
 
-  /** This node writes them, and not the actor. */
+  /** This node writes the withdrawals with its own key, even if the actor is another one. */
   withdrawals(): weaver.SystemOp["op"][] {
     return this.#invitesToEnd()
       .filter((key) => this.#closesLater(key) && !this.#root.system.invite(keyInviteId(key))!.revoked)
       .map(withdrawalOf);
   }
 
-  /** Offline, closing somebody else's invite for a group would evict its newest users. After a theft, that is the lesser harm. */
-  #closesLater(key: PubKey): boolean {
-    const { system, author } = this.#root;
-    const { isSynced, force, sinceMs } = this.#request;
-    if (isSynced || force === true || sinceMs !== undefined || !mayCloseLater(this.#root, key)) return false;
-    const { uses = 1, inviter } = system.invite(keyInviteId(key))!;
-    return uses > 1 && ![inviter, author].some((each) => this.#tips.has(bytesKey(each)));
-  }
-
-  /** Devices that stay in the targets' own person are always admitted again. */
-  #confirmations(): Step[] {
-    const { system } = this.#root;
-    const { actor, targets, keepsAdmitted } = this.#request;
-    const isKept = ({ key, isDirect }: Dependent): boolean =>
-      keepsAdmitted === true ||
-      (isDirect && targets.length > 0 && equalBytes(system.personOf(key), system.personOf(targets[0]!)));
-    return this.dependents()
-      .filter((each) => each.isCut && isKept(each))
-      .flatMap(({ key }) => {
-        const grant = { role: Math.min(system.roleNow(key), system.roleNow(actor)), liftsNothing: true };
-        const lifted = keepsAdmitted === true ? this.#liftedBy(key) : undefined;
-        // Only a grant that lifts nothing lets earlier writes count.
-        return [grant, ...(lifted ? [{ ...grant, ...lifted }] : [])].map((each) =>
-          grantStep(system, key, each),
-        );
-      });
-  }
-
-  /** If the cut grant was a readmission, a new one must lift the same revocations, unless those are cut too. */
-  #liftedBy(key: PubKey): Pick<weaver.Admit, "after"> | undefined {
-    const { terms } = this.#root.system.standingOf(key)!;
-    if (terms.every(({ revocations }) => revocations.every((each) => this.#isCut(each)))) return undefined;
-    const grant = this.#lastingGrants(key).at(-1);
-    const op = grant && this.#root.system.op(grant.id as IntentionId)?.op?.op;
-    return op?.oneofKind === "admit" && op.admit.after ? { after: op.admit.after } : undefined;
-  }
-
-  /** The targets know the seeds of the invites that they have made or used, and their own closings may be cut. */
+  /** The invites that a target could use, or whose closing is cut, if the actor can still close them. */
   #invitesToEnd(): PubKey[] {
     const { system } = this.#root;
-    const { actor, targets, isOfDevice } = this.#request;
-    // The first admission need not count: a second use of an invite may have been readmitted.
+    const { actor, targets, role, isOfDevice } = this.#request;
+    // This includes the author of a first admission that does not count: a second user of an invite may have been readmitted.
     const admittersOf = (key: PubKey): Uint8Array[] => {
       const first = system.admissionOf(key);
       const author = first && system.op(first)?.author;
       return [...(system.standingOf(key)?.terms.map(({ by }) => by) ?? []), ...(author ? [author] : [])];
     };
-    const known = targets.flatMap((key) => [
-      key,
-      ...admittersOf(key),
-      ...(isOfDevice === true ? [] : system.keysOf(key)),
-    ]);
-    const own = new Set(known.map(bytesKey));
-    return system.allKeys().filter((key) => {
-      if (system.inviteTermOf(key) === undefined) return false;
-      // A removed member could return under new keys with any ticket for a group.
-      const isForGroup =
-        this.#request.role === Role.UNSPECIFIED && (system.invite(keyInviteId(key))?.uses ?? 1) > 1;
-      const isKnown =
-        isForGroup || own.has(bytesKey(key)) || admittersOf(key).some((by) => this.#tips.has(bytesKey(by)));
-      const isConcerned = isKnown || closingsOf(system, key).some((each) => this.#isCut(each));
-      return isConcerned && needsClosing(system, { key, closer: actor }, (each) => !this.#isCut(each));
-    });
+    // A target knows the secret of the invite that it has used. If its whole person is concerned, so are all their invites.
+    const knownKeys = new Set(
+      targets
+        .flatMap((key) => [key, ...admittersOf(key), ...(isOfDevice === true ? [] : system.keysOf(key))])
+        .map(bytesKey),
+    );
+
+    const isConcerned = (invite: PubKey): boolean =>
+      // A removed member could return under new keys with any invite for a group.
+      (role === Role.UNSPECIFIED && this.#isForGroup(invite)) ||
+      knownKeys.has(bytesKey(invite)) ||
+      admittersOf(invite).some((maker) => this.#isTarget(maker)) ||
+      closingsOf(system, invite).some((closing) => this.#isCut(closing));
+    return system
+      .allKeys()
+      .filter((key) => system.inviteTermOf(key) !== undefined && isConcerned(key))
+      .filter((key) => needsClosing(system, { key, closer: actor }, (closing) => !this.#isCut(closing)));
   }
 
-  /** Those that would give a key its present role if they counted. A readmitted key also has grants that have ended. */
+  /**
+   * Whether an invite is only withdrawn for now. Without a sync, closing somebody else's invite for a group would evict
+   * its newest users. After a theft, which a time or `force` suggests, that is the lesser harm.
+   */
+  #closesLater(invite: PubKey): boolean {
+    const { system, author } = this.#root;
+    const { isSynced, force, sinceMs } = this.#request;
+    const isUrgent = force === true || sinceMs !== undefined;
+    if (isSynced || isUrgent || !mayCloseLater(this.#root, invite)) return false;
+
+    const { inviter } = system.invite(keyInviteId(invite))!;
+    return this.#isForGroup(invite) && !this.#isTarget(inviter) && !this.#isTarget(author);
+  }
+
+  #isForGroup(invite: PubKey): boolean {
+    return (this.#root.system.invite(keyInviteId(invite))?.uses ?? 1) > 1;
+  }
+
+  /** Other people are admitted again only on request. The keys that stay in the targets' own person always are. */
+  #grantsForKeptDependents(): Step[] {
+    const { system } = this.#root;
+    const { actor, targets, keepsAdmitted } = this.#request;
+    const isKept = ({ key, isDirect }: Dependent): boolean =>
+      keepsAdmitted === true || (isDirect && targets.length > 0 && isSamePerson(system, key, targets[0]!));
+
+    return this.dependents()
+      .filter((each) => each.isCut && isKept(each))
+      .flatMap(({ key }) => {
+        // Only a grant that lifts no revocation lets the key's earlier writes count. So a readmission takes a second one.
+        const grant = { role: Math.min(system.roleNow(key), system.roleNow(actor)), liftsNothing: true };
+        const after = keepsAdmitted === true ? this.#revocationsToLift(key) : undefined;
+        const grants = after ? [grant, { ...grant, after }] : [grant];
+        return grants.map((each) => grantStep(system, key, each));
+      });
+  }
+
+  /**
+   * If the key's cut grant was a readmission, returns the names of the revocations that it has lifted. A new grant must
+   * lift them too, unless all revocations of the key are cut.
+   */
+  #revocationsToLift(key: PubKey): Uint8Array | undefined {
+    const { system } = this.#root;
+    const { terms } = system.standingOf(key)!;
+    if (terms.every(({ revocations }) => revocations.every((each) => this.#isCut(each)))) return undefined;
+
+    const grant = this.#lastingGrants(key).at(-1);
+    const op = grant && system.op(grant.id as IntentionId)?.op?.op;
+    return op?.oneofKind === "admit" ? op.admit.after : undefined;
+  }
+
+  /** The grants that would give a key its present role if they counted. A readmitted key also has grants that have ended. */
   #lastingGrants(key: PubKey): weaver.Term[] {
     const { roster } = this.#root;
     const leavesRole = (each: weaver.Revocation): boolean =>
@@ -281,18 +288,25 @@ export class RevocationPlan {
     return roster.grantsOf(key).filter(({ revocations }) => revocations.every(leavesRole));
   }
 
-  /** Follows a grant up through the keys of its own person, to the one that a target or another person has made. */
-  #sponsorOf(key: PubKey, term: weaver.Term): weaver.Term {
+  /**
+   * Follows a grant up through invites and the keys of its own person, to the grant that a target or another person has
+   * made. Each step goes to an earlier grant, so this ends.
+   */
+  #sourceOf(key: PubKey, term: weaver.Term): weaver.Term {
     const { system } = this.#root;
     const by = term.by as PubKey;
-    const isOwn =
-      !equalBytes(by, key) && (system.isTicket(by) || equalBytes(system.personOf(by), system.personOf(key)));
-    const above = isOwn && !this.#tips.has(bytesKey(by)) ? system.standingOf(by)?.terms[0] : undefined;
-    return above === undefined || compareBytes(above.id, term.id) >= 0 ? term : this.#sponsorOf(by, above);
+    const isPassedOn = !equalBytes(by, key) && (system.isTicket(by) || isSamePerson(system, by, key));
+    const above = isPassedOn && !this.#isTarget(by) ? system.standingOf(by)?.terms[0] : undefined;
+    return above === undefined || compareBytes(above.id, term.id) >= 0 ? term : this.#sourceOf(by, above);
   }
 
+  #isTarget(key: Uint8Array): boolean {
+    return this.#tipsByTarget.has(bytesKey(key));
+  }
+
+  /** Whether a target has written this op beyond its cut. */
   #isCut({ id, by }: { readonly id: Uint8Array; readonly by: Uint8Array }): boolean {
-    const tips = this.#tips.get(bytesKey(by));
+    const tips = this.#tipsByTarget.get(bytesKey(by));
     return tips !== undefined && !isWithinCut(this.#root, id as IntentionId, tips);
   }
 }

@@ -1,14 +1,19 @@
 /**
- * Reads the revocations of devices from a root, each with its *time*: `since`, or else the moment at which it was written.
+ * Reads the revocations of devices from a root's system table, for all features that must react to one (weaver.md §7).
  *
- * A cut names what its author has seen. The time says what its author has meant: the writes before it stay, and the later ones go.
- * Wherever the two differ, a node says so.
+ * A revocation removes a member or lowers its role. It has a *cut*, which names the member's last writes that its author has seen.
+ * It also has a *time*, which says what its author has meant: the writes before it stay, and the later ones go. That is the time
+ * that the user has given, or else the moment of the revocation. If cut and time differ, a node warns.
+ *
+ * The table calls a grant of a role a `Term`, and lists under it the revocations that end it. A revocation's *name* identifies it
+ * in child stores too. A step down is listed in the same way, but has no cut.
  */
 import type { Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
 import { bytesKey, compareBytes, hlcToMs, idTimestamp, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import { isOfDevice, KeyKind, mayWrite, type Role, type SystemState } from "@lattice/systemstore";
+import { isOfDevice, mayWrite, type Role, type SystemState } from "@lattice/systemstore";
+import { isInvite } from "./key-checks.ts";
 
 /** A revocation by another member that counts. */
 export interface Revocation {
@@ -18,9 +23,11 @@ export interface Revocation {
   readonly by: PubKey;
   /** The role that the member keeps. */
   readonly role: Role;
-  /** Its time. */
+  /** Its time. The member's writes before it are meant to stay. */
   readonly untilMs: number;
+  /** The ids of the child stores in which its author has written the cut itself. */
   readonly children: readonly Uint8Array[];
+  /** The member's last writes that its author has seen in the other children. */
   readonly seen: weaver.SeenWrites | undefined;
 }
 
@@ -31,57 +38,73 @@ export interface EndedTerm {
   readonly revocations: readonly Revocation[];
 }
 
-/** Its key is the list of members, because each change of the system table makes a new list. */
-const read = new WeakMap<readonly PubKey[], ReadonlyMap<string, Revocation>>();
+/** The key is the list of members, because each change of the system table makes a new list. */
+const cache = new WeakMap<readonly PubKey[], ReadonlyMap<string, Revocation>>();
 
-/** By the `bytesKey` of their names. The same map until the system table changes. */
+/** Returns them by the `bytesKey` of their names. The map is the same object until the system table changes. */
 export function revocationsIn(members: SystemState): ReadonlyMap<string, Revocation> {
   const version = members.memberKeys();
-  if (!read.has(version)) read.set(version, members.hasLevelOps() ? readAll(members) : new Map());
-  return read.get(version)!;
+  // A store without level ops has no revocations, so its rows need not be decoded.
+  if (!cache.has(version)) cache.set(version, members.hasLevelOps() ? readAll(members) : new Map());
+  return cache.get(version)!;
 }
 
-/** With `withLowered`, a lower role that can still write counts too, because the rules of a store type may ask for more. */
+/**
+ * Lists the grants under which a device may no longer write. With `withLowered`, it also lists those that leave a lower role that
+ * can still write, because the rules of a store type may ask for more.
+ */
 export function endedTerms(members: SystemState, { withLowered = false } = {}): EndedTerm[] {
   const all = revocationsIn(members);
+  // A revocation ends the roles above `role`, up to `top`.
+  const endsWriting = ({ role, top }: weaver.Revocation): boolean =>
+    mayWrite(top) && (withLowered ? role < top : !mayWrite(role));
+
   const revoked = new Map(all.values().map(({ member }) => [bytesKey(member), member]));
   return [...revoked.values()].flatMap((member) =>
     members.standingOf(member)!.terms.flatMap((term) => {
-      const revocations = term.revocations.flatMap(({ name, role, top }) =>
-        (withLowered ? role < top : !mayWrite(role)) && mayWrite(top) ? (all.get(bytesKey(name)) ?? []) : [],
-      );
+      const revocations = term.revocations
+        .filter(endsWriting)
+        .flatMap(({ name }) => all.get(bytesKey(name)) ?? []);
       return revocations.length > 0 && isOfDevice(term) ? { member, term, revocations } : [];
     }),
   );
 }
 
 /**
- * The revocations because of which the first admission of a key does not count: of its admitter, or further up. The closing of an
- * invite is among them only if the inviter is out.
+ * Finds the revocations because of which the first admission of a key does not count. They are against its admitter, or against
+ * a key further up the line of admitters. An invite is a key too, but its revocation is among them only if the inviter is out.
  */
 export function admissionCuts(root: Store, key: PubKey): weaver.Revocation[] {
   const { system } = root;
-  // No op has admitted the creator.
+  // No op has admitted the creator of the store, so it counts as its own admitter.
   const admitterOf = (member: PubKey) => (system.op(system.admissionOf(member)!)?.author ?? member) as PubKey;
   const id = system.admissionOf(key);
-  if (id === undefined || (system.voidReason(id) ?? "") === "") return [];
+  // An op that counts has an empty reason for being void.
+  if (id === undefined || !system.voidReason(id)) return [];
+
   const admitter = admitterOf(key);
-  const earlier = system.admissionOf(admitter);
   const cuts = (system.standingOf(admitter)?.terms ?? [])
     .flatMap(({ revocations }) => revocations)
     .filter(({ cut }) => cut && !isWithinCut(root, id, cut.tips as IntentionId[]));
-  if (cuts.length === 0) return earlier && compareBytes(earlier, id) < 0 ? admissionCuts(root, admitter) : [];
-  return system.kindOf(admitter) === KeyKind.INVITE && !system.isFormerMember(admitterOf(admitter))
-    ? []
-    : cuts;
+  if (cuts.length > 0) {
+    const isOrdinaryClosing = isInvite(system, admitter) && !system.isFormerMember(admitterOf(admitter));
+    return isOrdinaryClosing ? [] : cuts;
+  }
+
+  // The search goes only to earlier admissions, so it ends even if keys have admitted each other.
+  const above = system.admissionOf(admitter);
+  return above && compareBytes(above, id) < 0 ? admissionCuts(root, admitter) : [];
 }
 
 /** Whether the author of an op in the root had seen another one. That is assumed if the search would take too long. */
 export function hadSeen({ history }: Store, op: Uint8Array, earlier: Uint8Array): boolean {
+  // Ids sort by time, and an op is later than all that its author has seen.
   if (compareBytes(op, earlier) < 0) return false;
-  return history.local.inPastOf(op as IntentionId, [earlier as IntentionId])?.length !== 0;
+  const seen = history.local.inPastOf(op as IntentionId, [earlier as IntentionId]);
+  return seen === undefined || seen.length > 0;
 }
 
+/** The date of a write, in milliseconds. It is a part of the id. */
 export function timeOf(id: Uint8Array): number {
   return hlcToMs(idTimestamp(id as IntentionId));
 }
@@ -95,10 +118,14 @@ function readAll(members: SystemState): Map<string, Revocation> {
       const by = revocation.by as PubKey;
       const op = cut && members.op(id)?.op?.op;
       if (op?.oneofKind !== "revoke") continue;
+
+      // A reader can add and remove its own devices as often as it likes. That must not make admins write to every child.
       const { children, seen, role, sinceMs, atMs } = op.revoke;
-      // Otherwise a reader could make admins write to every child, as often as it likes.
       if (op.revoke.isOfDevice && !terms.some((term) => mayWrite(term.role))) continue;
-      const untilMs = Math.min(Number(sinceMs || atMs) || Infinity, timeOf(id) + 1);
+
+      // The op has 0 or nothing for a time that it does not state. A stated time cannot be later than the op itself.
+      const statedMs = Number(sinceMs || atMs) || Infinity;
+      const untilMs = Math.min(statedMs, timeOf(id) + 1);
       found.set(bytesKey(name), { id, name, member, by, role, untilMs, children, seen });
     }
   }

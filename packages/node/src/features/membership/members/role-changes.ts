@@ -1,11 +1,17 @@
 /**
- * Raises, lowers and revokes the roles of people and their devices (weaver.md §7, people.md §5). Service.
+ * The calls with which a user changes who may do what in a root store and its children (weaver.md §7, people.md §5). Service.
  *
- * Raising a role is a grant, and lowering one's own is a step down. Lowering that of another key is a revocation; see `Revoker`.
+ * A *person* is a group of keys: devices, recovery keys and invites. Each key has its own role, so one change takes several
+ * ops. `Role.UNSPECIFIED` is no role at all. The *actor* signs the ops: this node, or the recovery key that a phrase opens.
+ *
+ *   a higher role                       a grant for each key
+ *   a lower role for another key        a revocation, which `Revoker` writes
+ *   a lower role for the actor itself   a step down
+ *
+ * A revocation *cuts* the writes of its target that this node has not seen, so a sync comes first.
  */
 import {
   advice,
-  bytesKey,
   coded,
   equalBytes,
   LatticeError,
@@ -17,28 +23,21 @@ import {
 import { assertEffect, writeStepDown, type Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
 import { shortForm } from "@lattice/model/internal/short-form";
-import {
-  describeVoid,
-  KeyKind,
-  NONCE_BYTES,
-  remainingRole,
-  Role,
-  VoidReason,
-  type SystemState,
-} from "@lattice/systemstore";
+import { describeVoid, NONCE_BYTES, Role, VoidReason } from "@lattice/systemstore";
 import type { Features } from "../../../feature.ts";
 import { Rescue, type Rescued, type RescueOptions } from "../../copies/custody/rescue.ts";
 import { risksText } from "../../copies/custody/risk.ts";
 import { actorOf, ownActor, type Actor } from "../people/actor.ts";
-import { isUnconfirmed, lastingKeys, presentKeys } from "../people/grants.ts";
+import { isUnconfirmed, presentKeys } from "../people/grants.ts";
 import { mayCloseLater, needsClosing, withdrawInvite } from "../people/closings.ts";
 import { unseenJoins } from "./preview/cut-warnings.ts";
 import { keysToReadmit } from "../people/has-gone-alone.ts";
 import { handOver } from "./hand-over.ts";
 import { keepWrites, type KeepRequest, type Kept } from "./keep-writes.ts";
+import { includesBytes } from "./key-checks.ts";
 import { assertNotLastOwner } from "./last-owner.ts";
 import { readmit } from "./readmit.ts";
-import { deviceAndOffspring } from "./revocation-plan.ts";
+import { deviceAndOffspring, keysAbove, keysToRemove } from "./revocation-targets.ts";
 import { Revoker, type RevokerOptions } from "./revoker.ts";
 import {
   devicesAmong,
@@ -56,6 +55,7 @@ import { syncBeforeCut } from "./sync-before-cut.ts";
 export type RoleChangesOptions = RevokerOptions &
   RescueOptions & {
     readonly features: Features;
+    /** A phrase can open that of an earlier account. `seniorPhrase` returns the one with the highest rank in a root. */
     readonly account: { seniorPhrase(root: Store, phrase: string): string };
   };
 
@@ -74,15 +74,18 @@ export class RoleChanges {
   async change(store: Store, request: RoleRequest): Promise<RoleOutcome> {
     const root = this.#options.catalog.openRootOf(store);
     const actor = this.#actorOf(root, request.phrase);
-    const mayCut =
-      (request.role < Math.max(Role.READER, roleOfPerson(root, request.member)) ||
-        request.sinceMs !== undefined) &&
-      !root.system.keysOf(request.member).every((key) => equalBytes(key, root.author));
+    const { member, role, sinceMs } = request;
+    // A removal needs a sync even if the person has no role left, because it still cuts writes.
+    const takesRole = role < Math.max(Role.READER, roleOfPerson(root, member)) || sinceMs !== undefined;
+    const mayCut = takesRole && root.system.keysOf(member).some((key) => !equalBytes(key, root.author));
     const isSynced = !mayCut || (await this.#sync(root, request));
     return await this.#change(root, { ...request, actor, isSynced });
   }
 
-  /** Removes a person or a device. Unless `force` is set, first fetches what only that holds, and throws if it cannot. */
+  /**
+   * Removes a person or a device. A removed device gets no more sessions, so this first fetches the child stores and files
+   * that only it holds, and throws if it cannot. `force` skips that.
+   */
   async remove(
     store: Store,
     {
@@ -93,33 +96,31 @@ export class RoleChanges {
   ): Promise<RoleOutcome> {
     const { catalog, membership, features, account } = this.#options;
     const root = catalog.openRootOf(store);
-    const request = {
-      ...rest,
-      signal,
-      role: Role.UNSPECIFIED,
-      actor: this.#actorOf(root, rest.phrase),
-      force,
-      isSynced: await this.#sync(root, { ...rest, force, signal }),
-    };
+    const actor = this.#actorOf(root, rest.phrase);
+    const isSynced = await this.#sync(root, { ...rest, force, signal });
+    const request = { ...rest, signal, role: Role.UNSPECIFIED, actor, force, isSynced };
+    // An encrypted store uses the phrase to open locked writes, which the removal would otherwise cut.
     if (rest.phrase !== undefined)
       await features.emit("onPhraseUsed", root, account.seniorPhrase(root, rest.phrase));
+
+    // A dry run refuses an impossible removal before anything is fetched, and names the devices that go.
     let outcome = await this.#change(root, { ...request, isDryRun: true });
     const members = outcome.devices;
-    if (request.isDryRun === true)
-      return {
-        ...outcome,
-        atRisk: members.length > 0 ? await this.#rescue.plan(root, { members, signal }) : [],
-      };
+    if (request.isDryRun === true) {
+      const atRisk = members.length > 0 ? await this.#rescue.plan(root, { members, signal }) : [];
+      return { ...outcome, atRisk };
+    }
     if (force || members.length === 0) return await this.#change(root, request);
-    if (
-      root.system.hasPeople() &&
-      root.gate.find("restored") &&
-      membership.peersOf(root).length > members.length
-    )
+
+    // The advice to sync first helps only if the store has other peers than those that go.
+    const mayBeOutdated = root.system.hasPeople() && root.gate.find("restored");
+    if (mayBeOutdated && membership.peersOf(root).length > members.length)
       throw new LatticeError(
         "failed-precondition",
         reason`this copy comes from a backup, so the removal would cut all writes since then: sync with another member first, or ${advice("force", "force it")}`,
       );
+
+    // The rescue calls back only if nothing is left at risk.
     const rescued = await this.#rescue.run(root, { members, signal }, async () => {
       outcome = await this.#change(root, request);
     });
@@ -127,12 +128,17 @@ export class RoleChanges {
     return { ...outcome, atRisk: rescued.fetched };
   }
 
-  /** Closes an invite that is a key. */
+  /** Closes an invite that is a key, without a sync. Only the uses that this node has seen count. */
   withdrawInvite(root: Store, key: PubKey): Promise<void> {
     return withdrawInvite(root, key, { random: this.#options.random, isSynced: true });
   }
 
-  /** Withdraws any invite that the root lists, and resolves with warnings. `isUnshared` says that nobody has got its secret. */
+  /**
+   * Ends any invite that the root lists, and resolves with warnings.
+   *
+   * In a store with people, an invite is a key. Ending it is a revocation, its *closing*, which cuts the uses that this node
+   * has not seen. So a sync comes first, unless `isUnshared` says that nobody has got the invite's secret.
+   */
   async uninvite(
     root: Store,
     secretHash: Hash,
@@ -145,49 +151,57 @@ export class RoleChanges {
     const key = root.system.invite(secretHash)!.key as PubKey | undefined;
     const isSynced =
       key === undefined || isUnshared || (await syncBeforeCut(root, { signal }, this.#options));
+
+    // A used key can be closed as long as it has a role. Any other used invite makes the op below void, with this same
+    // error, which a dry run must predict.
     const { inviter, usedBy } = root.system.invite(secretHash)!;
     if (usedBy.length > 0 && (key === undefined ? isDryRun : !root.roster.can(key, "read")))
       throw new LatticeError("failed-precondition", describeVoid(VoidReason.uninviteUsed));
+
     if (key !== undefined) {
-      const isBlind =
+      const mayCutUnseenUses =
         !isSynced && needsClosing(root.system, { key, closer: root.author }) && !mayCloseLater(root, key);
       await withdrawInvite(root, key, { random: this.#options.random, isSynced, isDryRun });
-      return isBlind ? [unseenJoins(root)] : [];
+      return mayCutUnseenUses ? [unseenJoins(root)] : [];
     }
+
     if (!equalBytes(inviter, root.author)) assertAdmin(root, "withdraw the invite of another member");
-    if (!isDryRun)
-      assertEffect(root, await root.submitSystem({ oneofKind: "uninvite", uninvite: { secretHash } }));
+    if (!isDryRun) {
+      const written = await root.submitSystem({ oneofKind: "uninvite", uninvite: { secretHash } });
+      assertEffect(root, written);
+    }
     return [];
   }
 
-  /** See `keepWrites`. */
+  /** Lets writes count again that a revocation has cut only because its author had not seen them. */
   keep(store: Store, request: KeepRequest): Promise<Kept> {
     return keepWrites(this.#options.catalog.openRootOf(store), request, this.#options);
   }
 
-  /** See `readmit`. */
+  /** Gives a former member a role again, by default its last one. */
   async readmit(store: Store, member: PubKey, role: Role | undefined): Promise<RoleOutcome> {
     return await readmit(this.#options.catalog.openRootOf(store), member, { ...this.#options, role });
   }
 
-  /** See `handOver`. */
+  /** Makes another person the only owner. */
   async handOver(
     store: Store,
     request: Pick<RoleRequest, "member" | "phrase" | "isDryRun" | "signal">,
   ): Promise<RoleOutcome> {
     const root = this.#options.catalog.openRootOf(store);
     const isSynced = await this.#sync(root, request);
+    const actor = this.#actorOf(root, request.phrase);
     return await handOver(
       root,
-      { ...request, isSynced, actor: this.#actorOf(root, request.phrase) },
-      {
-        ...this.#options,
-        revoker: this.#revoker,
-      },
+      { ...request, isSynced, actor },
+      { ...this.#options, revoker: this.#revoker },
     );
   }
 
-  /** Takes out every key of this node's person except the node itself, which then leaves as usual. With `isPartial`, older keys may stay. */
+  /**
+   * The first step when a whole person leaves: removes all its keys except this node, which then leaves like any device.
+   * With `isPartial`, the keys that the actor does not outrank stay, and are not an error.
+   */
   async removeOwnKeys(
     store: Store,
     request: Pick<RoleRequest, "phrase"> & { force: boolean; signal: AbortSignal; isPartial?: boolean },
@@ -195,27 +209,31 @@ export class RoleChanges {
     const root = this.#options.catalog.openRootOf(store);
     const { system, roster, author } = root;
     if (presentKeys(system, author).every((key) => equalBytes(key, author))) return;
+
+    // A phrase that this device has added ranks below it, so the device can remove more keys than the phrase.
     const given = this.#actorOf(root, request.phrase);
-    // A phrase that this device has added ranks below it.
     const actor = roster.mayRevoke(author, given.key) ? ownActor(root) : given;
     const isSynced = await this.#sync(root, { ...request, member: author });
     assertNotLastOwner(root, { isPerson: true });
-    const targets = presentKeys(system, author).filter(
-      (key) =>
-        !equalBytes(key, author) &&
-        !equalBytes(key, actor.key) &&
-        (request.isPartial !== true || roster.mayRevoke(actor.key, key)),
-    );
+
+    const isSkipped = (key: PubKey): boolean =>
+      includesBytes([author, actor.key], key) ||
+      (request.isPartial === true && !roster.mayRevoke(actor.key, key));
+    const targets = presentKeys(system, author).filter((key) => !isSkipped(key));
     const revocation = { ...request, actor, targets, role: Role.UNSPECIFIED, isSynced };
     const remove = async (): Promise<void> => {
       if (targets.length > 0) await this.#revoker.revoke(root, revocation);
+      // A recovery key cannot revoke itself.
       if (!equalBytes(actor.key, author))
         await stepDownAs(root, actor, { role: Role.UNSPECIFIED, random: this.#options.random });
     };
+
+    // A dry run refuses an impossible removal before anything is fetched.
     if (targets.length > 0) await this.#revoker.revoke(root, { ...revocation, isDryRun: true });
     const members = devicesAmong(root, targets);
     if (request.force || members.length === 0) return await remove();
-    assertNoRisk(await this.#rescue.run(root, { ...request, members }, remove), this.#namesOf(root, members));
+    const rescued = await this.#rescue.run(root, { ...request, members }, remove);
+    assertNoRisk(rescued, this.#namesOf(root, members));
   }
 
   #actorOf(root: Store, phrase: string | undefined): Actor {
@@ -223,6 +241,7 @@ export class RoleChanges {
     return actorOf(root, phrase && account.seniorPhrase(root, phrase), clock);
   }
 
+  /** Resolves with whether the sync has succeeded. With `force`, the targets may be stolen, so they are not asked. */
   #sync(root: Store, { member, device, force, signal }: Omit<RoleRequest, "role">): Promise<boolean> {
     const targets = device
       ? deviceAndOffspring(root.system, member, [root.author, ...device.keep])
@@ -234,74 +253,62 @@ export class RoleChanges {
     return members.map((member) => this.#options.membership.labelOf(root, member)).join(" and ");
   }
 
+  /** Chooses the kind of change. The caller has synced, if the change needs that. */
   async #change(root: Store, request: Acting): Promise<RoleOutcome> {
     const { member, role, sinceMs, device } = request;
-    const { system, roster } = root;
     if (device !== undefined) return await this.#removeDevice(root, request, device.keep);
+
+    // A member that has left or stepped down has only promised to stop. So a revocation also makes sense for a role that
+    // the member is at already: it binds that promise.
     const from = roleOfPerson(root, member);
-    const keys = presentKeys(system, member);
-    // A member that has left or stepped down has only promised to stop. A revocation binds it.
-    const isRevocation =
-      !isOwnPerson(root, member) &&
-      (role < from || role === Role.UNSPECIFIED || (role === from && sinceMs !== undefined));
-    if (isRevocation) {
-      const targets = role === Role.UNSPECIFIED ? keysToRemove(system, member) : keys;
-      // After its revocation, the member may show in another person.
-      const person = system.personOf(member);
-      const findTargets = () => keysAbove(system, person, role);
-      const revocation = { ...request, targets, findTargets };
-      const devices = devicesAmong(root, keys);
-      // After a crash or changes at the same time, other keys of the person can be below the role.
-      const below = keys.filter((key) => !roster.hasRole(key, role));
-      const revoked = await this.#revoker.revoke(root, revocation);
-      const staying = below.filter((key) => roster.can(key, "read"));
-      const { warnings } = await raise(root, staying, request);
-      return { from, to: role, devices, ...revoked, warnings: [...revoked.warnings, ...warnings] };
-    }
+    const takesRole = role < from || role === Role.UNSPECIFIED || (role === from && sinceMs !== undefined);
+    if (takesRole && !isOwnPerson(root, member)) return await this.#revokePerson(root, request, from);
+
     if (sinceMs !== undefined)
       throw new LatticeError("invalid-argument", "a time is possible only if an admin takes a role away");
     if (role < from) return { from, to: role, ...(await this.#stepDown(root, request)) };
-    const known = from === Role.UNSPECIFIED ? keysToReadmit(system, member) : keys;
-    const isNew = from === Role.UNSPECIFIED && known.every((key) => roster.hasRole(key, role)) && role > from;
-    const { devices, warnings } = await raise(root, isNew ? [member] : known, request);
+
+    const { devices, warnings } = await raise(root, keysToRaise(root, request, from), request);
     return { from, to: role, devices, ...NO_REVOCATION, ...(warnings.length > 0 && { warnings }) };
   }
 
+  /** Removes another person, or lowers its role. */
+  async #revokePerson(root: Store, request: Acting, from: Role): Promise<RoleOutcome> {
+    const { member, role } = request;
+    const { system, roster } = root;
+    const keys = presentKeys(system, member);
+    const targets = role === Role.UNSPECIFIED ? keysToRemove(system, member) : keys;
+    const devices = devicesAmong(root, keys);
+    // The person is read now, because the member may show in another one after its revocation.
+    const person = system.personOf(member);
+    const findTargets = () => keysAbove(system, person, role);
+    // After a crash or concurrent changes, some keys of the person can be below the new role. They are raised to it.
+    const below = keys.filter((key) => !roster.hasRole(key, role));
+
+    const revoked = await this.#revoker.revoke(root, { ...request, targets, findTargets });
+    const staying = below.filter((key) => roster.can(key, "read"));
+    const { warnings } = await raise(root, staying, request);
+    return { from, to: role, devices, ...revoked, warnings: [...revoked.warnings, ...warnings] };
+  }
+
+  /** Removes one device or recovery key, and the keys that it has added, except those in `keep`. */
   async #removeDevice(root: Store, request: Acting, keep: readonly PubKey[]): Promise<RoleOutcome> {
     const { system, roster, author } = root;
     const { member } = request;
     if (equalBytes(member, author)) throw cannotRemoveItself();
+
     const spared = [author, request.actor.key, ...keep];
     const findTargets = () => deviceAndOffspring(system, member, spared);
     const targets = findTargets();
     const devices = devicesAmong(root, targets);
-    const isLast =
-      system.recoveryKeysOf(member).some((key) => !targets.some((each) => equalBytes(each, key))) &&
-      system.devicesOf(member).length === devices.length;
-    const warnings =
-      isLast && !isOwnPerson(root, member)
-        ? [
-            `${system.personName(member) || "the person"} has no device left, but can return with a recovery phrase`,
-          ]
-        : [];
     const from = roster.roleOf(member);
-    const phrases = system.recoveryKeysOf(member).map(bytesKey);
-    const revoked = await this.#revoker.revoke(root, {
-      ...request,
-      targets,
-      findTargets,
-      spared,
-      isOfDevice: system.hasPeople(),
-    });
-    for (const key of targets.filter((each) => phrases.includes(bytesKey(each)) && !equalBytes(each, member)))
-      warnings.push(
-        `the device has added the recovery phrase ${shortForm(key)}, which goes with it: unless that is a thief's, keep it by this id, or let its person add it again`,
-      );
-    if (phrases.includes(bytesKey(member)) && devices.length > 0)
-      warnings.push(
-        "the devices that the phrase has admitted go with it, because a thief can make its own look like the first: keep those that you know",
-      );
-    const staying = request.isDryRun === true ? [] : targets.filter((key) => system.isMember(key));
+    const warnings = deviceRemovalWarnings(root, member, targets);
+
+    const revocation = { ...request, targets, findTargets, spared, isOfDevice: system.hasPeople() };
+    const revoked = await this.#revoker.revoke(root, revocation);
+
+    // A key that is in two persons keeps the role that the actor could not take.
+    const staying = request.isDryRun === true ? [] : devicesAmong(root, targets);
     for (const key of staying)
       warnings.push(
         `${system.memberName(key) || "the device"} has joined another person too: ask an admin to remove it`,
@@ -309,27 +316,38 @@ export class RoleChanges {
     return { from, to: Role.UNSPECIFIED, devices, ...revoked, warnings: [...warnings, ...revoked.warnings] };
   }
 
-  /** The other keys of this node's person are lowered first, while it still has its rank. */
+  /** Lowers the role of this node's own person. The actor revokes the other keys first, while it still has its rank. */
   async #stepDown(root: Store, request: Acting): Promise<Omit<RoleOutcome, "from" | "to">> {
     const { system, roster, author } = root;
+    const { random } = this.#options;
     const { actor, role, isDryRun } = request;
     if (role === Role.UNSPECIFIED) throw cannotRemoveItself();
     assertNotLastOwner(root, { isPerson: true });
+
     const above = presentKeys(system, author).filter((key) => roster.changeTo(key, role) === "lower");
-    const targets = above.filter((key) => !equalBytes(key, author) && !equalBytes(key, actor.key));
+    const targets = above.filter((key) => !includesBytes([author, actor.key], key));
     const devices = devicesAmong(root, above);
     const revoked =
       targets.length === 0 ? NO_REVOCATION : await this.#revoker.revoke(root, { ...request, targets });
+
     if (isDryRun !== true) {
-      if (!equalBytes(actor.key, author))
-        await stepDownAs(root, actor, { role, random: this.#options.random });
-      await writeStepDown(root, { role, nonce: this.#options.random.bytes(NONCE_BYTES) });
+      if (!equalBytes(actor.key, author)) await stepDownAs(root, actor, { role, random });
+      await writeStepDown(root, { role, nonce: random.bytes(NONCE_BYTES) });
     }
     return { devices, ...revoked };
   }
 }
 
-/** Grants the role to those of the keys that lack it. */
+/** The keys that a higher role applies to. `from` is the present role of the member's person. */
+function keysToRaise({ system, roster }: Store, { member, role }: Acting, from: Role): PubKey[] {
+  if (from !== Role.UNSPECIFIED) return presentKeys(system, member);
+  const former = keysToReadmit(system, member);
+  // If no former key needs the grant, the member is new to the store.
+  const isNew = role > from && former.every((key) => roster.hasRole(key, role));
+  return isNew ? [member] : former;
+}
+
+/** Grants the role to those of the keys that lack it. Returns the devices among them. */
 async function raise(
   root: Store,
   keys: readonly PubKey[],
@@ -338,25 +356,41 @@ async function raise(
   const { system, roster } = root;
   const due = keys.filter((key) => !roster.hasRole(key, request.role));
   const devices = due.length === 0 ? [] : await grantRole(root, due, request);
-  const warnings = due
-    .filter((key) => isUnconfirmed(system, key) && !isOwnPerson(root, key))
-    .map(
-      (key) =>
-        `${system.memberName(key) || "a device"} keeps its role, because no other device of its person has confirmed it yet: repeat this later`,
-    );
+
+  // `grantRole` has skipped these devices. Anybody who has seen their invite could have added them.
+  const skipped = due.filter((key) => isUnconfirmed(system, key) && !isOwnPerson(root, key));
+  const warnings = skipped.map(
+    (key) =>
+      `${system.memberName(key) || "a device"} keeps its role, because no other device of its person has confirmed it yet: repeat this later`,
+  );
   return { devices, warnings };
 }
 
-/** A device that has left alone and returned as a person of its own still goes with its first person. So must the keys that it has added. */
-function keysToRemove(system: SystemState, member: PubKey): PubKey[] {
-  const person = system.personOf(member);
-  const own = lastingKeys(system, member);
-  const hasSplitOff = (key: PubKey): boolean =>
-    !equalBytes(key, person) &&
-    equalBytes(system.personOf(key), key) &&
-    equalBytes(system.standingOf(key)?.terms[0]?.person ?? key, person);
-  const all = [...own, ...own.filter(hasSplitOff).flatMap((key) => lastingKeys(system, key))];
-  return [...new Map(all.map((key) => [bytesKey(key), key])).values()];
+/** Says what else goes with `member`, which is a device or a recovery key. To be called before the `targets` are revoked. */
+function deviceRemovalWarnings(root: Store, member: PubKey, targets: readonly PubKey[]): string[] {
+  const { system } = root;
+  const phrases = system.recoveryKeysOf(member);
+  const deviceCount = devicesAmong(root, targets).length;
+  const warnings: string[] = [];
+
+  const keepsPhrase = phrases.some((key) => !includesBytes(targets, key));
+  const losesAllDevices = system.devicesOf(member).length === deviceCount;
+  if (keepsPhrase && losesAllDevices && !isOwnPerson(root, member))
+    warnings.push(
+      `${system.personName(member) || "the person"} has no device left, but can return with a recovery phrase`,
+    );
+
+  const addedPhrases = targets.filter((key) => includesBytes(phrases, key) && !equalBytes(key, member));
+  for (const key of addedPhrases)
+    warnings.push(
+      `the device has added the recovery phrase ${shortForm(key)}, which goes with it: unless that is a thief's, keep it by this id, or let its person add it again`,
+    );
+
+  if (includesBytes(phrases, member) && deviceCount > 0)
+    warnings.push(
+      "the devices that the phrase has admitted go with it, because a thief can make its own look like the first: keep those that you know",
+    );
+  return warnings;
 }
 
 function assertNoRisk({ risks }: Rescued, names: string): void {
@@ -376,13 +410,4 @@ function cannotRemoveItself(): LatticeError {
     "invalid-argument",
     reason`this node cannot revoke itself: ${advice("leave", "leave the store instead")}`,
   );
-}
-
-/** The keys that have a higher role in the person with this first key, wherever they show. Without invites. */
-function keysAbove(system: SystemState, person: PubKey, role: Role): PubKey[] {
-  const isAbove = (key: PubKey): boolean =>
-    system
-      .standingOf(key)!
-      .terms.some((term) => equalBytes(term.person ?? key, person) && remainingRole(term) > role);
-  return system.allKeys().filter((key) => isAbove(key) && system.kindOf(key) !== KeyKind.INVITE);
 }

@@ -1,32 +1,40 @@
-/** What all changes of a role share: the request, the outcome, a grant and a step down. */
-import { equalBytes, LatticeError, reason, type PubKey, type Random, type Reason } from "@lattice/model";
+/**
+ * What all changes of a role share: the request, the outcome, and the two ops that need no cut, a grant and a step down.
+ *
+ * A *person* is a group of keys: devices, recovery keys and invites. Each key has its own role, and `Role.UNSPECIFIED` is no
+ * role at all. Taking a role from another key is a revocation, which `Revoker` writes. Its *cut* names the key's last writes
+ * that still count.
+ */
+import { LatticeError, reason, type PubKey, type Random, type Reason } from "@lattice/model";
 import { assertEffect, type Store } from "@lattice/kernel";
 import { askAdmin } from "@lattice/kernel/internal";
 import type { weaver } from "@lattice/proto";
-import { KeyKind, NONCE_BYTES, Role } from "@lattice/systemstore";
+import { NONCE_BYTES, Role } from "@lattice/systemstore";
 import type { Risk } from "../../copies/custody/risk.ts";
 import { oneOf } from "../people/role-words.ts";
 import type { Actor } from "../people/actor.ts";
 import { grantStep, isUnconfirmed, presentKeys } from "../people/grants.ts";
 import { systemStep } from "../people/key-chain.ts";
+import { isDevice, isSamePerson } from "./key-checks.ts";
 import type { CutPreview } from "./preview/preview-cut.ts";
 import type { Revoked } from "./revoker.ts";
 
 export interface RoleRequest {
   /** Any key of the person. */
   readonly member: PubKey;
-  /** None removes the member. */
+  /** The new role. `Role.UNSPECIFIED` removes the member. */
   readonly role: Role;
   /** Also cuts the member's writes from this time on. */
   readonly sinceMs?: number | undefined;
-  /** Admits again those that the member has admitted since then. */
+  /** Admits again the people that the member has admitted since `sinceMs`. */
   readonly keepsAdmitted?: boolean | undefined;
-  /** Lets them lose their role. Without this, `keepsAdmitted` or `force`, a change that concerns such people is refused. */
+  /** Lets those people lose their role. Without this, `keepsAdmitted` or `force`, a change that concerns such people is refused. */
   readonly evictsAdmitted?: boolean | undefined;
+  /** For a theft: the sync before the change leaves out the member, and evictions are not refused. */
   readonly force?: boolean | undefined;
   readonly isDryRun?: boolean;
   readonly signal?: AbortSignal | undefined;
-  /** Acts with the recovery key of this node's person. */
+  /** The recovery phrase of this node's person. Its key then signs the change, and not this node's. */
   readonly phrase?: string | undefined;
   /** Removes only this device and those that it has added, except `keep` and this node. */
   readonly device?: { readonly keep: readonly PubKey[] } | undefined;
@@ -35,20 +43,27 @@ export interface RoleRequest {
 export interface RoleOutcome extends Omit<Revoked, "cut" | "warnings"> {
   readonly from: Role;
   readonly to: Role;
-  /** Only if a role is taken from another key. */
+  /** Present only if a role is taken from another key. */
   readonly cut?: CutPreview;
   /** The devices whose role changes. */
   readonly devices: readonly PubKey[];
   readonly warnings?: readonly Reason[];
-  /** Only from `remove`: what no other member was known to hold. Unless it was a dry run, this node holds it now. */
+  /** Only `remove` sets this, to what no other member was known to hold. Unless it was a dry run, this node holds it now. */
   readonly atRisk?: readonly Risk[];
 }
 
+/** A request together with the key that signs it, and with whether the sync before it has succeeded. */
 export type Acting = RoleRequest & { readonly actor: Actor; readonly isSynced: boolean };
 
+/** The part of an outcome for a change that has revoked nothing. */
 export const NO_REVOCATION = { raisesFence: false, outdated: [] };
 
-/** Returns the devices among the keys. */
+/**
+ * Gives the keys a role, and returns the devices among those that get it. A `consent` puts them into the person that it names.
+ *
+ * It skips a device of another person that is *unconfirmed*: it has joined with an invite, and no key of its person has
+ * vouched for it yet. Anybody who has seen that invite could have added it.
+ */
 export async function grantRole(
   root: Store,
   all: readonly PubKey[],
@@ -64,34 +79,39 @@ export async function grantRole(
       reason`${oneOf(roster.roleOf(actor.key))} cannot make anybody ${oneOf(role)}: ${askAdmin(who)}`,
     );
   }
+
   if (request.isDryRun !== true) {
     const ids = await actor.write(keys.map((key) => grantStep(system, key, { role, consent })));
+    // A void grant is no error if the key has the role anyway.
     for (const [at, key] of keys.entries())
       if (!roster.hasRole(key, role)) assertEffect(root, { id: ids[at]! });
   }
-  return keys.filter((key) => system.kindOf(key) === KeyKind.UNSPECIFIED);
+  return keys.filter((key) => isDevice(system, key));
 }
 
+/** Lowers the actor's own role. */
 export async function stepDownAs(
   root: Store,
   actor: Actor,
   { role, random }: { role: Role; random: Random },
 ): Promise<void> {
   const nonce = random.bytes(NONCE_BYTES);
+  // Only a step down that another member writes for a reader needs a signature of its own.
   const stepDown = { member: actor.key, role, nonce, signature: new Uint8Array(0) };
-  for (const id of await actor.write([systemStep({ oneofKind: "stepDown", stepDown })]))
-    assertEffect(root, { id });
+  const ids = await actor.write([systemStep({ oneofKind: "stepDown", stepDown })]);
+  for (const id of ids) assertEffect(root, { id });
 }
 
-/** The highest role of its keys. They differ only after changes at the same time. */
+/** The highest role among the keys of the member's person. Their roles can differ, as after concurrent changes. */
 export function roleOfPerson({ system }: Store, member: PubKey): Role {
   return Math.max(Role.UNSPECIFIED, ...presentKeys(system, member).map((key) => system.roleNow(key)));
 }
 
 export function isOwnPerson({ system, author }: Store, member: PubKey): boolean {
-  return equalBytes(system.personOf(member), system.personOf(author));
+  return isSamePerson(system, member, author);
 }
 
+/** The keys that are devices and have a role. Only those are listed as members. */
 export function devicesAmong({ system }: Store, keys: readonly PubKey[]): PubKey[] {
   return keys.filter((key) => system.isMember(key));
 }

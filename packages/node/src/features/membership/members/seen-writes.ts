@@ -1,6 +1,9 @@
 /**
- * What a remover has seen in the child stores in which it cannot write the cut (people.md §2). The revocation lists that, because
- * an admin may cut before it has these writes.
+ * Keeps a removed device's honest writes in the child stores in which the remover cannot write the cut (people.md §2).
+ *
+ * A *cut* names the last writes of a revoked member that count, and only admins write one in a child. So if Ben, a writer, removes
+ * his phone, an admin's node writes those cuts, perhaps before it has the phone's last writes. Ben's revocation therefore lists the
+ * ones that he has seen, and the admin extends its cut when they arrive.
  */
 import { cutTips, type Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
@@ -9,7 +12,7 @@ import type { weaver } from "@lattice/proto";
 import { CUT_TIPS_MAX } from "@lattice/systemstore";
 import { SEEN_CHILDREN_MAX } from "../../../limits.ts";
 
-/** Undefined if there are none. */
+/** For the remover: the member's last writes that should stay in each child. Undefined if there are none. */
 export function seenWrites(
   children: readonly Store[],
   { member, sinceMs }: { member: PubKey; sinceMs: number | undefined },
@@ -21,17 +24,20 @@ export function seenWrites(
   return all.length === 0 ? undefined : { children: all.slice(0, SEEN_CHILDREN_MAX) };
 }
 
-/** The writes from `seenWrites` that have arrived in this child, and that its cut does not keep yet. */
+/** For an admin: the writes from `seenWrites` that have arrived in this child, and that its cut does not keep yet. */
 export function unkeptTips(
   child: Store,
   { seen, member }: { seen: weaver.SeenWrites | undefined; member: PubKey },
   cut: weaver.CutRow,
 ): IntentionId[] {
   const tips = seen?.children.find(({ store }) => equalBytes(store, child.id))?.tips ?? [];
+
+  // The remover may be hostile, so the number, the form and the author of these ids are checked.
   return (tips.slice(0, CUT_TIPS_MAX) as IntentionId[]).filter((id) => {
     // The genesis stays in a pruned log, where no cut can keep it.
     const isWrite = id.length === ID_BYTES && !equalBytes(id, child.history.genesis.intention.id);
-    const author = isWrite && child.history.local.get(id)?.intention.author;
+    if (!isWrite) return false;
+    const author = child.history.local.get(id)?.intention.author;
     return author && equalBytes(author, member) && !isWithinCut(child, id, cut.tips as IntentionId[]);
   });
 }

@@ -1,9 +1,16 @@
-/** The step before every closing, removal and lowered role, because a cut keeps only what its author has (people.md §5). */
+/**
+ * Syncs before this node removes a member, lowers a role or closes an invite (people.md §5).
+ *
+ * Each of those writes a *cut*, which keeps only the writes that this node has. So it first fetches what others have, from the
+ * keepers, which hold a copy for the team, and from the connected members. The time is limited, so that nobody can hold up their
+ * own removal. A failed sync is no error: the caller goes ahead, and warns.
+ */
 import type { Store } from "@lattice/kernel";
-import { bytesKey, equalBytes, withTimeout, type PubKey } from "@lattice/model";
+import { bytesKey, withTimeout, type PubKey } from "@lattice/model";
 import { CONFIRM_MS, CUT_SYNC_MS, KEEPER_WAIT_MS } from "../../../limits.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
 import type { CatchUpPorts } from "../../copies/custody/catch-up.ts";
+import { includesBytes } from "./key-checks.ts";
 
 interface SyncRequest {
   /** Devices that may be stolen. This node does not ask them, and waits only briefly for the others. */
@@ -11,45 +18,47 @@ interface SyncRequest {
   readonly signal?: AbortSignal | undefined;
 }
 
-/**
- * Syncs a root and its children with the keepers and the connected members. The time is limited, so that nobody can hold up their own
- * removal. Resolves with whether all keepers have answered, or any member if there is no keeper.
- */
+/** Resolves with whether all keepers have synced the root and its children, or any member if there is no keeper. */
 export async function syncBeforeCut(
   root: Store,
   { distrusted, signal = new AbortController().signal }: SyncRequest,
   ports: CatchUpPorts,
 ): Promise<boolean> {
   const { clock, catalog, adoption, connector, membership } = ports;
-  const peers = membership.peersOf(root).filter((peer) => !distrusted?.some((key) => equalBytes(key, peer)));
+  const peers = membership.peersOf(root).filter((peer) => !includesBytes(distrusted ?? [], peer));
   if (peers.length === 0) return true;
   const keepers = membership.keepersOf(root);
   const connected = (): PubKey[] => peers.filter((peer) => connector.session(root, peer) !== undefined);
-  // This node may have started a moment ago.
+
+  // Members are dialled only if there is no keeper and none is connected, as when this node has started a moment ago.
   const dialled = keepers.length > 0 || connected().length > 0 ? keepers : peers;
   const dial = (peer: PubKey, over: AbortSignal): Promise<unknown> => {
     connector.redial(peer, { hasNewRoute: false });
     return connector.attempt(root, peer, over);
   };
-  // The first attempt may have begun while the network was still down.
+  // A peer gets two attempts, because the first may have begun while the network was still down.
   await withTimeout({ clock, timeoutMs: keepers.length > 0 ? KEEPER_WAIT_MS : CONFIRM_MS, signal }, (over) =>
     Promise.all(dialled.map(async (peer) => (await dial(peer, over)) ?? (await dial(peer, over)))),
   );
+
   const sync = async (store: Store, peer: PubKey, over: AbortSignal): Promise<boolean> =>
     (await syncWithPeer(store, peer, { clock, connector, signal: over })).kind === "synced";
   const synced = new Set<string>();
   const syncFamily = async (peer: PubKey, over: AbortSignal): Promise<void> => {
-    if (!(await sync(root, peer, over))) return;
+    const isRootSynced = await sync(root, peer, over);
+    if (!isRootSynced) return;
+    // The root may list new children now.
     await adoption.adoptChildren(root);
     const children = catalog.below(root);
     for (const child of children) connector.retrySoon(child);
-    // A peer need not hold every child.
+    // A peer need not hold every child, so only a timeout counts as a failure here.
     await Promise.all(children.map((child) => sync(child, peer, over)));
     if (!over.aborted) synced.add(bytesKey(peer));
   };
   await withTimeout({ clock, timeoutMs: distrusted ? CONFIRM_MS : CUT_SYNC_MS, signal }, (over) =>
     Promise.all(connected().map((peer) => syncFamily(peer, over))),
   );
+
   signal.throwIfAborted();
   return synced.size > 0 && keepers.every((keeper) => synced.has(bytesKey(keeper)));
 }

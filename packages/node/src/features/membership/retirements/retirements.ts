@@ -15,7 +15,7 @@ import type { Logged } from "../../../error-log.ts";
 import type { NodeFeature } from "../../../feature.ts";
 import { MANY_DEVICES, QUIET_DEVICES, RECENT_DEVICES, SPARE_PLACES } from "../../../limits.ts";
 import { catchUp } from "../../copies/custody/catch-up.ts";
-import { deviceAndOffspring } from "../members/revocation-plan.ts";
+import { deviceAndOffspring } from "../members/revocation-targets.ts";
 import { timeOf } from "../members/revocations.ts";
 import { RoleChanges, type RoleChangesOptions } from "../members/role-changes.ts";
 import { actorOf } from "../people/actor.ts";

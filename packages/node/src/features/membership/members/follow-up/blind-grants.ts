@@ -1,17 +1,23 @@
 /**
  * Deals with keys that a revocation would have left out, had an admin not given them a role at the same time (people.md §5).
  *
- * A promotion of Ben reaches all his devices, also one that a thief has added. The admin did not mean that device, so it is revoked
- * unasked. A person that an admin has named stays, and admins are asked.
+ * Say a thief adds a device X with Ben's stolen laptop. Ben removes the laptop as of the theft, which *cuts* the admission of X:
+ * it no longer counts. Meanwhile Ann, who has not heard of that, promotes Ben. That grants a role to all his devices, so X is a
+ * member after all. Ann's grant is *blind*.
+ *
+ * Ann did not mean X, so nodes revoke such a device unasked. If a blind grant has kept a whole person in, the admin has named
+ * that person. It stays, and `CutFindings` asks the admins.
  */
 import { writeRevocation, type Store } from "@lattice/kernel";
 import { bytesKey, equalBytes, type PubKey, type Random } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import { KeyKind, NONCE_BYTES, remainingRole, Role } from "@lattice/systemstore";
+import { NONCE_BYTES, remainingRole, Role } from "@lattice/systemstore";
+import { isInvite } from "../key-checks.ts";
 import { admissionCuts, hadSeen, revocationsIn, timeOf } from "../revocations.ts";
 
 export interface BlindGrant {
   readonly key: PubKey;
+  /** The grant that keeps the key in. */
   readonly term: weaver.Term;
   /** Whether the key was added to a person that is a member without it. */
   readonly isOfDevice: boolean;
@@ -19,16 +25,16 @@ export interface BlindGrant {
   readonly untilMs: number;
 }
 
-const found = new WeakMap<object, readonly BlindGrant[]>();
+/** The key is the result of `revocationsIn`, which is a new object after each change of the system table. */
+const cache = new WeakMap<object, readonly BlindGrant[]>();
 
 export function blindGrants(root: Store): readonly BlindGrant[] {
   const revocations = revocationsIn(root.system);
-  if (!found.has(revocations))
-    found.set(
-      revocations,
-      revocations.size === 0 ? [] : root.system.allKeys().flatMap((key) => blindGrantOf(root, key)),
-    );
-  return found.get(revocations)!;
+  if (revocations.size === 0) return [];
+  const grants =
+    cache.get(revocations) ?? root.system.allKeys().flatMap((key) => blindGrantOf(root, key) ?? []);
+  cache.set(revocations, grants);
+  return grants;
 }
 
 /** Every node that may revoke such a device does, so that none waits for another. */
@@ -37,6 +43,8 @@ export async function revokeBlindDevices(root: Store, random: Random): Promise<v
     isOfDevice && root.roster.mayRevoke(root.author, key);
   const due = blindGrants(root).filter(isDue);
   if (due.length === 0 || root.gate.check("automatic-write")) return;
+
+  // This writes no cuts in child stores. Admins' nodes add those, as for any revocation that lists no children.
   const removal = { role: Role.UNSPECIFIED, children: [], isOfDevice: true };
   await Promise.all(
     due.map(({ key: member, untilMs: sinceMs }) =>
@@ -45,16 +53,20 @@ export async function revokeBlindDevices(root: Store, random: Random): Promise<v
   );
 }
 
-function blindGrantOf(root: Store, key: PubKey): BlindGrant[] {
+function blindGrantOf(root: Store, key: PubKey): BlindGrant | undefined {
   const { system } = root;
+  // A readmission, or *return*, is meant for this very key, so it is never blind.
   const term = system.standingOf(key)!.terms.find((each) => remainingRole(each) !== Role.UNSPECIFIED);
-  if (term === undefined || term.isReturn || system.kindOf(key) === KeyKind.INVITE) return [];
+  if (term === undefined || term.isReturn || isInvite(system, key)) return undefined;
+
+  // The grant is deliberate if its author knew of the revocation, or if the revoker knew of the grant and let it be.
   const cuts = admissionCuts(root, key);
-  const isKnown = ({ id, by }: weaver.Revocation): boolean =>
+  const isDeliberate = ({ id, by }: weaver.Revocation): boolean =>
     equalBytes(by, term.by) || hadSeen(root, term.id, id) || hadSeen(root, id, term.id);
-  if (cuts.length === 0 || cuts.some(isKnown)) return [];
+  if (cuts.length === 0 || cuts.some(isDeliberate)) return undefined;
+
   const person = system.personOf(key);
-  const times = cuts.map(({ name }) => revocationsIn(system).get(bytesKey(name))?.untilMs ?? Infinity);
   const isOfDevice = !equalBytes(person, key) && admissionCuts(root, person).length === 0;
-  return [{ key, term, isOfDevice, untilMs: Math.min(timeOf(term.id), ...times) }];
+  const cutTimes = cuts.map(({ name }) => revocationsIn(system).get(bytesKey(name))?.untilMs ?? Infinity);
+  return { key, term, isOfDevice, untilMs: Math.min(timeOf(term.id), ...cutTimes) };
 }

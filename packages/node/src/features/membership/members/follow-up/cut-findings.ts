@@ -1,4 +1,11 @@
-/** Tells a member what a revocation has cut: its own writes if it is back or has a lower role, and admissions, removals and unseen writes if it is an admin. */
+/**
+ * Tells the user about the side effects of revocations, after they have happened (weaver.md §7).
+ *
+ * A revocation names a *cut*: the member's last writes that count. All its other writes lose their effect, including honest ones
+ * that the revoker had not seen, and the admissions and removals among them. No rule can tell those from a thief's, so a person
+ * must decide. Admins hear of members that are out or in by accident, and of writes that they could keep. A member that still
+ * has a role, or has one again, hears of its own writes that are cut. Most of these findings end after seven days.
+ */
 import type { Store } from "@lattice/kernel";
 import {
   advice,
@@ -13,21 +20,29 @@ import {
   type Reason,
 } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
-import { KeyKind } from "@lattice/systemstore";
 import { CUT_WARNING_MS } from "../../../../limits.ts";
 import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
 import type { NodeFeature } from "../../../../feature.ts";
 import type { Membership } from "../../../../stores/membership.ts";
 import { blindGrants } from "./blind-grants.ts";
+import { isInvite, isSamePerson } from "../key-checks.ts";
 import { missedRemovals } from "./missed-removals.ts";
 import { recentlyMissed } from "../missed-writes.ts";
 import { hadSeen } from "../revocations.ts";
 import { writeOf } from "../../people/write-of.ts";
 
-interface CutSummary {
-  /** See `State.cutWrites`. */
-  readonly version: string;
+interface CutFindingsOptions {
+  readonly catalog: StoreCatalog;
+  readonly clock: Clock;
+  readonly membership: Membership;
+}
+
+/** This node's own cut writes in one store. */
+interface OwnCutWrites {
+  /** Changes with the store's cut writes. Undefined if it has none. */
+  readonly version: string | undefined;
   readonly count: number;
+  /** The sequence number of the last one. */
   readonly lastSeq: number;
 }
 
@@ -35,24 +50,17 @@ export class CutFindings implements NodeFeature {
   readonly #catalog: StoreCatalog;
   readonly #clock: Clock;
   readonly #membership: Membership;
-  readonly #cuts = new WeakMap<Store, CutSummary>();
+  /** A cache, because every reply of a store asks for `warnings`. */
+  readonly #cache = new WeakMap<Store, OwnCutWrites>();
 
-  constructor({
-    catalog,
-    clock,
-    membership,
-  }: {
-    catalog: StoreCatalog;
-    clock: Clock;
-    membership: Membership;
-  }) {
+  constructor({ catalog, clock, membership }: CutFindingsOptions) {
     this.#catalog = catalog;
     this.#clock = clock;
     this.#membership = membership;
   }
 
   findings(store: Store): Reason[] {
-    const missed = this.#missedIn(store);
+    const missed = this.#missedWritesOf(store);
     if (store.parent !== undefined) return missed;
     return [
       ...missed,
@@ -72,40 +80,44 @@ export class CutFindings implements NodeFeature {
    * Warns of members that have lost their role because a revocation cut their admission. They may be innocent, so an
    * admin should readmit or revoke them.
    */
-  #cutAdmissionsOf(store: Store): Reason[] {
-    const { system } = store;
-    if (!store.roster.can(store.author, "admin")) return [];
+  #cutAdmissionsOf(root: Store): Reason[] {
+    const { system } = root;
+    if (!root.roster.can(root.author, "admin")) return [];
     return system.formerMembers().flatMap(({ key }) => {
+      // If the member has a revocation of its own, somebody has decided already.
       const { kind, by } = system.lastChangeOf(key)!;
       if (kind !== "cut" || system.standingOf(key)!.revocations.length > 0) return [];
-      const name = this.#membership.labelOf(store, key);
-      const admin = this.#membership.labelOf(store, by);
-      if (system.kindOf(by) === KeyKind.INVITE)
-        return coded(
-          "admission-cut",
-          { member: name },
-          reason`${name} has joined with an invite that was used or closed: ${advice("readmit-or-revoke", "readmit or revoke it", toHex(key))}`,
-        );
-      return coded(
-        "admission-cut",
-        { member: name },
-        reason`${admin} admitted ${name} after its own role was revoked: ${advice("readmit-or-revoke", "readmit or revoke it", toHex(key))}`,
-      );
+
+      const name = this.#membership.labelOf(root, key);
+      const admitter = this.#membership.labelOf(root, by);
+      const fact = isInvite(system, by)
+        ? `${name} has joined with an invite that was used or closed`
+        : `${admitter} admitted ${name} after its own role was revoked`;
+      const text = reason`${fact}: ${advice("readmit-or-revoke", "readmit or revoke it", toHex(key))}`;
+      return coded("admission-cut", { member: name }, text);
     });
   }
 
-  /** These members stay, although their invite was withdrawn. One of them could be a removed person under a new name. */
+  /**
+   * Warns of members that have joined with an invite while an admin withdrew it. A withdrawal cuts nothing, so they stay. One of
+   * them could be a removed person under a new name.
+   */
   #unseenJoinsOf(root: Store): Reason[] {
     const { system, roster } = root;
     if (!system.hasTickets() || !roster.can(root.author, "admin")) return [];
+
     const joined = [...system.ops()].flatMap(({ id, author, op: { op } }) => {
       if (op.oneofKind !== "uninvite" || !roster.can(author, "admin")) return [];
-      return ((system.invite(op.uninvite.secretHash as Hash)?.users ?? []) as PubKey[]).flatMap((user) => {
+      const users = (system.invite(op.uninvite.secretHash as Hash)?.users ?? []) as PubKey[];
+      return users.flatMap((user) => {
         const use = system.admissionOf(user);
-        const isRecent = use !== undefined && this.#clock.now() - writeOf(root, use).wallMs < CUT_WARNING_MS;
-        return isRecent && !hadSeen(root, id, use) ? system.devicesOf(user).slice(0, 1) : [];
+        const isUnseen = use !== undefined && this.#hasArrivedLately(root, use) && !hadSeen(root, id, use);
+        // One device stands for the person. A person that has none left needs no warning.
+        return isUnseen ? system.devicesOf(user).slice(0, 1) : [];
       });
     });
+
+    // Several admins may have withdrawn the same invite, so the map drops repetitions.
     return [...new Map(joined.map((key) => [shortForm(key), key]))].map(([id, key]) => {
       const member = system.personName(key) || id;
       return coded(
@@ -116,12 +128,12 @@ export class CutFindings implements NodeFeature {
     });
   }
 
-  /** For admins, and for the other devices of the author. */
-  #missedIn(store: Store): Reason[] {
+  /** Warns of writes that are cut only because the revoker had not seen them. Admins hear of them, and their author's other devices. */
+  #missedWritesOf(store: Store): Reason[] {
     const members = this.#membership.of(store);
     const isAdmin = store.roster.can(store.author, "admin");
     return recentlyMissed(store, members, this.#clock.now()).flatMap(({ member, count }) => {
-      const isOwnPerson = equalBytes(members.personOf(member), members.personOf(store.author));
+      const isOwnPerson = isSamePerson(members, member, store.author);
       if (equalBytes(member, store.author) || !(isAdmin || isOwnPerson)) return [];
       const keep = advice("keep-writes", "keep the writes of this member", shortForm(member));
       const name = this.#membership.labelOf(store, member);
@@ -133,10 +145,11 @@ export class CutFindings implements NodeFeature {
     });
   }
 
+  /** Warns of members that are back, because their remover was revoked by somebody who had not seen that removal. */
   #missedRemovalsOf(root: Store): Reason[] {
     if (!root.roster.can(root.author, "admin")) return [];
     return missedRemovals(root).flatMap(({ id, member }) => {
-      if (this.#clock.now() - writeOf(root, id).wallMs >= CUT_WARNING_MS) return [];
+      if (!this.#hasArrivedLately(root, id)) return [];
       const name = this.#membership.labelOf(root, member);
       return coded(
         "member-doubtful",
@@ -146,11 +159,16 @@ export class CutFindings implements NodeFeature {
     });
   }
 
+  /**
+   * Warns of members whose admission is cut, but that a concurrent promotion has kept in. Everybody hears of such a device until
+   * it is removed, which happens unasked. Only admins hear of a whole person, which stays unless they remove it.
+   */
   #blindGrantsOf(root: Store): Reason[] {
     const { system, roster } = root;
     return blindGrants(root).flatMap(({ key, term, isOfDevice }) => {
-      const isRecent = this.#clock.now() - writeOf(root, term.id).wallMs < CUT_WARNING_MS;
-      if (!system.isMember(key) || !(isOfDevice || (isRecent && roster.can(root.author, "admin")))) return [];
+      const isForAdmin = this.#hasArrivedLately(root, term.id) && roster.can(root.author, "admin");
+      if (!system.isMember(key) || !(isOfDevice || isForAdmin)) return [];
+
       const name = this.#membership.labelOf(root, key);
       const admin = this.#membership.labelOf(root, term.by as PubKey);
       const remedy = isOfDevice
@@ -164,13 +182,17 @@ export class CutFindings implements NodeFeature {
     });
   }
 
-  /** One line for each store from `top` down that has cut writes. With `isBrief`, only until the member has gone on writing there. */
+  /**
+   * One line for each store from `top` down that has cut writes of this node. With `isBrief`, the line ends once the node has
+   * written there twice since, because the user has then gone on working.
+   */
   #cutWritesOf(top: Store, { isBrief }: { isBrief: boolean }): Reason[] {
     const root = this.#catalog.rootOf(top)?.store;
-    if (root === undefined || !this.#isRecent(root)) return [];
+    if (root === undefined || !this.#mayHaveRecentCut(root)) return [];
     return [top, ...this.#catalog.below(top)].flatMap((store) => {
-      const { count, lastSeq } = this.#cutOf(store);
+      const { count, lastSeq } = this.#ownCutWrites(store);
       if (count === 0 || (isBrief && store.history.local.ownTip().seq > lastSeq + 1)) return [];
+
       const path = this.#catalog.pathOf(this.#catalog.entryOf(store)!);
       return coded(
         "writes-cut",
@@ -180,20 +202,26 @@ export class CutFindings implements NodeFeature {
     });
   }
 
-  /** Whether this node is a member whose role was revoked once, and has changed lately. */
-  #isRecent({ system, roster, history, author }: Store): boolean {
+  /** Whether this node is a member that was revoked at some time, and has heard of the last change of its role lately. */
+  #mayHaveRecentCut({ system, roster, history, author }: Store): boolean {
     if (!system.hasLevelOps() || !roster.can(author, "read")) return false;
     if (system.standingOf(author)?.revocations.length === 0) return false;
     const heardMs = history.local.get(system.lastChangeOf(author)!.id)?.wallMs ?? 0;
     return this.#clock.now() - heardMs < CUT_WARNING_MS;
   }
 
-  #cutOf(store: Store): CutSummary {
+  /** Goes by the time at which this node has received the op, which can be long after its date. */
+  #hasArrivedLately(root: Store, id: Uint8Array): boolean {
+    return this.#clock.now() - writeOf(root, id).wallMs < CUT_WARNING_MS;
+  }
+
+  #ownCutWrites(store: Store): OwnCutWrites {
     const { history, author, state } = store;
     const writes = state?.cutWrites();
-    const version = writes === undefined ? "" : toHex(writes.version);
-    const known = this.#cuts.get(store);
-    if (known?.version === version) return known;
+    const version = writes && toHex(writes.version);
+    const cached = this.#cache.get(store);
+    if (cached && cached.version === version) return cached;
+
     const cut = { version, count: 0, lastSeq: 0 };
     for (const id of writes?.ids() ?? []) {
       const intention = history.local.get(id)?.intention;
@@ -201,7 +229,7 @@ export class CutFindings implements NodeFeature {
       cut.count += 1;
       cut.lastSeq = Math.max(cut.lastSeq, intention.seq);
     }
-    this.#cuts.set(store, cut);
+    this.#cache.set(store, cut);
     return cut;
   }
 }

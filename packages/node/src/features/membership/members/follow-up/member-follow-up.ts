@@ -1,15 +1,16 @@
-/** Finishes what changes of membership have left open: admissions, removals, cuts and this node's own leaving. Each is repeated until it succeeds. */
+/**
+ * Finishes, without being asked, what changes of membership have left open (weaver.md §7).
+ *
+ *   completeAdmissions   gives a newcomer that a writer has let in the role of its invite
+ *   revokeBlindDevices   removes a device that is a member only because a promotion has crossed a removal
+ *   childCuts.follow     applies the revocations of a root in its child stores
+ *   departures.advance   takes the next step if this node is leaving
+ *
+ * Each step finds out by itself whether anything is due. So this feature calls all of them at every event that may matter, and at
+ * each tick, which repeats those that have failed.
+ */
 import type { Store } from "@lattice/kernel";
-import {
-  defined,
-  equalBytes,
-  hlcToMs,
-  idTimestamp,
-  type Hash,
-  type IntentionId,
-  type PubKey,
-  type Random,
-} from "@lattice/model";
+import { defined, equalBytes, type Hash, type IntentionId, type PubKey, type Random } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { Role } from "@lattice/systemstore";
 import type { NodeFeature } from "../../../../feature.ts";
@@ -19,6 +20,7 @@ import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
 import { revokeBlindDevices } from "./blind-grants.ts";
 import type { ChildCuts } from "../child-cuts.ts";
 import type { Departures } from "../departures.ts";
+import { timeOf } from "../revocations.ts";
 
 interface MemberFollowUpOptions {
   readonly random: Random;
@@ -31,11 +33,13 @@ interface MemberFollowUpOptions {
 
 export function memberFollowUp(options: MemberFollowUpOptions): NodeFeature {
   const { random, catalog, connector, startup, childCuts, departures } = options;
-  const follow = (store: Store): Promise<unknown> =>
-    Promise.all([
-      ...(store.parent === undefined ? [completeAdmissions(store), revokeBlindDevices(store, random)] : []),
-      ...(startup.isDone ? [childCuts.follow(store), departures.advance(store)] : []),
-    ]);
+  const follow = (store: Store): Promise<unknown> => {
+    const steps: Promise<void>[] = [];
+    if (store.parent === undefined) steps.push(completeAdmissions(store), revokeBlindDevices(store, random));
+    // These two look at a root together with its children, which may not be open yet during the start.
+    if (startup.isDone) steps.push(childCuts.follow(store), departures.advance(store));
+    return Promise.all(steps);
+  };
   return {
     onCreated: (store) => childCuts.follow(store),
     onSystemChanged: follow,
@@ -50,33 +54,38 @@ export function memberFollowUp(options: MemberFollowUpOptions): NodeFeature {
 }
 
 /**
- * If this node is an admin, gives the role of its invite to a newcomer that a writer has admitted as a reader (weaver.md §7).
- * Never rejects; a later call tries again.
+ * If no admin answers, a writer can let a newcomer in with a `Redeem` op, but only as a reader. An admin's node then grants the role
+ * of the invite. Never rejects; a later call tries again.
  */
 async function completeAdmissions(root: Store): Promise<void> {
   try {
     const { system, roster } = root;
+    // A store without level ops has no `Redeem`.
     if (!system.hasLevelOps() || !roster.can(root.author, "admin") || root.gate.check("automatic-write"))
       return;
-    const admits = roster
-      .members()
-      .flatMap(({ key }) => (!roster.can(key, "write") && dueAdmit(root, key)) || []);
+    const readers = roster.members().filter(({ key }) => !roster.can(key, "write"));
+    const admits = readers.flatMap(({ key }) => dueAdmit(root, key) ?? []);
     await Promise.all(admits.map((admit) => root.submitSystem({ oneofKind: "admit", admit })));
   } catch {
     // The disk is full, or the store was closed.
   }
 }
 
-/** The second user of one token stays a reader, and so does one whose invite has become invalid. An admin decides about them. */
+/**
+ * The op that makes a reader a writer, if it has redeemed an invite for that role and was never revoked. The second user of one
+ * token stays a reader, and so does one whose invite has become invalid. An admin decides about them.
+ */
 function dueAdmit({ system, roster }: Store, member: PubKey): weaver.Admit | undefined {
   const { terms, revocations } = system.standingOf(member)!;
-  const id = defined(terms[0], "a member has a grant").id as IntentionId;
-  const op = revocations.length === 0 ? system.op(id)?.op?.op : undefined;
+  const firstGrantId = defined(terms[0], "a member has a grant").id as IntentionId;
+  const op = revocations.length === 0 ? system.op(firstGrantId)?.op?.op : undefined;
   if (op?.oneofKind !== "redeem") return undefined;
+
   const { secretHash } = op.redeem;
   const invite = system.invite(secretHash as Hash);
   if (invite?.role !== Role.WRITER || invite.revoked || !equalBytes(invite.usedBy, member)) return undefined;
-  const isValid =
-    hlcToMs(idTimestamp(id)) < invite.expiresMs && roster.can(invite.inviter as PubKey, "admin");
+
+  const wasInTime = timeOf(firstGrantId) < invite.expiresMs;
+  const isValid = wasInTime && roster.can(invite.inviter as PubKey, "admin");
   return isValid ? { member, role: invite.role, secretHash, name: "" } : undefined;
 }

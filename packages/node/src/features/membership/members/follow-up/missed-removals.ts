@@ -1,4 +1,10 @@
-/** Finds the removals that a revocation has cut only because its author had not seen them, so that their members are back. */
+/**
+ * Finds the removals that have lost their effect by accident, so that `CutFindings` can tell the admins.
+ *
+ * Say Ben removes Cara on Monday, while he is offline. On Tuesday, Ann removes Ben. Her revocation keeps only those ops of his that
+ * she has seen, and *cuts* the rest. So Cara is back, although Ann has meant to keep all that Ben did before Tuesday. The same
+ * goes for a role that Ben has lowered.
+ */
 import type { Store } from "@lattice/kernel";
 import { keySourceOf } from "@lattice/kernel/internal";
 import { bytesKey, compareBytes, type IntentionId, type PubKey } from "@lattice/model";
@@ -6,28 +12,35 @@ import { VoidReason } from "@lattice/systemstore";
 import { revocationsIn, timeOf } from "../revocations.ts";
 
 export interface MissedRemoval {
+  /** The id of the revocation that is cut. */
   readonly id: IntentionId;
   readonly member: PubKey;
 }
 
-const found = new WeakMap<Store, { version: number | undefined; missed: MissedRemoval[] }>();
+/** The version changes with the system ops. It is undefined if the storage cannot tell, and the entry is then not used. */
+const cache = new WeakMap<Store, { version: number | undefined; missed: MissedRemoval[] }>();
 
-/** It leaves out members whose role has changed since. */
+/** It leaves out members whose role has changed since, because an admin has then decided about them again. */
 export function missedRemovals(root: Store): MissedRemoval[] {
   const { system } = root;
   const revocations = revocationsIn(system);
   const version = keySourceOf(root).version();
   if (revocations.size === 0) return [];
-  if (version !== undefined && found.get(root)?.version === version) return found.get(root)!.missed;
-  const byMember = Map.groupBy(revocations.values(), ({ member }) => bytesKey(member));
-  const missed = [...system.ops()].flatMap(({ id, author, op: { op }, void: reason }) => {
-    if (op.oneofKind !== "revoke" || reason !== VoidReason.cut) return [];
+  const cached = cache.get(root);
+  if (version !== undefined && cached?.version === version) return cached.missed;
+
+  const revocationsByMember = Map.groupBy(revocations.values(), ({ member }) => bytesKey(member));
+  const missed = [...system.ops()].flatMap(({ id, author, op: { op }, void: voidReason }) => {
+    if (op.oneofKind !== "revoke" || voidReason !== VoidReason.cut) return [];
+    // An op that is dated before the time of each revocation against its author was meant to stay.
+    const wasMeantToStay = revocationsByMember
+      .get(bytesKey(author))
+      ?.every(({ untilMs }) => timeOf(id) < untilMs);
     const member = op.revoke.member.slice() as PubKey;
-    const isMeant = byMember.get(bytesKey(author))?.every(({ untilMs }) => timeOf(id) < untilMs) === true;
     const isBack = system.isMember(member) && system.roleNow(member) > op.revoke.role;
-    const isLatest = isBack && compareBytes(system.lastChangeOf(member)!.id, id) < 0;
-    return isMeant && isLatest ? { id: id.slice() as IntentionId, member } : [];
+    const isUnchangedSince = isBack && compareBytes(system.lastChangeOf(member)!.id, id) < 0;
+    return wasMeantToStay && isUnchangedSince ? { id: id.slice() as IntentionId, member } : [];
   });
-  found.set(root, { version, missed });
+  cache.set(root, { version, missed });
   return missed;
 }

@@ -1,4 +1,10 @@
-/** What the author of a revocation should know before it is written. */
+/**
+ * The warnings for a user who removes a member or lowers its role. `Revoker` collects them before it writes, also in a dry run.
+ *
+ * A revocation names a *cut*: the last writes of its targets that still count. All others lose their effect, whether they are later
+ * than the time that the user has chosen, or have not reached this node. Each function describes one consequence of that, and
+ * returns an empty list if it does not apply.
+ */
 import type { Store } from "@lattice/kernel";
 import { checkpointIn, listNames } from "@lattice/kernel/internal";
 import {
@@ -18,6 +24,7 @@ import { shortForm } from "@lattice/model/internal/short-form";
 import type { Reach } from "../../../../reach/reach.ts";
 import type { Connector } from "../../../../sessions/connector.ts";
 import { teamName } from "../../../../stores/store-name.ts";
+import { includesBytes } from "../key-checks.ts";
 import type { CutPreview, PreviewPorts } from "./preview-cut.ts";
 import type { RevocationPlan, RevocationRequest } from "../revocation-plan.ts";
 
@@ -33,7 +40,7 @@ export function evictions(
   return names.length === 0 ? [] : [wouldEvict(names, force === true)];
 }
 
-/** Turns the `evictions` among the warnings into one refusal. */
+/** Turns the `evictions` among the warnings into one refusal. The warnings may come from several teams, so it reads the names back from their data. */
 export function assertNoEviction(warnings: readonly Reason[]): void {
   const names = warnings
     .map(codeIn)
@@ -53,7 +60,10 @@ function wouldEvict(names: readonly string[], isForced: boolean): Reason {
   );
 }
 
-/** Counts the writes that this node has, and that lie beyond the cut. A real removal reports by itself what becomes of the final ones. */
+/**
+ * Counts the writes that this node has, and that lie beyond the cut. Without a `member`, it says nothing of the targets' own writes.
+ * Only a dry run includes those that a checkpoint has made final, because a real removal reports what has become of them.
+ */
 export function cutWrites(
   root: Store,
   { cut, member, isDryRun }: { isDryRun: boolean; cut: CutPreview; member: PubKey | undefined },
@@ -63,6 +73,8 @@ export function cutWrites(
     (sum, { cutCount, finalCount }) => sum + cutCount + (isDryRun ? finalCount : 0),
     0,
   );
+
+  // A former member whose admission is cut loses all its writes. In each store, the highest sequence number is their count.
   const ofDeparted = cut.departed.flatMap((key) => {
     const tops = cut.stores.map(({ store }) =>
       Math.max(0, ...store.history.local.tips(key).map(({ seq }) => seq)),
@@ -90,20 +102,20 @@ function wouldCut(
   ];
 }
 
-/** For an invite that is closed without a sync. */
+/** An invite is closed by a revocation too. Without a sync, its cut leaves out the people who have just joined with it. */
 export function unseenJoins(root: Store): Reason {
   const text =
     "this node could not sync, so closing an invite cuts the joins that it has not seen. If one turns up, this node warns, and you can readmit that member";
   return coded("members-offline", { team: teamName(root) }, text);
 }
 
-/** One line for each child store with an erasure that the revocations cut (pruning.md §4). */
+/** One line for each child store whose erasure the revocations cut. An *erasure* is an admin's op that deletes a store's history (pruning.md §4). */
 export function cutErasures(
   root: Store,
   plan: RevocationPlan,
   { catalog, membership }: PreviewPorts,
 ): Reason[] {
-  const lines = new Map<string, Reason>();
+  const lineByChild = new Map<string, Reason>();
   for (const { id, author, op } of root.system.ops()) {
     const checkpoint = checkpointIn(op);
     if (checkpoint?.isErasure !== true || !plan.cutsAdminOp({ id, author })) continue;
@@ -111,41 +123,45 @@ export function cutErasures(
     const hex = toHex(checkpoint.store);
     const entry = catalog.byGenesis(child);
     const name = (entry ? catalog.nameOf(entry) : root.system.child(child)?.alias) || shortForm(hex);
-    lines.set(
+    lineByChild.set(
       hex,
       reason`the cut includes an erasure of "${name}" by ${membership.labelOf(root, author)}, so the erased data comes back if an archive has it: to keep it erased, ${advice("erase", "erase the past")} again afterwards`,
     );
   }
-  return [...lines.values()];
+  return [...lineByChild.values()];
 }
 
 /** Names the members and keepers that may have confirmed writes of the targets that this node lacks. */
-export function unseenWarnings(
+export function unseenWrites(
   root: Store,
   { targets, isSynced }: Pick<RevocationRequest, "targets" | "isSynced">,
   { membership, connector, reach }: PreviewPorts & { readonly connector: Connector; readonly reach: Reach },
 ): Reason[] {
-  const { roster, author } = root;
-  const isLive = (peer: PubKey): boolean => connector.session(root, peer)?.isLive === true;
-  // A session outlasts its network for a while, so after a timeout it proves nothing.
+  const { system, roster, author } = root;
   const keepers = membership.keepersOf(root);
+  const isLive = (peer: PubKey): boolean => connector.session(root, peer)?.isLive === true;
+  // A session outlasts its network for a while. So if the sync has failed although all keepers seem connected, no session
+  // proves anything.
   const hasTimedOut = !isSynced && keepers.length > 0 && keepers.every(isLive);
   const isAway = (peer: PubKey): boolean => hasTimedOut || !isLive(peer);
-  const writers = targets.filter(
-    (key) => root.system.isMember(key) && roster.can(key, "write") && !equalBytes(key, author) && isAway(key),
-  );
-  // Pages cannot dial each other, so the keepers have all that one has received from another.
+
+  // A target that is connected has sent its writes itself.
+  const isWriter = (key: PubKey): boolean => system.isMember(key) && roster.can(key, "write");
+  const writers = targets.filter((key) => isWriter(key) && !equalBytes(key, author) && isAway(key));
+
+  // Web pages cannot dial each other, so the keepers have all that one has received from another.
   const isPage = (peer: PubKey): boolean =>
     reach.book.isPage(peer) || reach.book.addresses(peer).length === 0;
-  const mayHaveMore = (peer: PubKey): boolean =>
-    !isSynced || keepers.length === 0 || ![peer, ...writers].every(isPage);
+  const hasSyncedKeepers = isSynced && keepers.length > 0;
+  const mayHaveMore = (peer: PubKey): boolean => !(hasSyncedKeepers && [peer, ...writers].every(isPage));
   const away = membership
     .peersOf(root)
-    .filter((peer) => isAway(peer) && mayHaveMore(peer) && !targets.some((key) => equalBytes(key, peer)));
+    .filter((peer) => isAway(peer) && mayHaveMore(peer) && !includesBytes(targets, peer));
   if (writers.length === 0 || away.length === 0) return [];
-  // Keepers come last, and matter most.
+
   const namesOf = (keys: readonly PubKey[]): string =>
     listNames(keys.map((key) => membership.labelOf(root, key)));
+  // `peersOf` lists the keepers last. They matter most, so they are named first.
   const holders = namesOf(away.toReversed());
   const names = namesOf(writers);
   const keep = advice("keep-writes", "keep them", shortForm(writers[0]!));

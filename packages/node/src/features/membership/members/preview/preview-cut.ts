@@ -1,13 +1,20 @@
-/** Shows what a revocation would keep and cut. */
+/**
+ * Shows what a revocation would keep and cut, for a dry run and for the reply to a real one (weaver.md §7).
+ *
+ * A revocation's *cut* keeps the writes of its targets that this node has, or only those dated before `sinceMs`. The others lose
+ * their effect, and so do the admissions among them. An author numbers its writes in a store from 1, so the counts here are
+ * differences of such sequence numbers. Those of other nodes come from *receipts*, in which each states the last writes that it holds.
+ */
 import { bytesKey, equalBytes, type Clock, type IntentionId, type PubKey } from "@lattice/model";
 import { cutTips, type Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
 import { shortForm } from "@lattice/model/internal/short-form";
-import { KeyKind, type Member } from "@lattice/systemstore";
+import type { Member } from "@lattice/systemstore";
 import { conditionOf } from "../../../../stores/invite-condition.ts";
 import type { Membership } from "../../../../stores/membership.ts";
 import type { Receipts } from "../../../copies/receipts/receipts.ts";
 import { grantsAfterCut } from "../grants-after-cut.ts";
+import { includesBytes, isDevice, isSamePerson } from "../key-checks.ts";
 import type { Dependent } from "../revocation-plan.ts";
 import { timeOf } from "../revocations.ts";
 import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
@@ -25,13 +32,13 @@ export interface StoreCut {
   /** The store may be gone again by the time this is shown. */
   readonly name: string;
   readonly keptCount: number;
-  /** They are on this node, and lose their effect. */
+  /** These writes are on this node, and lose their effect. */
   readonly cutCount: number;
-  /** They should be cut, but a checkpoint covers them. */
+  /** These writes should be cut, but a checkpoint has made them final. */
   readonly finalCount: number;
-  /** Other members have them, and this node would keep them after a sync. */
+  /** Other members have these writes, and this node would keep them after a sync. */
   readonly elsewhereCount: number;
-  /** According to its last receipt, only the member has them. */
+  /** According to its last receipt, only the member has these writes. */
   readonly onlyMemberCount: number;
 }
 
@@ -58,22 +65,26 @@ export function previewCut(
   { targets, sinceMs, dependents }: Cutting & { dependents: readonly Dependent[] },
   ports: PreviewPorts,
 ): CutPreview {
-  const { system } = stores[0]!;
-  const devices = targets.filter((key) => system.kindOf(key) === KeyKind.UNSPECIFIED);
-  const isOwn = (key: Uint8Array): boolean =>
-    targets.some((each) => equalBytes(system.personOf(each), system.personOf(key as PubKey)));
-  // A person who has signed out everywhere has only a phrase.
+  const root = stores[0]!;
+  const { system } = root;
+  const devices = targets.filter((key) => isDevice(system, key));
+  const isOfTargetPerson = (key: Uint8Array): boolean =>
+    targets.some((target) => isSamePerson(system, target, key as PubKey));
+
+  // A person is shown by its devices. One who has signed out everywhere has only a recovery key, which is shown instead.
   const isShown = (key: PubKey): boolean => system.isMember(key) || system.devicesOf(key).length === 0;
   const nameOf = (key: PubKey): string =>
     system.isMember(key) ? system.memberName(key) : system.personName(key);
   const admitted = dependents
-    .filter(({ key }) => isShown(key) && !isOwn(key))
+    .filter(({ key }) => isShown(key) && !isOfTargetPerson(key))
     .map(({ key, isCut }) => ({ key, role: system.roleNow(key), name: nameOf(key), isCut }));
-  const departed = departedBeyond(stores[0]!, { targets, sinceMs }).filter((key) => !isOwn(key));
+  const departed = formerMembersCut(root, { targets, sinceMs }).filter((key) => !isOfTargetPerson(key));
+
   const nowMs = ports.clock.now();
   const invites = system
     .invites()
-    .filter((invite) => conditionOf(invite, nowMs) === "open" && !isOwn(invite.inviter));
+    .filter((invite) => conditionOf(invite, nowMs) === "open" && !isOfTargetPerson(invite.inviter));
+
   const cutOf = (store: Store): StoreCut => {
     const each = devices.map((member) => countWrites(store, { member, sinceMs, devices }, ports));
     const sum = (count: keyof Counts): number => each.reduce((total, counts) => total + counts[count], 0);
@@ -96,7 +107,11 @@ export function previewCut(
   };
 }
 
-/** For a child whose checkpoint has made nothing final that should be cut. If it has gone back for that, it is counted again. */
+/**
+ * Corrects a preview after the revocation, for a child in which no checkpoint is in the way of the cut any more. The writes that
+ * counted as final there are cut after all. `hasGoneBack` says that the child has returned to the log before its checkpoint, so
+ * that its writes must be counted again.
+ */
 export function afterUndo(
   cut: CutPreview,
   { store, hasGoneBack, ...request }: Cutting & { store: Store; hasGoneBack: boolean },
@@ -104,12 +119,15 @@ export function afterUndo(
 ): CutPreview {
   const root = cut.stores[0]!.store;
   const at = cut.stores.findIndex((each) => equalBytes(each.store.id, store.id));
+  // The preview lacks a child in which this node could not write the cut at first.
+  const isListed = at >= 0;
   const counts = hasGoneBack
     ? previewCut([root, store], { ...request, dependents: [] }, ports).stores[1]
     : cut.stores[at];
   if (counts === undefined) return cut;
+
   const settled = { ...counts, cutCount: counts.cutCount + counts.finalCount, finalCount: 0 };
-  const stores = at < 0 ? [...cut.stores, settled] : cut.stores.with(at, settled);
+  const stores = isListed ? cut.stores.with(at, settled) : [...cut.stores, settled];
   return {
     ...cut,
     stores,
@@ -120,7 +138,8 @@ export function afterUndo(
   };
 }
 
-function departedBeyond(root: Store, { targets, sinceMs }: Cutting): PubKey[] {
+/** The former members that would have no grant left, so that their earlier writes lose their effect too. */
+function formerMembersCut(root: Store, { targets, sinceMs }: Cutting): PubKey[] {
   if (sinceMs === undefined) return [];
   const { system } = root;
   const tips = new Map(
@@ -130,42 +149,48 @@ function departedBeyond(root: Store, { targets, sinceMs }: Cutting): PubKey[] {
     const cut = tips.get(bytesKey(by));
     return cut !== undefined && !isWithinCut(root, id as IntentionId, cut);
   });
+  const losesAllGrants = (key: PubKey) =>
+    system.standingOf(key)?.terms.length && grantsLeft(key).length === 0;
   return system
     .formerMembers()
-    .flatMap(({ key }) => (system.standingOf(key)?.terms.length && grantsLeft(key).length === 0 ? key : []));
+    .map(({ key }) => key)
+    .filter(losesAllGrants);
 }
 
 type Counts = Omit<StoreCut, "store" | "name">;
 
+/** Counts the writes of `member`, which is one of the revoked `devices`. */
 function countWrites(
   store: Store,
   { member, sinceMs, devices }: { member: PubKey; sinceMs: number | undefined; devices: readonly PubKey[] },
   { membership, receipts }: PreviewPorts,
 ): Counts {
-  const topOf = (tips: readonly { author: PubKey; seq: number }[]): number =>
+  const lastSeqIn = (tips: readonly { author: PubKey; seq: number }[]): number =>
     tips.reduce((top, { author, seq }) => (equalBytes(author, member) ? Math.max(top, seq) : top), 0);
-  const heldBy = (peer: PubKey): number => topOf(receipts.of(store, peer)?.tips ?? []);
-  const here = topOf(store.history.local.tips(member));
-  // The verdict on a covered write is final.
-  const coveredCount = store.history.snapshot?.coverage.topSeq(member) ?? 0;
-  const keptCount = Math.max(
-    coveredCount,
-    topOf(cutTips(store, member, sinceMs).map(({ intention }) => intention)),
-  );
-  const finalCount = (store.history.snapshot?.coverage.spans(member) ?? [])
+  const seqHeldBy = (peer: PubKey): number => lastSeqIn(receipts.of(store, peer)?.tips ?? []);
+  const seqHere = lastSeqIn(store.history.local.tips(member));
+
+  // The writes that a snapshot covers stay, whatever the cut says. The snapshot knows only stretches of them, its spans, so a span
+  // counts as a whole if its last write should be cut.
+  const coverage = store.history.snapshot?.coverage;
+  const seqOfCut = lastSeqIn(cutTips(store, member, sinceMs).map(({ intention }) => intention));
+  const seqKept = Math.max(coverage?.topSeq(member) ?? 0, seqOfCut);
+  const finalCount = (coverage?.spans(member) ?? [])
     .filter(({ last }) => timeOf(last.id) >= (sinceMs ?? Infinity))
     .reduce((sum, { firstSeq, last }) => sum + last.seq - firstSeq + 1, 0);
-  const others = membership.peersOf(store).filter((peer) => !devices.some((each) => equalBytes(each, peer)));
-  const elsewhere = others.reduce((top, peer) => Math.max(top, heldBy(peer)), here);
+
+  const stayingPeers = membership.peersOf(store).filter((peer) => !includesBytes(devices, peer));
+  const seqElsewhere = stayingPeers.reduce((top, peer) => Math.max(top, seqHeldBy(peer)), seqHere);
   return {
-    keptCount: Math.max(0, keptCount - finalCount),
+    keptCount: Math.max(0, seqKept - finalCount),
     finalCount,
-    cutCount: here - keptCount,
-    elsewhereCount: elsewhere - here,
-    onlyMemberCount: Math.max(0, heldBy(member) - elsewhere),
+    cutCount: seqHere - seqKept,
+    elsewhereCount: seqElsewhere - seqHere,
+    onlyMemberCount: Math.max(0, seqHeldBy(member) - seqElsewhere),
   };
 }
 
+/** Names the children that are not among `stores`. It goes by their parents' lists, so it includes those that this node does not hold. */
 function uncutChildren(stores: readonly Store[], catalog: StoreCatalog): string[] {
   const cut = new Set(stores.map(({ genesisHash }) => bytesKey(genesisHash)));
   return [stores[0]!, ...catalog.below(stores[0]!)]

@@ -1,43 +1,64 @@
+/**
+ * Warns of the changes that a revocation with a time undoes: removals, returns, lower roles and changes of the keepers.
+ *
+ * If Ann removes an admin's device as of Monday, all that it has done since then is *cut*, and loses its effect. So a member that it
+ * removed on Tuesday is back. After a theft that is the purpose, but Ann may have chosen too early a time.
+ */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import type { weaver } from "@lattice/proto";
-import { KeyKind, Role } from "@lattice/systemstore";
+import { Role, type SystemState } from "@lattice/systemstore";
 import { teamName } from "../../../../stores/store-name.ts";
 import { isKeeperOp } from "../../../../stores/keeper-list.ts";
+import { isDevice, isSamePerson } from "../key-checks.ts";
 import type { RevocationPlan } from "../revocation-plan.ts";
 
-/** Names the removals, returns, lower roles and changes of keepers that a cut undoes. After a theft that is its purpose, but its time may be too early. */
+/** Returns at most one warning, which names them all. */
 export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {
   const { system } = root;
   const members = new Set<string>();
   const changes = new Set<string>();
-  for (const { id, author, op, void: why } of system.ops()) {
-    const change = why === "" ? changeOfMember(op) : undefined;
-    if ((change === undefined && !isKeeperOp(op)) || !plan.cutsAdminOp({ id, author })) continue;
-    if (change === undefined) changes.add("a change of the keepers");
-    else if (system.kindOf(change.key) === KeyKind.UNSPECIFIED) {
-      const { key, what } = change;
-      const isOwn = equalBytes(system.personOf(key), system.personOf(author));
-      // A device does not return to the person that has removed it if its admission there is cut too.
-      const isInPerson = ({ person = key }: weaver.Term): boolean =>
-        equalBytes(person, system.personOf(author));
-      const staysOut =
-        system.standingOf(key)?.terms.some(isInPerson) && !plan.grantsLeft(key).some(isInPerson);
-      if (op.op.oneofKind === "revoke" && staysOut) continue;
-      const name = (isOwn ? system.memberName(key) : system.personName(key)) || shortForm(key);
-      members.add(name);
-      changes.add(`${what} ${name}`);
+  for (const { id, author, op, void: voidReason } of system.ops()) {
+    // An op that is void already has changed nothing.
+    const change = voidReason ? undefined : changeOfMember(op);
+    const isRelevant = change !== undefined || isKeeperOp(op);
+    if (!isRelevant || !plan.cutsAdminOp({ id, author })) continue;
+    if (change === undefined) {
+      changes.add("a change of the keepers");
+      continue;
     }
+
+    const { key, what } = change;
+    if (!isDevice(system, key)) continue;
+    if (op.op.oneofKind === "revoke" && staysOut(system, plan, { key, author })) continue;
+    // A device of the author's own person goes by its own name, and any other by that of its person.
+    const name = isSamePerson(system, key, author) ? system.memberName(key) : system.personName(key);
+    const label = name || shortForm(key);
+    members.add(label);
+    changes.add(`${what} ${label}`);
   }
+
   if (changes.size === 0) return [];
   const team = teamName(root);
   const text = reason`in "${team}", this also undoes ${[...changes].join(", ")}: ${advice("repeat-changes", "repeat afterwards what you want to keep")}`;
   return [coded("would-undo", { team, members: [...members].join(", ") }, text)];
 }
 
+/** A device does not return to the person of the `author` that has removed it, if its admission there is cut too. */
+function staysOut(
+  system: SystemState,
+  plan: RevocationPlan,
+  { key, author }: { key: PubKey; author: PubKey },
+): boolean {
+  // A grant without a `person` makes the key its own person.
+  const isInPerson = ({ person = key }: weaver.Term): boolean => equalBytes(person, system.personOf(author));
+  return system.standingOf(key)?.terms.some(isInPerson) === true && !plan.grantsLeft(key).some(isInPerson);
+}
+
 function changeOfMember({ op }: weaver.SystemOp): { key: PubKey; what: string } | undefined {
-  // Keeping such a member does not bring back the writes that lie beyond its earlier cut.
+  // An admission with `after` lifts revocations, so it is a return. Even if the user keeps that member, the writes beyond its
+  // earlier cut do not come back.
   if (op.oneofKind === "admit" && op.admit.after?.length)
     return { key: op.admit.member as PubKey, what: "the return, and perhaps the writes since then, of" };
   if (op.oneofKind !== "revoke") return undefined;
