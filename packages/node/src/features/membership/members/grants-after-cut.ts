@@ -1,5 +1,5 @@
 /**
- * Predicts which roles a planned revocation leaves, before it is written. Its plan and its preview need that.
+ * Predicts which roles a planned revocation leaves, before it is written. `RevocationPlan` needs that.
  *
  * A revocation *cuts* some ops of its target, which then have no effect. A grant of a role, or `Term`, that is cut gives nothing. Its
  * key can then give nothing either, so the loss spreads. A revocation that is cut no longer ends the grant that it was against.

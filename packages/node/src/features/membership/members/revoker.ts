@@ -133,14 +133,9 @@ export class Revoker {
 
   #preview(root: Store, request: Request): Revoked {
     const plan = planOf(root, request);
-    const dependents = plan.dependents();
     const fenceLevel = this.#options.upgrades.fenceOf(root);
     const stores = [root, ...this.#readyChildren(root, plan, request)];
-    const preview = previewCut(stores, { ...request, dependents }, this.#options);
-
-    // These devices get a new grant, so their writes stay.
-    const kept = plan.keptFormerDevices();
-    const cut = { ...preview, departed: preview.departed.filter((key) => !includesBytes(kept, key)) };
+    const cut = previewCut(stores, { ...request, plan }, this.#options);
     return {
       cut,
       raisesFence: root.system.levelNow() < fenceLevel,
@@ -229,8 +224,9 @@ export class Revoker {
 
     // A revocation that cannot reach the grants from before a readmission shows as void, although it ends the present
     // grant. So a void one is an error only if its target's last grant has not ended.
-    for (const [at, member] of targets.entries()) {
-      const id = ids[grants.length + at]!;
+    const revocationIds = ids.slice(grants.length, grants.length + revocations.length);
+    for (const [at, id] of revocationIds.entries()) {
+      const member = targets[at]!;
       const { revocations: ofLastGrant = [] } = system.standingOf(member)?.terms.at(-1) ?? {};
       const isDone =
         ofLastGrant.some((each) => equalBytes(each.id, id)) && system.roleNow(member) <= request.role;

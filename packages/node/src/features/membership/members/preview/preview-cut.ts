@@ -5,17 +5,15 @@
  * their effect, and so do the admissions among them. An author numbers its writes in a store from 1, so the counts here are
  * differences of such sequence numbers. Those of other nodes come from *receipts*, in which each states the last writes that it holds.
  */
-import { bytesKey, equalBytes, type Clock, type IntentionId, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, type Clock, type PubKey } from "@lattice/model";
 import { cutTips, type Store } from "@lattice/kernel";
-import { isWithinCut } from "@lattice/kernel/internal";
 import { shortForm } from "@lattice/model/internal/short-form";
-import type { Member } from "@lattice/systemstore";
+import type { Member, SystemState } from "@lattice/systemstore";
 import { conditionOf } from "../../../../stores/invite-condition.ts";
 import type { Membership } from "../../../../stores/membership.ts";
 import type { Receipts } from "../../../copies/receipts/receipts.ts";
-import { grantsAfterCut } from "../grants-after-cut.ts";
 import { includesBytes, isDevice, isSamePerson } from "../key-checks.ts";
-import type { Dependent } from "../revocation-plan.ts";
+import type { RevocationPlan } from "../revocation-plan.ts";
 import { timeOf } from "../revocations.ts";
 import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
 
@@ -62,12 +60,10 @@ interface Cutting {
 /** `stores` are those that get a cut, the root first. */
 export function previewCut(
   stores: readonly Store[],
-  { targets, sinceMs, dependents }: Cutting & { dependents: readonly Dependent[] },
+  { targets, sinceMs, plan }: Cutting & { plan: RevocationPlan },
   ports: PreviewPorts,
 ): CutPreview {
-  const root = stores[0]!;
-  const { system } = root;
-  const devices = targets.filter((key) => isDevice(system, key));
+  const { system } = stores[0]!;
   const isOfTargetPerson = (key: Uint8Array): boolean =>
     targets.some((target) => isSamePerson(system, target, key as PubKey));
 
@@ -75,31 +71,27 @@ export function previewCut(
   const isShown = (key: PubKey): boolean => system.isMember(key) || system.devicesOf(key).length === 0;
   const nameOf = (key: PubKey): string =>
     system.isMember(key) ? system.memberName(key) : system.personName(key);
-  const admitted = dependents
+  const admitted = plan
+    .dependents()
     .filter(({ key }) => isShown(key) && !isOfTargetPerson(key))
     .map(({ key, isCut }) => ({ key, role: system.roleNow(key), name: nameOf(key), isCut }));
-  const departed = formerMembersCut(root, { targets, sinceMs }).filter((key) => !isOfTargetPerson(key));
+
+  // A former member that has no grant left loses its earlier writes too, unless the plan gives it a new one.
+  const kept = plan.keptFormerDevices();
+  const losesWrites = (key: PubKey) =>
+    system.standingOf(key)?.terms.length && plan.grantsLeft(key).length === 0 && !includesBytes(kept, key);
+  const formerMembers = sinceMs === undefined ? [] : system.formerMembers();
+  const departed = formerMembers
+    .map(({ key }) => key)
+    .filter((key) => losesWrites(key) && !isOfTargetPerson(key));
 
   const nowMs = ports.clock.now();
   const invites = system
     .invites()
     .filter((invite) => conditionOf(invite, nowMs) === "open" && !isOfTargetPerson(invite.inviter));
 
-  const cutOf = (store: Store): StoreCut => {
-    const each = devices.map((member) => countWrites(store, { member, sinceMs, devices }, ports));
-    const sum = (count: keyof Counts): number => each.reduce((total, counts) => total + counts[count], 0);
-    return {
-      store,
-      name: ports.catalog.nameOf(ports.catalog.entryOf(store)!),
-      keptCount: sum("keptCount"),
-      cutCount: sum("cutCount"),
-      finalCount: sum("finalCount"),
-      elsewhereCount: sum("elsewhereCount"),
-      onlyMemberCount: sum("onlyMemberCount"),
-    };
-  };
   return {
-    stores: stores.map(cutOf),
+    stores: stores.map((store) => storeCut(store, { system, targets, sinceMs }, ports)),
     uncutChildren: uncutChildren(stores, ports.catalog),
     admitted,
     departed,
@@ -117,13 +109,11 @@ export function afterUndo(
   { store, hasGoneBack, ...request }: Cutting & { store: Store; hasGoneBack: boolean },
   ports: PreviewPorts,
 ): CutPreview {
-  const root = cut.stores[0]!.store;
+  const { system } = cut.stores[0]!.store;
   const at = cut.stores.findIndex((each) => equalBytes(each.store.id, store.id));
   // The preview lacks a child in which this node could not write the cut at first.
   const isListed = at >= 0;
-  const counts = hasGoneBack
-    ? previewCut([root, store], { ...request, dependents: [] }, ports).stores[1]
-    : cut.stores[at];
+  const counts = hasGoneBack ? storeCut(store, { ...request, system }, ports) : cut.stores[at];
   if (counts === undefined) return cut;
 
   const settled = { ...counts, cutCount: counts.cutCount + counts.finalCount, finalCount: 0 };
@@ -138,23 +128,24 @@ export function afterUndo(
   };
 }
 
-/** The former members that would have no grant left, so that their earlier writes lose their effect too. */
-function formerMembersCut(root: Store, { targets, sinceMs }: Cutting): PubKey[] {
-  if (sinceMs === undefined) return [];
-  const { system } = root;
-  const tips = new Map(
-    targets.map((key) => [bytesKey(key), cutTips(root, key, sinceMs).map(({ intention }) => intention.id)]),
-  );
-  const grantsLeft = grantsAfterCut(system, ({ id, by }) => {
-    const cut = tips.get(bytesKey(by));
-    return cut !== undefined && !isWithinCut(root, id as IntentionId, cut);
-  });
-  const losesAllGrants = (key: PubKey) =>
-    system.standingOf(key)?.terms.length && grantsLeft(key).length === 0;
-  return system
-    .formerMembers()
-    .map(({ key }) => key)
-    .filter(losesAllGrants);
+/** Adds up the writes of the devices among the targets. `system` is the table of the root. */
+function storeCut(
+  store: Store,
+  { system, targets, sinceMs }: Cutting & { system: SystemState },
+  ports: PreviewPorts,
+): StoreCut {
+  const devices = targets.filter((key) => isDevice(system, key));
+  const each = devices.map((member) => countWrites(store, { member, sinceMs, devices }, ports));
+  const sum = (count: keyof Counts): number => each.reduce((total, counts) => total + counts[count], 0);
+  return {
+    store,
+    name: ports.catalog.nameOf(ports.catalog.entryOf(store)!),
+    keptCount: sum("keptCount"),
+    cutCount: sum("cutCount"),
+    finalCount: sum("finalCount"),
+    elsewhereCount: sum("elsewhereCount"),
+    onlyMemberCount: sum("onlyMemberCount"),
+  };
 }
 
 type Counts = Omit<StoreCut, "store" | "name">;
