@@ -16,7 +16,7 @@ import { CUT_TIPS_MAX, mayAdminister } from "@lattice/systemstore";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
 import type { Holdings } from "../../copies/receipts/holdings.ts";
 import type { Upgrades } from "../../health/upgrade/upgrade.ts";
-import { includesBytes } from "./key-checks.ts";
+import { includesBytes, isAdminOf } from "./key-checks.ts";
 import { revocationsIn, timeOf, type Revocation } from "./revocations.ts";
 import { unkeptTips } from "./seen-writes.ts";
 import type { MemberPorts } from "../../copies/receipts/member-ports.ts";
@@ -71,7 +71,7 @@ export class ChildCuts {
     try {
       const root = catalog.rootOf(store)?.store;
       // A root without level ops has no revocations.
-      if (root?.system.hasLevelOps() !== true || !root.roster.can(root.author, "admin")) return;
+      if (root?.system.hasLevelOps() !== true || !isAdminOf(root)) return;
       const revocations = [...revocationsIn(root.system).values()];
       const needsFence = revocations.length > 0 || root.system.hasPeople();
       if (!needsFence || store.gate.check("automatic-write")) return;
@@ -148,7 +148,10 @@ export class ChildCuts {
     }
   }
 
-  /** Syncs once with each peer. The revocation comes through the root's session, so it can overtake the member's last writes in the child's. */
+  /**
+   * Syncs once with each peer. The revocation comes through the root's session, so it can overtake the member's
+   * last writes in the child's.
+   */
   async #fetchRest(child: Store, { name }: Revocation): Promise<void> {
     const { clock, connector } = this.#options;
     const key = bytesKey(name);
@@ -193,7 +196,10 @@ export class ChildCuts {
   }
 }
 
-/** Whether the copy has all of this node's own writes, and has applied its system ops, which include the cuts so far. */
+/**
+ * Whether the copy has all of this node's own writes, and has applied its system ops, which include the cuts so
+ * far.
+ */
 function isWhole({ gate, state }: Store): boolean {
   return !gate.find("returning") && !gate.find("missing-own-writes") && !state?.isSystemBehind;
 }
@@ -205,7 +211,10 @@ function hasLateWrite(
   return history.local.tips(member).some(({ id }) => timeOf(id) >= untilMs);
 }
 
-/** Whether the member has writes that a cut could concern. A genesis, whose `seq` is 0, and those that a snapshot covers are final. */
+/**
+ * Whether the member has writes that a cut could concern. A genesis, whose `seq` is 0, and those that a snapshot
+ * covers are final.
+ */
 function hasWritesOf({ history }: Store, member: PubKey): boolean {
   return history.local.tips(member).some((tip) => tip.seq > 0 && !history.snapshot?.coverage.covers(tip));
 }

@@ -44,6 +44,7 @@ import { LEAVE_WAIT_MS, LEFT_KEEP_MS, STAY_WARNING_MS } from "../../../limits.ts
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
 import type { Stores } from "../../../stores/stores.ts";
+import { includesBytes } from "./key-checks.ts";
 import { assertNotLastOwner, stayWarning } from "./last-owner.ts";
 import type { NodeFeature } from "../../../feature.ts";
 import type { Logged } from "../../../error-log.ts";
@@ -324,7 +325,10 @@ export class Departures implements NodeFeature {
     if (removal !== row.removal) await stores.putRow(store, { ...row, removal });
   }
 
-  /** The words of a member that refuses this node now. Otherwise the saved ones, unless this node syncs again or has no peers left. */
+  /**
+   * The words of a member that refuses this node now. Otherwise the saved ones, unless this node syncs again or
+   * has no peers left.
+   */
   #removal(root: Store): string | undefined {
     const { catalog, membership } = this.#options;
     const refusal = this.#refusedBy(root);
@@ -372,7 +376,7 @@ function quote(source: string, claim: string): string {
 /** Whether the log has the member's step down with this nonce, even if that is void because no other owner was left. */
 function hasStepDown({ system, roster }: Store, member: PubKey, nonce: Uint8Array): boolean {
   const name = revocationName(member, nonce);
-  if (system.standingOf(member)?.revocations.some((each) => equalBytes(each, name)) === true) return true;
+  if (includesBytes(system.standingOf(member)?.revocations ?? [], name)) return true;
 
   // The standing lists only the steps down that count. A void one leaves its author an owner.
   if (!roster.can(member, "own")) return false;

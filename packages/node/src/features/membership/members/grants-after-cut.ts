@@ -8,7 +8,10 @@ import { bytesKey, compareBytes, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { Role, type SystemState } from "@lattice/systemstore";
 
-/** Returns a function that lists the grants which a key would have left, each with the role that it would still give. */
+/**
+ * Returns a function that lists the grants which a key would have left, each with the role that it would still
+ * give.
+ */
 export function grantsAfterCut(
   system: SystemState,
   isCut: (op: Pick<weaver.Term, "id" | "by">) => boolean,

@@ -68,7 +68,10 @@ export async function handOver(
   return { ...revoked, from, to: Role.OWNER, devices, warnings };
 }
 
-/** An invite is a key with a role. The actor's step down closes none of its invites, so they would go on making owners. */
+/**
+ * An invite is a key with a role. The actor's step down closes none of its invites, so they would go on making
+ * owners.
+ */
 async function closeOwnerInvites(root: Store, actor: Actor, random: Random): Promise<void> {
   const { system, roster } = root;
   const isDue = (key: PubKey): boolean =>

@@ -1,9 +1,10 @@
 /**
  * Small questions about the keys of a root store, which all changes of a role ask.
  *
- * A person is a group of keys. Each is a device, a recovery key or an invite. These checks ignore roles, so they give
- * the same answer for a key that was removed.
+ * A person is a group of keys. Each is a device, a recovery key or an invite. The checks for a kind or
+ * a person ignore roles, so they also hold for a key that was removed.
  */
+import type { Store } from "@lattice/kernel";
 import { equalBytes, type PubKey } from "@lattice/model";
 import { KeyKind, type SystemState } from "@lattice/systemstore";
 
@@ -22,4 +23,9 @@ export function isInvite(system: SystemState, key: PubKey): boolean {
 
 export function isSamePerson(system: SystemState, key: PubKey, other: PubKey): boolean {
   return equalBytes(system.personOf(key), system.personOf(other));
+}
+
+/** Whether this node is an admin or an owner. */
+export function isAdminOf({ roster, author }: Store): boolean {
+  return roster.can(author, "admin");
 }

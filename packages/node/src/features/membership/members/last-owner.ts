@@ -8,7 +8,10 @@ import type { Store } from "@lattice/kernel";
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
 import { teamName } from "../../../stores/store-name.ts";
 
-/** Throws `failed-precondition` if the store would have no owner without this node, or with `isPerson`, without its person. */
+/**
+ * Throws `failed-precondition` if the store would have no owner without this node, or with `isPerson`, without its
+ * person.
+ */
 export function assertNotLastOwner(root: Store, { isPerson = false } = {}): void {
   if (root.roster.isLastOwner(root.author, { isPerson }))
     throw new LatticeError(

@@ -41,7 +41,10 @@ interface Cached {
 
 const cache = new WeakMap<Store, Cached>();
 
-/** The missed writes that have arrived lately, so that an admin may still want them. `members` is the system table of the root. */
+/**
+ * The missed writes that have arrived lately, so that an admin may still want them. `members` is the system table
+ * of the root.
+ */
 export function recentlyMissed(store: Store, members: SystemState, nowMs: number): MissedWrites[] {
   const version = store.state?.cutWrites()?.version;
   const revocations = revocationsIn(members);

@@ -16,7 +16,6 @@ import {
   LatticeError,
   reason,
   toHex,
-  type Clock,
   type PubKey,
   type Random,
   type Reason,
@@ -24,18 +23,18 @@ import {
 import type { Store } from "@lattice/kernel";
 import type { weaver } from "@lattice/proto";
 import { mayEndGrant, Role, type SystemState } from "@lattice/systemstore";
-import { actorOf, ownActor } from "../people/actor.ts";
+import { ownActor } from "../people/actor.ts";
 import { isUnconfirmed } from "../people/grants.ts";
 import { keysToReadmit } from "../people/has-gone-alone.ts";
 import { closingThatKeeps, cutUseOf, lacksOwnClosing } from "../people/tickets.ts";
-import { includesBytes, isInvite } from "./key-checks.ts";
+import { includesBytes, isAdminOf, isInvite } from "./key-checks.ts";
 import { grantRole, isOwnPerson, NO_REVOCATION, roleOfPerson, type RoleOutcome } from "./role-steps.ts";
 
 /** The default role is the present one of the member's person, or else the last one that the member was granted. */
 export async function readmit(
   root: Store,
   member: PubKey,
-  { role, clock, random }: { role: Role | undefined; clock: Clock; random: Random },
+  { role, random }: { role: Role | undefined; random: Random },
 ): Promise<RoleOutcome> {
   const { system, roster } = root;
   if (!system.isFormerMember(member))
@@ -53,10 +52,10 @@ export async function readmit(
   const person = (consent?.person as PubKey | undefined) ?? member;
   const last = roleOfPerson(root, person) || roster.lastRoleOf(member);
   // An admin can let a former owner back in, as an admin.
-  const defaultRole = roster.can(root.author, "admin") ? roster.capped(last) : last;
+  const defaultRole = isAdminOf(root) ? roster.capped(last) : last;
   const to = role ?? defaultRole;
 
-  const actor = actorOf(root, undefined, clock);
+  const actor = ownActor(root);
   const keys = keysToReadmit(system, member);
   const granted = await grantRole(root, keys, { actor, role: to, consent });
 
@@ -119,7 +118,10 @@ async function keepUse(
 }
 
 interface CutDevice {
-  /** The device's signed agreement to belong to a person. A readmission with it puts the device there, and one without makes it a person of its own. */
+  /**
+   * The device's signed agreement to belong to a person. A readmission with it puts the device there, and one
+   * without makes it a person of its own.
+   */
   readonly consent: weaver.Consent | undefined;
 }
 

@@ -56,7 +56,7 @@ export interface RevocationRequest {
 }
 
 /** A present key that has its role from one of the targets. */
-export interface Dependent {
+interface Dependent {
   readonly key: PubKey;
   /** Whether it loses its role, unless it is admitted again. */
   readonly isCut: boolean;
@@ -280,7 +280,10 @@ export class RevocationPlan {
     return op?.oneofKind === "admit" ? op.admit.after : undefined;
   }
 
-  /** The grants that would give a key its present role if they counted. A readmitted key also has grants that have ended. */
+  /**
+   * The grants that would give a key its present role if they counted. A readmitted key also has grants that have
+   * ended.
+   */
   #lastingGrants(key: PubKey): weaver.Term[] {
     const { roster } = this.#root;
     const leavesRole = (each: weaver.Revocation): boolean =>

@@ -28,7 +28,7 @@ import { spareFounding } from "../people/spare-founding.ts";
 import type { MemberReadiness, Upgrades } from "../../health/upgrade/upgrade.ts";
 import { assertMayRevoke, type RankPorts } from "./assert-may-revoke.ts";
 import type { ChildCuts } from "./child-cuts.ts";
-import { includesBytes, isDevice } from "./key-checks.ts";
+import { includesBytes, isAdminOf, isDevice } from "./key-checks.ts";
 import {
   assertNoEviction,
   cutErasures,
@@ -187,12 +187,18 @@ export class Revoker {
     return warnings;
   }
 
-  /** A member that is not an admin cannot raise the level. It removes only its own devices, in a store that has its fence. */
+  /**
+   * A member that is not an admin cannot raise the level. It removes only its own devices, in a store that has its
+   * fence.
+   */
   async #raiseFence(root: Store): Promise<void> {
-    if (root.roster.can(root.author, "admin")) await this.#options.upgrades.raiseFence(root);
+    if (isAdminOf(root)) await this.#options.upgrades.raiseFence(root);
   }
 
-  /** Submits the ops for the root and all children before it awaits any, so that no later write of a target gets into a cut. */
+  /**
+   * Submits the ops for the root and all children before it awaits any, so that no later write of a target gets
+   * into a cut.
+   */
   async #write(root: Store, request: Request): Promise<void> {
     const { catalog, random } = this.#options;
     const { system } = root;
@@ -291,7 +297,7 @@ export class Revoker {
         (member) => !isDevice(root.system, member) || childCuts.mayCut(child, { member, untilMs }),
       );
     };
-    return root.roster.can(root.author, "admin") ? catalog.below(root).filter(isReady) : [];
+    return isAdminOf(root) ? catalog.below(root).filter(isReady) : [];
   }
 
   /** A time after all known writes of the targets. That is now, unless one of them is dated ahead. */

@@ -366,7 +366,10 @@ async function raise(
   return { devices, warnings };
 }
 
-/** Says what else goes with `member`, which is a device or a recovery key. To be called before the `targets` are revoked. */
+/**
+ * Says what else goes with `member`, which is a device or a recovery key. To be called before the `targets` are
+ * revoked.
+ */
 function deviceRemovalWarnings(root: Store, member: PubKey, targets: readonly PubKey[]): string[] {
   const { system } = root;
   const phrases = system.recoveryKeysOf(member);

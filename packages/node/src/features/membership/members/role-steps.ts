@@ -28,7 +28,10 @@ export interface RoleRequest {
   readonly sinceMs?: number | undefined;
   /** Admits again the people that the member has admitted since `sinceMs`. */
   readonly keepsAdmitted?: boolean | undefined;
-  /** Lets those people lose their role. Without this, `keepsAdmitted` or `force`, a change that concerns such people is refused. */
+  /**
+   * Lets those people lose their role. Without this, `keepsAdmitted` or `force`, a change that concerns such
+   * people is refused.
+   */
   readonly evictsAdmitted?: boolean | undefined;
   /** For a theft: the sync before the change leaves out the member, and evictions are not refused. */
   readonly force?: boolean | undefined;
@@ -48,7 +51,10 @@ export interface RoleOutcome extends Omit<Revoked, "cut" | "warnings"> {
   /** The devices whose role changes. */
   readonly devices: readonly PubKey[];
   readonly warnings?: readonly Reason[];
-  /** Only `remove` sets this, to what no other member was known to hold. Unless it was a dry run, this node holds it now. */
+  /**
+   * Only `remove` sets this, to what no other member was known to hold. Unless it was a dry run, this node holds
+   * it now.
+   */
   readonly atRisk?: readonly Risk[];
 }
 

@@ -25,7 +25,7 @@ import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
 import type { NodeFeature } from "../../../../feature.ts";
 import type { Membership } from "../../../../stores/membership.ts";
 import { blindGrants } from "./blind-grants.ts";
-import { isInvite, isSamePerson } from "../key-checks.ts";
+import { isAdminOf, isInvite, isSamePerson } from "../key-checks.ts";
 import { missedRemovals } from "./missed-removals.ts";
 import { recentlyMissed } from "../missed-writes.ts";
 import { hadSeen } from "../revocations.ts";
@@ -82,7 +82,7 @@ export class CutFindings implements NodeFeature {
    */
   #cutAdmissionsOf(root: Store): Reason[] {
     const { system } = root;
-    if (!root.roster.can(root.author, "admin")) return [];
+    if (!isAdminOf(root)) return [];
     return system.formerMembers().flatMap(({ key }) => {
       // If the member has a revocation of its own, somebody has decided already.
       const { kind, by } = system.lastChangeOf(key)!;
@@ -104,7 +104,7 @@ export class CutFindings implements NodeFeature {
    */
   #unseenJoinsOf(root: Store): Reason[] {
     const { system, roster } = root;
-    if (!system.hasTickets() || !roster.can(root.author, "admin")) return [];
+    if (!system.hasTickets() || !isAdminOf(root)) return [];
 
     const joined = [...system.ops()].flatMap(({ id, author, op: { op } }) => {
       if (op.oneofKind !== "uninvite" || !roster.can(author, "admin")) return [];
@@ -128,10 +128,13 @@ export class CutFindings implements NodeFeature {
     });
   }
 
-  /** Warns of writes that are cut only because the revoker had not seen them. Admins hear of them, and their author's other devices. */
+  /**
+   * Warns of writes that are cut only because the revoker had not seen them. Admins hear of them, and their
+   * author's other devices.
+   */
   #missedWritesOf(store: Store): Reason[] {
     const members = this.#membership.of(store);
-    const isAdmin = store.roster.can(store.author, "admin");
+    const isAdmin = isAdminOf(store);
     return recentlyMissed(store, members, this.#clock.now()).flatMap(({ member, count }) => {
       const isOwnPerson = isSamePerson(members, member, store.author);
       if (equalBytes(member, store.author) || !(isAdmin || isOwnPerson)) return [];
@@ -147,7 +150,7 @@ export class CutFindings implements NodeFeature {
 
   /** Warns of members that are back, because their remover was revoked by somebody who had not seen that removal. */
   #missedRemovalsOf(root: Store): Reason[] {
-    if (!root.roster.can(root.author, "admin")) return [];
+    if (!isAdminOf(root)) return [];
     return missedRemovals(root).flatMap(({ id, member }) => {
       if (!this.#hasArrivedLately(root, id)) return [];
       const name = this.#membership.labelOf(root, member);
@@ -164,9 +167,9 @@ export class CutFindings implements NodeFeature {
    * it is removed, which happens unasked. Only admins hear of a whole person, which stays unless they remove it.
    */
   #blindGrantsOf(root: Store): Reason[] {
-    const { system, roster } = root;
+    const { system } = root;
     return blindGrants(root).flatMap(({ key, term, isOfDevice }) => {
-      const isForAdmin = this.#hasArrivedLately(root, term.id) && roster.can(root.author, "admin");
+      const isForAdmin = this.#hasArrivedLately(root, term.id) && isAdminOf(root);
       if (!system.isMember(key) || !(isOfDevice || isForAdmin)) return [];
 
       const name = this.#membership.labelOf(root, key);
@@ -202,7 +205,10 @@ export class CutFindings implements NodeFeature {
     });
   }
 
-  /** Whether this node is a member that was revoked at some time, and has heard of the last change of its role lately. */
+  /**
+   * Whether this node is a member that was revoked at some time, and has heard of the last change of its role
+   * lately.
+   */
   #mayHaveRecentCut({ system, roster, history, author }: Store): boolean {
     if (!system.hasLevelOps() || !roster.can(author, "read")) return false;
     if (system.standingOf(author)?.revocations.length === 0) return false;

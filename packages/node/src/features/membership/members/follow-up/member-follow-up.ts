@@ -20,6 +20,7 @@ import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
 import { revokeBlindDevices } from "./blind-grants.ts";
 import type { ChildCuts } from "../child-cuts.ts";
 import type { Departures } from "../departures.ts";
+import { isAdminOf } from "../key-checks.ts";
 import { timeOf } from "../revocations.ts";
 
 interface MemberFollowUpOptions {
@@ -61,8 +62,7 @@ async function completeAdmissions(root: Store): Promise<void> {
   try {
     const { system, roster } = root;
     // A store without level ops has no `Redeem`.
-    if (!system.hasLevelOps() || !roster.can(root.author, "admin") || root.gate.check("automatic-write"))
-      return;
+    if (!system.hasLevelOps() || !isAdminOf(root) || root.gate.check("automatic-write")) return;
     const readers = roster.members().filter(({ key }) => !roster.can(key, "write"));
     const admits = readers.flatMap(({ key }) => dueAdmit(root, key) ?? []);
     await Promise.all(admits.map((admit) => root.submitSystem({ oneofKind: "admit", admit })));

@@ -17,7 +17,10 @@ export interface MissedRemoval {
   readonly member: PubKey;
 }
 
-/** The version changes with the system ops. It is undefined if the storage cannot tell, and the entry is then not used. */
+/**
+ * The version changes with the system ops. It is undefined if the storage cannot tell, and the entry is then not
+ * used.
+ */
 const cache = new WeakMap<Store, { version: number | undefined; missed: MissedRemoval[] }>();
 
 /** It leaves out members whose role has changed since, because an admin has then decided about them again. */

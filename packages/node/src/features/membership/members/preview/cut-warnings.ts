@@ -40,7 +40,10 @@ export function evictions(
   return names.length === 0 ? [] : [wouldEvict(names, force === true)];
 }
 
-/** Turns the `evictions` among the warnings into one refusal. The warnings may come from several teams, so it reads the names back from their data. */
+/**
+ * Turns the `evictions` among the warnings into one refusal. The warnings may come from several teams, so it reads
+ * the names back from their data.
+ */
 export function assertNoEviction(warnings: readonly Reason[]): void {
   const names = warnings
     .map(codeIn)
@@ -102,14 +105,20 @@ function wouldCut(
   ];
 }
 
-/** An invite is closed by a revocation too. Without a sync, its cut leaves out the people who have just joined with it. */
+/**
+ * An invite is closed by a revocation too. Without a sync, its cut leaves out the people who have just joined with
+ * it.
+ */
 export function unseenJoins(root: Store): Reason {
   const text =
     "this node could not sync, so closing an invite cuts the joins that it has not seen. If one turns up, this node warns, and you can readmit that member";
   return coded("members-offline", { team: teamName(root) }, text);
 }
 
-/** One line for each child store whose erasure the revocations cut. An *erasure* is an admin's op that deletes a store's history (pruning.md §4). */
+/**
+ * One line for each child store whose erasure the revocations cut. An *erasure* is an admin's op that deletes a
+ * store's history (pruning.md §4).
+ */
 export function cutErasures(
   root: Store,
   plan: RevocationPlan,

@@ -42,7 +42,10 @@ export interface StoreCut {
 
 export interface CutPreview {
   readonly stores: readonly StoreCut[];
-  /** Names of the child stores that get no cut from this node. The member's writes there count until an admin writes one. */
+  /**
+   * Names of the child stores that get no cut from this node. The member's writes there count until an admin
+   * writes one.
+   */
   readonly uncutChildren: readonly string[];
   /** Present members that have their role from the member. With `isCut`, they lose it. */
   readonly admitted: readonly (Member & { readonly isCut: boolean })[];
@@ -181,7 +184,10 @@ function countWrites(
   };
 }
 
-/** Names the children that are not among `stores`. It goes by their parents' lists, so it includes those that this node does not hold. */
+/**
+ * Names the children that are not among `stores`. It goes by their parents' lists, so it includes those that this
+ * node does not hold.
+ */
 function uncutChildren(stores: readonly Store[], catalog: StoreCatalog): string[] {
   const cut = new Set(stores.map(({ genesisHash }) => bytesKey(genesisHash)));
   return [stores[0]!, ...catalog.below(stores[0]!)]
