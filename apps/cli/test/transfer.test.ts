@@ -228,7 +228,7 @@ describe("CSV", () => {
 });
 
 describe("plain files", () => {
-  it("get one note for each kind of doubtful row", async () => {
+  it("get one note for each kind of row with a caveat", async () => {
     const { code, err } = await imported("csv", "key,value,remark\na,1,x\nb,1,x\nc ,1,x\nTotal,3,\n");
     expect([code, err]).toEqual([
       0,

@@ -7,14 +7,9 @@ import type { Context } from "../line/context.ts";
 import { readPhrase } from "../people/read-phrase.ts";
 import { storeKey } from "../session/store-key.ts";
 import { InputFile } from "../transfer/input-file.ts";
-import {
-  adoptAccount,
-  importOne,
-  importRoots,
-  recoverRoot,
-  verifyAll,
-  type Verified,
-} from "../transfer/signed-import.ts";
+import { importOne, importRoots } from "../transfer/signed/import-signed.ts";
+import { adoptAccount, recoverRoot } from "../transfer/signed/phrase-recovery.ts";
+import { verifyAll, type Verified } from "../transfer/signed/verified-files.ts";
 import { teamLines } from "./account-lines.ts";
 import { accountOfFile, backupFilesIn } from "./backup-files.ts";
 import { succeeds } from "./succeeds.ts";

@@ -1,4 +1,10 @@
-/** Writes the rows of a file in batches. One batch is in flight at a time, so the store sees them in order. */
+/**
+ * Sends the rows of an imported file to a store in batches. One batch is in flight at a time, so the store
+ * sees the rows in order, while the caller already reads the next ones.
+ *
+ * A batch succeeds or fails as a whole. If the store refuses one because of a row, the writer halves it until
+ * that row is alone, reports the row, and writes the others.
+ */
 import { LatticeError } from "@lattice/model";
 import type { Entry } from "./key-value-store.ts";
 
@@ -7,10 +13,12 @@ const BATCH_COUNT_MAX = 400;
 const BATCH_BYTES_MAX = 256 << 10;
 
 interface ValidRow {
+  /** The number of its line in the file. */
   readonly line: number;
   readonly entry: Entry;
 }
 
+/** A store, or the dry run of a table, which only checks the entries. */
 interface Sink {
   /** Takes all entries or none. */
   write(entries: readonly Entry[]): Promise<void>;
@@ -18,7 +26,7 @@ interface Sink {
 
 interface Listener {
   /** Called when all rows up to this line are on disk. */
-  readonly written: (line: number) => void;
+  readonly written?: (line: number) => void;
   /** Called if the store refuses a row. The import continues unless this throws. */
   readonly refused: (line: number, error: LatticeError) => void;
 }
@@ -40,20 +48,24 @@ export class BatchWriter {
     for (const row of rows) {
       this.#rows.push(row);
       this.#bytes += row.entry.key.length + row.entry.value.length;
-      if (this.#rows.length >= BATCH_COUNT_MAX || this.#bytes >= BATCH_BYTES_MAX) await this.#send();
+      const isFull = this.#rows.length >= BATCH_COUNT_MAX || this.#bytes >= BATCH_BYTES_MAX;
+      if (isFull) await this.#send();
     }
   }
 
+  /** Sends the remaining rows, and waits for the last batch. */
   async finish(): Promise<void> {
     if (this.#rows.length > 0) await this.#send();
     await this.#inFlight;
   }
 
+  /** Waits for the previous batch and starts the next one, without waiting for it. */
   async #send(): Promise<void> {
     await this.#inFlight;
     this.#bytes = 0;
-    this.#inFlight = this.#write(this.#rows.splice(0));
-    // The next call reports the error.
+    const batch = this.#rows.splice(0);
+    this.#inFlight = this.#write(batch);
+    // The next `#send` or `finish` throws the error. Until then, it must not count as an unhandled rejection.
     this.#inFlight.catch(() => undefined);
   }
 
@@ -63,20 +75,28 @@ export class BatchWriter {
     try {
       await this.#store.write(rows.map(({ entry }) => entry));
       this.writtenCount += rows.length;
-      this.#listener.written(rows.at(-1)!.line);
+      this.#listener.written?.(rows.at(-1)!.line);
     } catch (cause) {
       const error = LatticeError.from(cause);
+      // The store lacks the table, which is the fault of no single line.
       if (error.details["unknown"] === "table") throw error;
-      const isForbidden = error.code === "permission-denied" && error.details["row"] !== undefined;
-      if (error.code !== "too-large" && error.code !== "invalid-argument" && !isForbidden)
+      if (!isCausedByRow(error))
         throw new LatticeError(
           error.code,
           `line ${line}: ${error.message}; the same command resumes the import`,
           { cause },
         );
       if (rows.length === 1) return this.#listener.refused(line, error);
-      await this.#write(rows.slice(0, rows.length >>> 1));
-      await this.#write(rows.slice(rows.length >>> 1));
+
+      const half = rows.length >>> 1;
+      await this.#write(rows.slice(0, half));
+      await this.#write(rows.slice(half));
     }
   }
+}
+
+/** Whether the batch may succeed without one of its rows. A lost connection, for example, fails any batch. */
+function isCausedByRow({ code, details }: LatticeError): boolean {
+  const isForbiddenRow = code === "permission-denied" && details["row"] !== undefined;
+  return code === "too-large" || code === "invalid-argument" || isForbiddenRow;
 }

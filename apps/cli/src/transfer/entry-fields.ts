@@ -1,17 +1,29 @@
-/** Converts between entries and the named fields of a line, for both JSON Lines and CSV. */
+/**
+ * Converts between the entries of a key-value store and the named fields of a line in a file. JSON Lines and
+ * CSV both use it: `toFields` for an export, and `toRow` for an import.
+ *
+ * Keys and values are bytes. Text goes into the fields `key` and `value`, and other bytes into `key_base64`
+ * and `value_base64`. A file from elsewhere may have any fields, so a `Mapping` says which to use.
+ */
 import { isUtf8 } from "node:buffer";
 import type { Entry } from "./key-value-store.ts";
 
-/** Bytes that are not text go into the field with the suffix. */
+/** The columns of a CSV export, in their order. */
 export const ENTRY_FIELDS: readonly string[] = ["key", "value", "key_base64", "value_base64"];
 
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** A record of a file, with the number of its first line. */
-export type Row =
-  | { readonly line: number; readonly entry: Entry; readonly doubt: string | undefined }
-  | Problem;
+export type Row = EntryRow | Problem;
 
+export interface EntryRow {
+  readonly line: number;
+  readonly entry: Entry;
+  /** Why the entry may not be what the file's author meant. It is imported anyway, with a note. */
+  readonly caveat: string | undefined;
+}
+
+/** An invalid line, and what is wrong with it. */
 export interface Problem {
   readonly line: number;
   readonly problem: string;
@@ -22,12 +34,15 @@ export interface Mapping {
   readonly key: string;
   /** If undefined, the value is a JSON object of all fields except the key. */
   readonly value: string | undefined;
+  /** The text of `--prefix`, which goes in front of each key. */
   readonly prefix: string;
 }
 
 /** Control characters other than tabs and line feeds do not survive editors, and U+FFFD looks like damage. */
 const NOT_TEXT = /[^\P{Cc}\t\n]|\ufffd/u;
-export const TOTAL = /^(Grand [Tt]otal|Subtotal|Totals?|TOTALS?|Sum):?$/;
+/** The first cell of a line in which a spreadsheet sums up the lines above. */
+export const TOTALS_LABEL = /^(Grand [Tt]otal|Subtotal|Totals?|TOTALS?|Sum):?$/;
+export const TOTALS_CAVEAT = "a row of totals is imported like any other row";
 
 export function toFields({ key, value }: Entry): Readonly<Record<string, string>> {
   return { ...toField("key", key), ...toField("value", value) };
@@ -46,7 +61,10 @@ export function findName(names: readonly string[], wanted: string): string | und
   return names.includes(wanted) ? wanted : names.find((name) => name.toLowerCase() === wanted.toLowerCase());
 }
 
-/** Returns the field that holds the key by its name. */
+/**
+ * Guesses which field holds the keys: "key", or else "id". For "key_base64" it returns "key", which stands
+ * for both.
+ */
 export function findKeyName(names: readonly string[]): string | undefined {
   return findName(names, "key") ?? (names.includes("key_base64") ? "key" : findName(names, "id"));
 }
@@ -60,29 +78,33 @@ export function toRow(line: number, fields: Fields, mapping: Mapping): Row {
   if (typeof value === "string") return { line, problem: value };
   return {
     line,
-    doubt: warningOf(fields, mapping),
+    caveat: caveatOf(fields, mapping),
     entry: { key: mapping.prefix === "" ? key : Buffer.concat([Buffer.from(mapping.prefix), key]), value },
   };
 }
 
 /** Says why a valid row may not be imported as its author meant it. */
-function warningOf(fields: Fields, mapping: Mapping): string | undefined {
+function caveatOf(fields: Fields, mapping: Mapping): string | undefined {
   const key = fields[mapping.key];
   if (typeof key === "string" && key !== key.trim()) return "the key keeps the spaces around it";
-  if (typeof key === "string" && TOTAL.test(key)) return "a row of totals is imported like any other row";
-  if (mapping.value !== undefined || !("value" in fields || "value_base64" in fields)) return undefined;
+  if (typeof key === "string" && TOTALS_LABEL.test(key)) return TOTALS_CAVEAT;
+  const wrapsValue = mapping.value === undefined && ("value" in fields || "value_base64" in fields);
+  if (!wrapsValue) return undefined;
   return 'the file has more fields than "value", so each row becomes one JSON object; --value value takes only that one';
 }
 
+/** Encodes all fields except the key as a JSON object. `JSON.stringify` leaves out undefined fields. */
 function otherFields(fields: Fields, key: string): Uint8Array {
   return Buffer.from(JSON.stringify({ ...fields, [key]: undefined, [`${key}_base64`]: undefined }));
 }
 
-/** Returns a problem as text. */
+/** Returns the bytes of a field or of its base64 twin, or else a text that says what is wrong. */
 function bytesOf(fields: Fields, name: string): Uint8Array | string {
   const plain = Object.hasOwn(fields, name) ? fields[name] : undefined;
   const encoded = fields[`${name}_base64`] ?? undefined;
-  if (encoded !== undefined && (encoded !== "" || plain === undefined)) {
+  // A CSV export has both columns, and the unused one is empty.
+  const usesBase64 = encoded !== undefined && (encoded !== "" || plain === undefined);
+  if (usesBase64) {
     if ((plain ?? "") !== "") return `both "${name}" and "${name}_base64" are set`;
     return fromBase64(encoded) ?? `"${name}_base64" is not valid base64`;
   }
@@ -91,7 +113,10 @@ function bytesOf(fields: Fields, name: string): Uint8Array | string {
   return plain.isWellFormed() ? Buffer.from(plain) : `"${name}" is not valid Unicode`;
 }
 
-/** Node's decoder skips invalid characters. */
+/**
+ * Node's decoder skips invalid characters, so this checks that the bytes encode to the same text. Padding may
+ * be missing.
+ */
 function fromBase64(text: unknown): Uint8Array | undefined {
   if (typeof text !== "string") return undefined;
   const bytes = Buffer.from(text, "base64");

@@ -1,41 +1,57 @@
-/** Implements `store export`. */
+/**
+ * Implements `store export`, and writes the files of `account backup`. There are three kinds of content:
+ *
+ *   signed export (.lattice)   the signed writes of a store and its child stores, which can restore them
+ *   keys (JSON Lines, CSV)     the current entries of a key-value store; see write-entries.ts
+ *   rows (JSON Lines, CSV)     the current rows of one table; see tables/write-rows.ts
+ *
+ * Each is a stream of parts, so an export need not fit into memory.
+ */
 import { existsSync, realpathSync } from "node:fs";
 import { verifyExport } from "@lattice/rpc/backup";
-import { counted, LatticeError, utf8 } from "@lattice/model";
+import { counted, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { escapeText } from "../print/text.ts";
 import { storeKey } from "../session/store-key.ts";
-import { guardFormulas } from "./csv/formulas.ts";
-import { csvLine, csvStart } from "./csv/write-csv.ts";
-import { ENTRY_FIELDS, toFields } from "./entry-fields.ts";
-import { checkFlags, namedFormat, type Format, type PlainFormat } from "./format.ts";
+import { checkFlags, namedFormat, type Format } from "./format.ts";
 import { InputFile } from "./input-file.ts";
-import { KeyValueStore, type Entry } from "./key-value-store.ts";
+import { KeyValueStore } from "./key-value-store.ts";
 import { StoreCalls } from "./store-calls.ts";
 import { Table } from "./tables/table.ts";
 import { tableParts } from "./tables/write-rows.ts";
 import { explainOldNode } from "../compat/old-node.ts";
+import { keyParts } from "./write-entries.ts";
 import { writeOutput } from "./write-output.ts";
 
 interface Part {
   readonly data: Uint8Array;
-  /** Intentions, keys or rows so far. */
+  /** The number of writes, keys or rows up to and including this part. */
   readonly count: number;
-  /** What a signed export lacks. */
+  /** The child stores and files that a signed export lacks, because this node cannot get them. */
   readonly missing?: readonly string[];
+}
+
+interface Content {
+  readonly parts: AsyncIterable<Part>;
+  /** What the parts count, for the summary. */
+  readonly noun: "write" | "key" | "row";
+}
+
+interface Export extends Content {
+  /** "-" is standard output. */
+  readonly path: string;
+  readonly format: Format;
 }
 
 export async function exportStore(context: Context, args: CommandArguments): Promise<void> {
   const format = formatOf(context, args);
   checkFlags(format, args);
-  await writeExport(context, args, {
-    path: args.text("file"),
-    format,
-    ...(await contentOf(context, args, format)),
-  });
+  const path = args.text("file");
+  const content = await contentOf(context, args, format);
+  await writeExport(context, args, { path, format, ...content });
 }
 
 /** Writes a signed export of another store than the selected one. */
@@ -55,15 +71,17 @@ export function exportSigned(
 async function writeExport(
   context: Context,
   args: CommandArguments,
-  { path, format, parts, noun }: { path: string; format: Format; parts: AsyncIterable<Part>; noun: string },
+  { path, format, parts, noun }: Export,
 ): Promise<void> {
   const { output } = context;
+  const acceptsIncomplete = args.has("accept-incomplete");
   const total = { count: 0, bytes: 0 };
   const missing: string[] = [];
   async function* counting(): AsyncGenerator<Uint8Array> {
     for await (const { data, count, missing: lacked = [] } of parts) {
       missing.push(...lacked);
-      if (lacked.length > 0 && !args.has("accept-incomplete") && existsSync(path))
+      // An incomplete export is better than none, but must not replace an older one.
+      if (lacked.length > 0 && !acceptsIncomplete && existsSync(path))
         throw incomplete(`the new export would be incomplete, so ${path} stays as it is`);
       total.count = count;
       total.bytes += data.length;
@@ -73,6 +91,7 @@ async function writeExport(
   await writeOutput(context, { path, mayReplace: args.has("force") }, counting()).catch((error: unknown) =>
     explainOldNode(error, "signed exports"),
   );
+
   const content = counted(total.count, noun);
   if (output.json)
     output.document({
@@ -83,17 +102,13 @@ async function writeExport(
       ...(missing.length > 0 && { missing }),
     });
   else if (path !== "-") output.line(`exported ${content} to ${escapeText(path)}`);
+
   if (format !== "lattice" && (await context.store()).encrypted === true)
     output.note("the store is encrypted, but this export is not; a signed export (.lattice) is");
-  if (missing.length > 0 && !args.has("accept-incomplete"))
-    throw incomplete("the export is written, but incomplete");
+  if (missing.length > 0 && !acceptsIncomplete) throw incomplete("the export is written, but incomplete");
 }
 
-async function contentOf(
-  context: Context,
-  args: CommandArguments,
-  format: Format,
-): Promise<{ parts: AsyncIterable<Part>; noun: string }> {
+async function contentOf(context: Context, args: CommandArguments, format: Format): Promise<Content> {
   if (format === "lattice") return { parts: signedParts(context, args), noun: "write" };
   const calls = await StoreCalls.open(context);
   const table = Table.find(calls, args, args.text("file"));
@@ -109,6 +124,9 @@ function incomplete(what: string): LatticeError {
   );
 }
 
+/**
+ * The default is a signed export, unless the name of the file suggests that the user expects something else.
+ */
 function formatOf({ session }: Context, args: CommandArguments): Format {
   const path = args.text("file");
   const named = namedFormat(path, args);
@@ -122,6 +140,10 @@ function formatOf({ session }: Context, args: CommandArguments): Format {
   return format;
 }
 
+/**
+ * Exports `root` in full, or else the selected store, for which `--since` may name an earlier export to build
+ * on.
+ */
 async function* signedParts(
   context: Context,
   args: CommandArguments,
@@ -150,39 +172,4 @@ async function earlierHeader(
     throw new UsageError(`the new export needs ${since} and cannot replace it: choose another file`);
   await using file = await InputFile.open(context, since);
   return await file.named(verifyExport(file.chunks("checking")));
-}
-
-async function* keyParts(
-  context: Context,
-  store: KeyValueStore,
-  { args, format }: { args: CommandArguments; format: PlainFormat },
-): AsyncGenerator<Part> {
-  const delimiter = format === "tsv" ? "\t" : ",";
-  const cellsOf = args.has("bare") ? toFields : (entry: Entry) => guardFormulas(toFields(entry));
-  const lineOf = (entry: Entry): string => {
-    if (format === "jsonl") return `${JSON.stringify(toFields(entry))}\n`;
-    const cells = cellsOf(entry);
-    return csvLine(
-      ENTRY_FIELDS.map((name) => cells[name] ?? ""),
-      delimiter,
-    );
-  };
-  let count = 0;
-  let conflictCount = 0;
-  if (format !== "jsonl")
-    yield { data: utf8(csvStart(args.text("file")) + csvLine(ENTRY_FIELDS, delimiter)), count };
-  for await (const entries of store.pages(utf8(args.value("prefix") ?? ""))) {
-    count += entries.length;
-    conflictCount += entries.filter(({ conflicted }) => conflicted).length;
-    context.progress(`store export: ${counted(count, "key")}`);
-    yield { data: utf8(entries.map(lineOf).join("")), count };
-  }
-  if (store.fileCount > 0)
-    context.output.warn(
-      `${counted(store.fileCount, "key with a file is", "keys with files are")} left out; a signed export (.lattice) contains files`,
-    );
-  if (conflictCount > 0)
-    context.output.warn(
-      `${counted(conflictCount, "key has", "keys have")} several versions; the file contains only the one that the store shows`,
-    );
 }

@@ -1,4 +1,10 @@
-/** Chooses the format of a file, and checks that the given flags apply to it. */
+/**
+ * Chooses the format of a file for `store import` and `store export`, and refuses flags that do not apply to
+ * it.
+ *
+ * "lattice" is a signed export, which holds a store's signed writes. The other formats are called plain: they
+ * are text, and hold only current values.
+ */
 import { extname } from "node:path";
 import type { CommandArguments } from "../commands/command.ts";
 import { UsageError } from "../errors.ts";
@@ -16,6 +22,7 @@ const FORMAT_BY_EXTENSION: Readonly<Record<string, Format>> = {
   ".tsv": "tsv",
 };
 
+/** The flags that work only for some formats. `text` names those formats in the error. */
 const SPECIAL_FLAGS: readonly { flags: readonly string[]; formats: readonly Format[]; text: string }[] = [
   { flags: ["since", "accept-ahead", "accept-incomplete"], formats: ["lattice"], text: "signed exports" },
   {

@@ -1,4 +1,9 @@
-/** Implements `store import`. Signed exports come first, then the other files in the given order. */
+/**
+ * Implements `store import`, which takes any mix of signed exports (.lattice), JSON Lines and CSV.
+ *
+ * It opens all files and checks the flags before it imports anything. Signed exports come first, because they
+ * may bring the store that the other files go into. The other files follow in the given order.
+ */
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { EXPORT_MAGIC } from "@lattice/rpc/backup";
@@ -10,33 +15,51 @@ import { readPhrase } from "../people/read-phrase.ts";
 import { UsageError } from "../errors.ts";
 import { checkFlags, namedFormat, type Format } from "./format.ts";
 import { InputFile } from "./input-file.ts";
-import { PlainImport } from "./plain-import.ts";
-import { describeSigned, importSigned } from "./signed-import.ts";
+import { importPlain } from "./plain-import.ts";
+import { describeSigned } from "./signed/dry-run.ts";
+import { importSigned } from "./signed/import-signed.ts";
 
 export async function importFiles(context: Context, args: CommandArguments): Promise<void> {
   const files: InputFile[] = [];
   try {
-    for (const path of args.list("file").flatMap(expandPattern))
-      files.push(await InputFile.open(context, path));
+    for (const path of args.list("file").flatMap(expandPattern)) {
+      const file = await InputFile.open(context, path);
+      files.push(file);
+    }
     const formats = await Promise.all(files.map((file) => file.named(formatOf(file, args))));
-    for (const format of formats) checkFlags(format, args);
-    if (args.has("delete-others") && (files.length > 1 || args.has("skip-invalid")))
-      throw new UsageError("--delete-others needs all rows to keep: give one file, without --skip-invalid");
+    checkFlagsForFiles(formats, args);
+
     const signed = files.filter((_, at) => formats[at] === "lattice");
-    // Waiting covers this node's own writes to the selected store, but an export has any authors and stores.
-    if (signed.length > 0 && args.values("wait").length > 0)
-      throw new UsageError('--wait does not work for signed exports; run "store sync" after the import');
-    if (wantsPhrase(args) && signed.length === 0) throw new UsageError("only signed exports take a phrase");
     if (args.has("dry-run")) await describeSigned(context, signed);
-    else await importSigned(context, signed, wantsPhrase(args) ? await readPhrase(context, args) : undefined);
+    else {
+      const phrase = wantsPhrase(args) ? await readPhrase(context, args) : undefined;
+      await importSigned(context, signed, phrase);
+    }
+
     for (const [at, format] of formats.entries())
-      if (format !== "lattice") await new PlainImport(context, args, files[at]!).run(format);
+      if (format !== "lattice") await importPlain(context, args, { file: files[at]!, format });
   } finally {
     for (const file of files) await file[Symbol.asyncDispose]();
   }
 }
 
-/** Almost any text can be read as CSV, so that format is never guessed. */
+/** Takes the format of each file. */
+function checkFlagsForFiles(formats: readonly Format[], args: CommandArguments): void {
+  for (const format of formats) checkFlags(format, args);
+  if (args.has("delete-others") && (formats.length > 1 || args.has("skip-invalid")))
+    throw new UsageError("--delete-others needs all rows to keep: give one file, without --skip-invalid");
+
+  const hasSigned = formats.includes("lattice");
+  // Waiting covers this node's own writes to the selected store, but an export has any authors and stores.
+  if (hasSigned && args.values("wait").length > 0)
+    throw new UsageError('--wait does not work for signed exports; run "store sync" after the import');
+  if (wantsPhrase(args) && !hasSigned) throw new UsageError("only signed exports take a phrase");
+}
+
+/**
+ * A signed export is recognized by its first bytes, whatever its name. Almost any text can be read as CSV, so
+ * that format is never guessed.
+ */
 async function formatOf(file: InputFile, args: CommandArguments): Promise<Format> {
   const named = namedFormat(file.path, args);
   const start = await file.start();
@@ -50,7 +73,10 @@ async function formatOf(file: InputFile, args: CommandArguments): Promise<Format
   throw new LatticeError("invalid-argument", `not a Lattice export: ${remedy}`);
 }
 
-/** Neither the prompt nor the shells of Windows expand a star in a file's name. */
+/**
+ * Expands stars in a file's name, because neither the command's own prompt nor the shells of Windows do. As
+ * in a shell, hidden files do not match, and a pattern without matches stays as it is.
+ */
 function expandPattern(path: string): string[] {
   const folder = dirname(path);
   const parts = basename(path).split("*");

@@ -1,4 +1,10 @@
-/** A file that can be read several times. Pipes are first copied to a temporary file that has no name. */
+/**
+ * A file that an import reads. An import needs several passes, because it checks all of a file before it
+ * writes anything. A pipe or standard input ("-") can be read only once, so it is first copied to a temporary
+ * file.
+ *
+ * Every pass reads up to the size that the file had when it was opened.
+ */
 import { randomUUID } from "node:crypto";
 import { open, rm, type FileHandle } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -31,7 +37,8 @@ export class InputFile implements AsyncDisposable {
   static async open(context: Context, path: string): Promise<InputFile> {
     try {
       const handle = await (path === "-" ? spool(standardInput(context)) : openSeekable(path));
-      return new InputFile(context, { path, handle, size: (await handle.stat()).size });
+      const { size } = await handle.stat();
+      return new InputFile(context, { path, handle, size });
     } catch (error) {
       const code = systemErrorName(error);
       if (code === undefined || error instanceof LatticeError) throw error;
@@ -48,12 +55,15 @@ export class InputFile implements AsyncDisposable {
     return this.path === "-" ? "standard input" : this.path;
   }
 
-  /** Returns the first chunk. */
+  /** Returns the first chunk, from which callers detect the format and the encoding. */
   start(): Promise<Buffer> {
     return this.#read(0);
   }
 
-  /** Reads the file from its start, and shows `activity` with a percentage. */
+  /**
+   * Reads the file from its start. `activity` names the pass in the progress line, as in "checking a.csv: 40
+   * %".
+   */
   async *chunks(activity: string): AsyncGenerator<Buffer> {
     for (let offset = 0; offset < this.#size;) {
       this.#context.signal.throwIfAborted();
@@ -88,6 +98,9 @@ export class InputFile implements AsyncDisposable {
   }
 }
 
+/**
+ * Only a single command has `streams`. In a session of several commands, standard input is not free for data.
+ */
 function standardInput({ session }: Context): AsyncIterable<Uint8Array> {
   const { streams } = session.options;
   if (streams === undefined) throw new UsageError("- works only for a single command: name a file");
@@ -99,6 +112,7 @@ async function openSeekable(path: string): Promise<FileHandle> {
   return (await handle.stat()).isFile() ? handle : spool(handle.createReadStream());
 }
 
+/** Copies a stream to a temporary file, and returns that file open. */
 async function spool(chunks: AsyncIterable<Uint8Array>): Promise<FileHandle> {
   const path = join(tmpdir(), `lattice-import-${randomUUID()}`);
   const fail = (error: unknown): never => {
@@ -106,6 +120,7 @@ async function spool(chunks: AsyncIterable<Uint8Array>): Promise<FileHandle> {
   };
   const handle = await open(path, "wx+", 0o600).catch(fail);
   try {
+    // The open handle keeps the content. Without a name, the file disappears even if the process is killed.
     await rm(path);
     for await (const chunk of chunks) await handle.writeFile(chunk).catch(fail);
     return handle;

@@ -1,4 +1,10 @@
-/** Reads and writes many keys of a store. It finds the methods for that by their messages (docs/use/backup.md). */
+/**
+ * Lists and writes the entries of a key-value store, for imports and exports of JSON Lines and CSV.
+ *
+ * The command knows no store type by name. So any type counts as a key-value store if it has one query that
+ * lists entries page by page, and one command that writes a batch of them. The functions at the end recognize
+ * these methods by the fields of their messages.
+ */
 import { isBytes } from "@lattice/rpc/reflecting";
 import { LatticeError } from "@lattice/model";
 import type { MessageType } from "../fields/message.ts";
@@ -8,6 +14,7 @@ import type { StoreCalls } from "./store-calls.ts";
 export interface Entry {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
+  /** Whether the key has several concurrent versions. `value` is the one that the store shows. */
   readonly conflicted?: boolean;
 }
 
@@ -37,6 +44,7 @@ export class KeyValueStore {
     this.#methods = { list, batch };
   }
 
+  /** Yields the entries whose keys start with the prefix. The last page has an empty cursor. */
   async *pages(prefix: Uint8Array): AsyncGenerator<readonly Entry[]> {
     let cursor: Uint8Array | undefined;
     do {

@@ -1,4 +1,10 @@
-/** Reads entries from JSON Lines: one object per line. */
+/**
+ * Reads JSON Lines, one object per line, for an import. `jsonLines` yields the objects, which is all that a
+ * table needs. `readJsonLines` also turns them into the entries of a key-value store.
+ *
+ * An invalid line becomes a `Problem`, and reading continues. Numbers are kept as their digits (raw JSON),
+ * because a double would round long ones.
+ */
 import { LatticeError } from "@lattice/model";
 import { jsonExcess } from "@lattice/proto";
 import type { CommandArguments } from "../commands/command.ts";
@@ -6,7 +12,10 @@ import { findKeyName, findName, toRow, type Fields, type Problem, type Row } fro
 import type { RowSource } from "./row-source.ts";
 import { RECORD_LENGTH_MAX, type TextFile } from "./text-file.ts";
 
-/** The largest value, 512 KiB, cannot have more: an element takes at least three characters. */
+/**
+ * Bounds the memory for parsing a line. The largest value of a store, 512 KiB, cannot have more elements,
+ * because each takes at least three characters.
+ */
 const ELEMENT_COUNT_MAX = 180_000;
 
 /** Node has these functions, but TypeScript does not declare them yet. */
@@ -21,23 +30,23 @@ export interface JsonLine {
 }
 
 /** The object of a line, with the name of the field that holds the keys of the file. */
-interface Line extends JsonLine {
+interface KeyedLine extends JsonLine {
   readonly key: string;
 }
 
-type Parsed = Line | Problem;
+type Parsed = KeyedLine | Problem;
 
 export async function readJsonLines(file: TextFile, args: CommandArguments): Promise<RowSource> {
   const value = args.value("value");
   const prefix = args.value("prefix") ?? "";
   // One line with further fields makes objects of all values, so that they have one shape.
-  const makesObjects = value === undefined && (await hasFurtherFields(linesOf(file, args, "reading")));
-  const rowOf = ({ line, fields, key }: Line): Row =>
+  const makesObjects = value === undefined && (await hasFurtherFields(keyedLines(file, args, "reading")));
+  const rowOf = ({ line, fields, key }: KeyedLine): Row =>
     toRow(line, fields, { key, prefix, value: makesObjects ? undefined : (value ?? valueNameOf(fields)) });
   return {
     notes: [],
     async *rows(activity) {
-      for await (const lines of linesOf(file, args, activity))
+      for await (const lines of keyedLines(file, args, activity))
         yield lines.map((each) => ("problem" in each ? each : rowOf(each)));
     },
   };
@@ -48,7 +57,8 @@ async function hasFurtherFields(parts: AsyncIterable<Parsed[]>): Promise<boolean
   return false;
 }
 
-function isPair({ fields, key }: Line): boolean {
+/** Whether the line has only a key and a value, as in an export. */
+function isPair({ fields, key }: KeyedLine): boolean {
   const known = [key, `${key}_base64`, valueNameOf(fields), "value_base64"];
   return Object.keys(fields).every((name) => known.includes(name));
 }
@@ -57,7 +67,12 @@ function valueNameOf(fields: Fields): string {
   return findName(Object.keys(fields), "value") ?? "value";
 }
 
-async function* linesOf(file: TextFile, args: CommandArguments, activity: string): AsyncGenerator<Parsed[]> {
+/** Finds the field with the keys, and checks that each line has a usable key in it. */
+async function* keyedLines(
+  file: TextFile,
+  args: CommandArguments,
+  activity: string,
+): AsyncGenerator<Parsed[]> {
   let key = args.value("key");
   const withKey = ({ line, fields }: JsonLine): Parsed => {
     // One field holds the keys of the whole file, even if later lines have both "key" and "id".
@@ -76,6 +91,7 @@ async function* linesOf(file: TextFile, args: CommandArguments, activity: string
 /** Yields the objects of each part of the file. Their numbers are raw JSON. */
 export async function* jsonLines(file: TextFile, activity: string): AsyncGenerator<(JsonLine | Problem)[]> {
   let line = 0;
+  // The empty array makes `flatMap` drop an empty line.
   const read = (text: string): JsonLine | Problem | [] => {
     line++;
     if (text.trim() === "") return [];
@@ -87,6 +103,8 @@ export async function* jsonLines(file: TextFile, activity: string): AsyncGenerat
     const fields = file.problemOf(text) ?? parseObject(text.trim());
     return typeof fields === "string" ? { line, problem: fields } : { line, fields };
   };
+
+  /** The start of a line that continues in the next part. */
   let rest = "";
   for await (const part of file.parts(activity)) {
     // A carriage return at the end of a part may be followed by a line feed in the next one.
@@ -102,22 +120,24 @@ export async function* jsonLines(file: TextFile, activity: string): AsyncGenerat
   yield [rest].flatMap(read);
 }
 
-/** Returns a problem as text. */
+/** Returns the object, or else a text that says what is wrong. */
 function parseObject(text: string): Fields | string {
+  // A lone brace starts an object that is spread over several lines.
   if (!text.startsWith("{") || text === "{") return "expected one JSON object per line";
   const excess = jsonExcess(text, ELEMENT_COUNT_MAX);
   if (excess !== undefined) return `the object has ${excess}: split it`;
   try {
     const fields = JSON.parse(text) as Fields;
-    return Object.values(fields).every((value) => typeof value === "string")
-      ? fields
-      : (JSON.parse(text, keepDigits) as Fields);
+    // Parsing with a reviver is slow, and a line of only texts has no digits to keep.
+    const hasOnlyTexts = Object.values(fields).every((value) => typeof value === "string");
+    return hasOnlyTexts ? fields : (JSON.parse(text, keepDigits) as Fields);
   } catch (error) {
+    // The parser sees a single line, so its own line number would mislead.
     return `invalid JSON: ${(error as Error).message.replace(/ \(line \d+ column \d+\)$/, "")}`;
   }
 }
 
-/** Returns undefined if the value is not a number of a line. */
+/** Returns the digits of a number that `jsonLines` has read, and undefined for any other value. */
 export function digitsOf(value: unknown): string | undefined {
   return isRawJSON(value) ? (value as { rawJSON: string }).rawJSON : undefined;
 }

@@ -1,8 +1,13 @@
-/** Finds keys that occur more than once in a file, with 8 bytes of memory per key. */
+/**
+ * Finds a key that occurs twice in an imported file, so that the import can warn or stop.
+ *
+ * A file may have more keys than fit into memory, so the first pass keeps only an 8-byte hash of each. If two
+ * hashes are equal, a second pass compares the keys that have them in full, and finds their lines.
+ */
 import { bytesKey, crc32 } from "@lattice/model";
 import type { Row } from "./entry-fields.ts";
 
-/** Keys with equal hashes that are compared in full. */
+/** Bounds the repeated hashes whose keys the second pass keeps. One example is enough. */
 const SUSPECT_COUNT_MAX = 1_000;
 
 export class RepeatedKeys {
@@ -15,10 +20,11 @@ export class RepeatedKeys {
       grown.set(this.#hashes);
       this.#hashes = grown;
     }
-    this.#hashes[this.#count++] = hashOf(key);
+    this.#hashes[this.#count] = hashOf(key);
+    this.#count++;
   }
 
-  /** Returns two lines with the same key. Reads `rows` only if some hashes are equal. */
+  /** Returns the numbers of two lines with the same key. Reads `rows` only if some hashes are equal. */
   async example(rows: AsyncIterable<readonly Row[]>): Promise<readonly [number, number] | undefined> {
     const repeated = this.#hashes
       .subarray(0, this.#count)
@@ -26,6 +32,7 @@ export class RepeatedKeys {
       .filter((hash, at, all) => hash === all[at - 1]);
     const suspects = new Set(repeated.subarray(0, SUSPECT_COUNT_MAX));
     if (suspects.size === 0) return undefined;
+
     const lineByKey = new Map<string, number>();
     for await (const some of rows) {
       for (const row of some) {
@@ -39,7 +46,7 @@ export class RepeatedKeys {
   }
 }
 
-/** 52 bits, which a double holds exactly. */
+/** Joins a CRC of 32 bits and a second hash of 20 bits. A double holds these 52 bits exactly. */
 function hashOf(key: Uint8Array): number {
   return crc32(key) * 2 ** 20 + key.reduce((hash, byte) => (hash * 31 + byte) & 0xfffff, 0);
 }

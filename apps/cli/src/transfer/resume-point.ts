@@ -1,8 +1,9 @@
 /**
- * Remembers the last imported line in the data directory, as `imports/<hash>`, until the import is complete.
+ * Lets an interrupted import into a key-value store continue where it stopped. It keeps the number of the
+ * last imported line in the data directory, as `imports/<hash>`, until the import is complete.
  *
- * It is written after the entries are on disk, so it is never ahead of the store. Errors are ignored: without
- * it, an import only starts earlier than necessary.
+ * The number is written after the entries are on disk, so it is never ahead of the store. Errors are ignored:
+ * without the number, an import only starts earlier than necessary.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -27,8 +28,10 @@ export class ResumePoint {
 
   write(line: number): void {
     attempt(() => {
-      const flag = existsSync(this.#path) ? "r+" : "w";
-      if (flag === "w") mkdirSync(dirname(this.#path), { recursive: true, mode: 0o700 });
+      const exists = existsSync(this.#path);
+      if (!exists) mkdirSync(dirname(this.#path), { recursive: true, mode: 0o700 });
+      // Unlike "w", "r+" does not empty the file first.
+      const flag = exists ? "r+" : "w";
       writeFileSync(this.#path, String(line).padStart(DIGIT_COUNT, "0"), { flag, mode: 0o600 });
     });
   }

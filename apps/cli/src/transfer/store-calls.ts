@@ -1,4 +1,9 @@
-/** Calls the methods of the selected store for an import or an export. */
+/**
+ * Calls the methods of the selected store for an import or an export of JSON Lines or CSV.
+ *
+ * The command knows no store type by name. The node describes the methods of the store, `KeyValueStore` and
+ * `Table` pick those that they need with `find`, and `call` encodes and decodes their messages.
+ */
 import type { Context } from "../line/context.ts";
 import { dataStore } from "../session/data-store.ts";
 import { storeKey } from "../session/store-key.ts";
@@ -22,7 +27,9 @@ export class StoreCalls {
   }
 
   static async open(context: Context): Promise<StoreCalls> {
-    const store = await dataStore(context, await context.store());
+    const selected = await context.store();
+    // The data of a team may be in a child of the selected store.
+    const store = await dataStore(context, selected);
     const methods = [...(await context.session.methodsOf(store, context.signal)).values()];
     return new StoreCalls(context, { id: storeKey(store), type: store.type, methods });
   }
@@ -33,7 +40,10 @@ export class StoreCalls {
     return found.length === 1 ? found[0] : undefined;
   }
 
-  /** Returns the id of this node's person in the store. */
+  /**
+   * Returns the id of the person whose device this node is, or the node's own key if it has no person in the
+   * store.
+   */
   async person(): Promise<Uint8Array | undefined> {
     const { client, signal } = this.#context;
     const { peers } = await (await client()).store.listPeers({ store: this.id }, { signal });
@@ -41,7 +51,7 @@ export class StoreCalls {
     return own?.person?.id ?? own?.peer;
   }
 
-  /** Shows the warnings of the first reply that has any. */
+  /** Shows only the warnings of the first reply that has any, because a transfer makes many similar calls. */
   async call({ rpc, request, reply }: StoreMethod, fields: Record<string, unknown>): Promise<object> {
     const { client, output, signal, stale } = this.#context;
     const call = {

@@ -1,4 +1,9 @@
-/** Finds out which rows of a file a store already holds. It keeps an 8-byte hash of each entry. */
+/**
+ * Finds out how many rows of a file a key-value store already holds. An interrupted import uses it before it
+ * resumes, because somebody may have changed the imported keys since.
+ *
+ * It keeps only a sorted 8-byte hash of each entry, so that a large store fits into memory.
+ */
 import { createHash } from "node:crypto";
 import { partitionPoint } from "@lattice/model/internal/partition-point";
 import type { Row } from "./entry-fields.ts";
@@ -11,7 +16,10 @@ export class StoredEntries {
     this.#sortedHashes = sortedHashes;
   }
 
-  /** Leaves out keys with conflicts, because an import resolves them. */
+  /**
+   * Leaves out keys with conflicting versions, so that the import writes them again and resolves the
+   * conflict.
+   */
   static async read(pages: AsyncIterable<readonly Entry[]>): Promise<StoredEntries> {
     let hashes = new BigUint64Array(0);
     let count = 0;
@@ -21,12 +29,19 @@ export class StoredEntries {
         grown.set(hashes);
         hashes = grown;
       }
-      for (const entry of entries) if (entry.conflicted !== true) hashes[count++] = hashOf(entry);
+      for (const entry of entries) {
+        if (entry.conflicted === true) continue;
+        hashes[count] = hashOf(entry);
+        count++;
+      }
     }
     return new StoredEntries(hashes.subarray(0, count).toSorted());
   }
 
-  /** Returns the line up to which the store holds every valid row, or 0. */
+  /**
+   * Returns the last line, at most `lineMax`, up to which the store holds every valid row. Returns 0 if there
+   * is none.
+   */
   async lastMatchingLine(rows: AsyncIterable<readonly Row[]>, lineMax: number): Promise<number> {
     let line = 0;
     for await (const some of rows) {
@@ -47,6 +62,7 @@ export class StoredEntries {
   }
 }
 
+/** The length of the key marks where the value starts. */
 function hashOf({ key, value }: Entry): bigint {
   return createHash("sha256").update(`${key.length}:`).update(key).update(value).digest().readBigUInt64BE();
 }

@@ -1,4 +1,9 @@
-/** Writes an export to a file or to standard output. A file gets its name only when it is complete and on disk. */
+/**
+ * Writes an export or a downloaded file, to a path or to standard output ("-").
+ *
+ * A file is written under a temporary name beside its target, and is renamed only when it is complete and on
+ * disk. So a failure leaves neither half a file nor a damaged older one.
+ */
 import { randomBytes } from "node:crypto";
 import { realpathSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
@@ -10,6 +15,7 @@ import { openSecretFile, writeError } from "../written-files.ts";
 
 interface Target {
   readonly path: string;
+  /** Whether the user has passed `--force`. */
   readonly mayReplace: boolean;
 }
 
@@ -40,7 +46,9 @@ async function writeFile(
     for await (const part of parts) await file.writeFile(part);
     await file.sync();
     signal.throwIfAborted();
+    // The target is checked again, because a file may have appeared there in the meantime.
     system.rename(partial, finalPath(target));
+    // The new name survives a crash only after its directory is synced.
     system.sync(dirname(partial));
   } finally {
     signal.removeEventListener("abort", discard);
@@ -48,7 +56,10 @@ async function writeFile(
   }
 }
 
-/** Follows links. Throws if something is in the way. */
+/**
+ * Returns the path to replace. It follows a symbolic link, so that the link stays. Throws if something is in
+ * the way.
+ */
 function finalPath({ path, mayReplace }: Target): string {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined) return path;
@@ -69,6 +80,7 @@ async function writeStandardOutput(
   if (streams === undefined) throw new UsageError("- works only for a single command: name a file");
   if (output.json) throw new UsageError("use either --json or -, not both: both write to standard output");
   for await (const part of parts) {
+    // The progress line would mix with the data.
     if (console.isTerminal) console.progress(undefined);
     const error = await new Promise((resolve) => streams.output.write(part, resolve));
     if (error) throw new LatticeError("cancelled", "the output was closed: what it got is incomplete");

@@ -1,10 +1,24 @@
-/** Reads the lines of a CSV file as named cells, as people and spreadsheets save it. */
+/**
+ * Reads the lines of an imported CSV file as named cells, for both key-value stores and tables. It accepts
+ * CSV as people and spreadsheets save it: with any common delimiter, title lines above the header, and
+ * decimal commas.
+ *
+ * Use it in three steps. `open` finds the layout from the start of the file. `findDecimalCommas` decides how
+ * the numbers of each column are read. Then `lines` reads the file, as often as needed. Every guess adds a
+ * line to `notes`.
+ */
 import { counted, LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../../commands/command.ts";
 import { UsageError } from "../../errors.ts";
 import { findName, type Problem } from "../entry-fields.ts";
 import type { TextFile } from "../text-file.ts";
-import { findCommaColumns, namesQuantity, withDecimalPoint, withoutThousands } from "./decimal-commas.ts";
+import {
+  findCommaColumns,
+  namesQuantity,
+  withDecimalPoint,
+  withoutThousands,
+  type CommaColumn,
+} from "./decimal-commas.ts";
 import { findLayout, type Layout, type LayoutChoice } from "./layout.ts";
 import { csvRecords, extentOf, type CsvRecord } from "./records.ts";
 
@@ -15,36 +29,41 @@ const KEPT_QUOTES =
 
 export interface CsvLine {
   readonly line: number;
+  /** The cells by the name of their column. */
   readonly cells: Readonly<Record<string, string>>;
-  /** The same, before `--missing` and decimal signs change them. */
+  /** The cells as the file has them, before `--missing` and decimal signs change them. */
   readonly written: Readonly<Record<string, string>>;
-  readonly doubt: string | undefined;
+  /** Why the line may not be read as its author meant it. */
+  readonly caveat: string | undefined;
 }
 
 type Purpose = Pick<LayoutChoice, "format" | "isTable">;
 
 interface Choices {
+  /** The value of `--decimal`, one of `DECIMALS`. */
   readonly decimal: string | undefined;
-  /** Lines that are not data. */
+  /** The lines that `--skip-line` leaves out. */
   readonly skipped: ReadonlySet<number>;
-  /** Cells that count as empty. */
+  /** The texts that `--missing` reads as an empty cell. */
   readonly missing: ReadonlySet<string>;
 }
 
 const DECIMALS = ["comma", "point", "keep"];
+/** The last columns of an export, which people leave out when they add rows by hand. */
+const OPTIONAL_COLUMN = /_base64$|^\$(created|kinds)$/;
 
 export class CsvFile {
   readonly notes: string[] = [];
   readonly layout: Layout;
   readonly #file: TextFile;
   readonly #choices: Choices;
-  /** The columns whose commas or points have a note. */
+  /** The columns that stay as written, because a comma or point in their numbers can be read in two ways. */
   readonly ambiguous = new Set<string>();
-  /** People leave out the last cells, which only an import needs, when they add rows to an export. */
+  /** A line with fewer cells is invalid. */
   readonly #cellCountMin: number;
   /** The columns that may hold numbers. In the others, `--missing` would empty ids and texts. */
-  #open: ReadonlySet<number> = new Set();
-  /** By column: what turns its numbers into those of JSON. */
+  #numberColumns: ReadonlySet<number> = new Set();
+  /** For some columns, by index: a function that rewrites a number as JSON writes it. */
   readonly #converters = new Map<number, (cell: string) => string>();
 
   private constructor(file: TextFile, layout: Layout, choices: Choices) {
@@ -52,7 +71,7 @@ export class CsvFile {
     this.#file = file;
     this.layout = layout;
     this.#choices = choices;
-    const neededCount = 1 + names.findLastIndex((name) => !/_base64$|^\$(created|kinds)$/.test(name));
+    const neededCount = 1 + names.findLastIndex((name) => !OPTIONAL_COLUMN.test(name));
     this.#cellCountMin = Math.max(Math.min(2, names.length), neededCount);
     if (hasTitle)
       this.notes.push(`the column names are in line ${header!.line}; the lines above are skipped`);
@@ -69,10 +88,16 @@ export class CsvFile {
       skipped: new Set(skipped.map(Number)),
       missing: new Set(args.values("missing")),
     };
-    return new CsvFile(file, await findLayout(await sampleOf(file), choiceOf(args, purpose)), choices);
+
+    const sample = await sampleOf(file);
+    const layout = await findLayout(sample, choiceOf(args, purpose));
+    return new CsvFile(file, layout, choices);
   }
 
-  /** Finds a column by its name or number. */
+  /**
+   * Finds the column that a flag names, by its name or its number from 1. Returns undefined if the flag is
+   * not given.
+   */
   column(wanted: string | undefined): string | undefined {
     if (wanted === undefined) return undefined;
     const { names } = this.layout;
@@ -81,7 +106,10 @@ export class CsvFile {
     throw new LatticeError("invalid-argument", `no column "${wanted}"; the columns are: ${names.join(", ")}`);
   }
 
-  /** An export must come back as it was, so it gets decimal points only on request. */
+  /**
+   * Decides which columns get their numbers rewritten, from `--decimal` or else from a pass over the file. An
+   * export of Lattice must come back as it was, so it is changed only on request.
+   */
   async findDecimalCommas(
     mayHoldNumbers: (name: string) => boolean,
     { isExport, isTable = false }: { isExport: boolean; isTable?: boolean },
@@ -89,35 +117,39 @@ export class CsvFile {
     const { names, delimiter } = this.layout;
     const columns = [...names.keys()].filter((at) => mayHoldNumbers(names[at]!));
     const { decimal } = this.#choices;
-    this.#open = new Set(columns);
-    if (decimal === "comma" || decimal === "point")
-      for (const at of columns)
-        this.#converters.set(at, decimal === "comma" ? withDecimalPoint : withoutThousands);
+    this.#numberColumns = new Set(columns);
+    if (decimal === "comma" || decimal === "point") {
+      const convert = decimal === "comma" ? withDecimalPoint : withoutThousands;
+      for (const at of columns) this.#converters.set(at, convert);
+    }
     if (decimal !== undefined || isExport) return;
+
     const found = await findCommaColumns(this.#records("reading"), columns);
-    // Only a table turns cells into numbers.
-    const doubtsPoints =
-      isTable && (delimiter === ";" || (delimiter !== "," && found.some(({ hasCommas }) => hasCommas)));
-    for (const { index, example, line, hasCommas, isCertain, mayBeLists } of found) {
-      if (!hasCommas && !doubtsPoints) continue;
-      const holdsNumbers = !mayBeLists || namesQuantity(names[index]!);
-      // Spreadsheets that write decimal commas separate cells by something else.
-      const converts = isCertain && holdsNumbers && delimiter !== ",";
-      if (converts) this.#converters.set(index, withDecimalPoint);
-      else this.ambiguous.add(names[index]!);
-      const grouped = withoutThousands(example);
-      const orPoint =
-        !hasCommas || (example.includes(",") && grouped !== example)
-          ? `, and --decimal point as ${grouped}`
-          : "";
+    const suggestsCommas =
+      delimiter === ";" || (delimiter !== "," && found.some(({ hasCommas }) => hasCommas));
+    // In such a file, `12.000` may be twelve thousand. That matters only for a table, which turns cells into numbers.
+    const arePointsAmbiguous = isTable && suggestsCommas;
+    for (const column of found) if (column.hasCommas || arePointsAmbiguous) this.#convertOrKeep(column);
+  }
+
+  #convertOrKeep(column: CommaColumn): void {
+    const { index, example, line, isCertain, mayBeLists } = column;
+    const name = this.layout.names[index]!;
+    const holdsNumbers = !mayBeLists || namesQuantity(name);
+    // Spreadsheets that write decimal commas separate cells by something else.
+    const converts = isCertain && holdsNumbers && this.layout.delimiter !== ",";
+    if (converts) {
+      this.#converters.set(index, withDecimalPoint);
       this.notes.push(
-        converts
-          ? `numbers like "${example}" in column "${names[index]}", line ${line}, get a decimal point; --decimal keep leaves them as written`
-          : `column "${names[index]}" stays as written, because "${example}" in line ${line} is ambiguous; --decimal comma reads it as ${withDecimalPoint(example)}${orPoint}`,
+        `numbers like "${example}" in column "${name}", line ${line}, get a decimal point; --decimal keep leaves them as written`,
       );
+    } else {
+      this.ambiguous.add(name);
+      this.notes.push(ambiguityNote(name, column));
     }
   }
 
+  /** Yields the lines of each part of the file. `activity` names the pass in the progress line. */
   async *lines(activity: string): AsyncGenerator<(CsvLine | Problem)[]> {
     for await (const records of this.#records(activity)) yield records.map((record) => this.#lineOf(record));
   }
@@ -133,16 +165,20 @@ export class CsvFile {
     if (strayQuotes === "after-backslash") return { line, problem: BACKSLASHES };
     const problem = this.#file.problemOf(cells.join("")) ?? this.#columnProblemOf(record);
     if (problem !== undefined) return { line, problem };
-    const fields = this.layout.names.map((name, at) => {
-      const cell =
-        this.#open.has(at) && this.#choices.missing.has(cells[at]?.trim() ?? "") ? "" : (cells[at] ?? "");
-      return [name, this.#converters.get(at)?.(cell) ?? cell] as const;
-    });
+
+    const fields = this.layout.names.map((name, at) => [name, this.#converted(cells[at] ?? "", at)] as const);
     const converted = Object.fromEntries(fields);
+    // Most lines are unchanged, and need no second object.
     const written = fields.every(([, cell], at) => cell === (cells[at] ?? ""))
       ? converted
       : Object.fromEntries(fields.map(([name], at) => [name, cells[at] ?? ""]));
-    return { line, cells: converted, written, doubt: strayQuotes && KEPT_QUOTES };
+    return { line, cells: converted, written, caveat: strayQuotes && KEPT_QUOTES };
+  }
+
+  #converted(written: string, at: number): string {
+    const isMissing = this.#numberColumns.has(at) && this.#choices.missing.has(written.trim());
+    const cell = isMissing ? "" : written;
+    return this.#converters.get(at)?.(cell) ?? cell;
   }
 
   #columnProblemOf(record: CsvRecord): string | undefined {
@@ -157,6 +193,14 @@ export class CsvFile {
   }
 }
 
+function ambiguityNote(name: string, { example, line, hasCommas }: CommaColumn): string {
+  const ungrouped = withoutThousands(example);
+  const fitsPoint = !hasCommas || (example.includes(",") && ungrouped !== example);
+  const orPoint = fitsPoint ? `, and --decimal point as ${ungrouped}` : "";
+  return `column "${name}" stays as written, because "${example}" in line ${line} is ambiguous; --decimal comma reads it as ${withDecimalPoint(example)}${orPoint}`;
+}
+
+/** Returns the first part of the file that is not blank. */
 async function sampleOf(file: TextFile): Promise<string> {
   for await (const part of file.parts("reading")) if (part.trim() !== "") return part;
   throw new LatticeError("invalid-argument", "the file is empty");

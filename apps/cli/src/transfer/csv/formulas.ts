@@ -1,8 +1,10 @@
 /**
- * Keeps spreadsheets from running cells as formulas.
+ * Keeps spreadsheets from running the cells of a key-value store's CSV export as formulas. Any writer can
+ * write a value such as `=1+1`, and a formula can leak data from the computer that opens the file.
  *
- * Such a cell gets an apostrophe in front, and its exact bytes go into the base64 column beside it. That column shows an
- * import which apostrophes were added, so those in other files stay.
+ * Such a cell gets an apostrophe in front, and its exact bytes go into the base64 column beside it
+ * (`key_base64` or `value_base64`). That column shows an import which apostrophes were added, so those in
+ * other files stay.
  */
 
 type Cells = Readonly<Record<string, string>>;
@@ -27,7 +29,10 @@ export function guardFormulas(fields: Cells): Cells {
   return guarded;
 }
 
-/** If somebody has edited a guarded cell, it counts, and not the base64 beside it. */
+/**
+ * Undoes `guardFormulas`. Somebody may have edited a guarded cell, so its text counts, and not the base64
+ * beside it.
+ */
 export function unguardFormulas(cells: Cells): Cells {
   const fields = { ...cells };
   for (const name of NAMES) {
@@ -35,7 +40,9 @@ export function unguardFormulas(cells: Cells): Cells {
     const encoded = cells[`${name}_base64`] ?? "";
     if (encoded.startsWith(GUARD)) fields[`${name}_base64`] = encoded.slice(GUARD.length);
     else if (text !== "" && isFormula(Buffer.from(encoded, "base64").toString())) {
-      fields[name] = text.startsWith(GUARD) && isFormula(text.slice(1)) ? text.slice(1) : text;
+      const unguarded = text.slice(GUARD.length);
+      const isStillGuarded = text.startsWith(GUARD) && isFormula(unguarded);
+      fields[name] = isStillGuarded ? unguarded : text;
       fields[`${name}_base64`] = "";
     }
   }

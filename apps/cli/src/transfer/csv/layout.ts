@@ -1,22 +1,35 @@
-/** Finds the delimiter and the header of a CSV file from its first rows. It refuses to guess without evidence. */
+/**
+ * Finds the delimiter and the header of an imported CSV file from a sample of its first rows.
+ *
+ * It reads the sample once with each possible delimiter, finds the header in each reading (header.ts), and
+ * takes the reading in which most rows fit the header. If two readings are equally good, or the header may be
+ * data, it throws and names the flag that decides. A wrong guess would silently import wrong data.
+ */
 import { LatticeError } from "@lattice/model";
-import { findKeyName, findName } from "../entry-fields.ts";
+import {
+  assertClearHeader,
+  findHeader,
+  hasLabel,
+  labelsOf,
+  namesKey,
+  namesOf,
+  type HeaderChoice,
+} from "./header.ts";
 import { csvRecords, extentOf, type CsvRecord, type Dialect } from "./records.ts";
 
 const DELIMITERS = ["\t", ";", ",", "|"];
 const SAMPLE_COUNT = 200;
-const TITLE_COUNT_MAX = 30;
-/** Numbers, amounts, dates and times. */
-const FIGURE = /^[^\p{L}\d]*\d[^\p{L}]*$/u;
+/** Excel takes the delimiter from a first line such as `sep=;`. */
+const DECLARED_DELIMITER = /^"?sep=(.)"?[,;\t]*[\r\n]/i;
+/** `--header 0` says that all lines are data. */
+const NO_HEADER = 0;
 
-/** The choices of the user. */
-export interface LayoutChoice {
+/** The choices of the user. A flag that is not given is undefined. */
+export interface LayoutChoice extends HeaderChoice {
   readonly format: "csv" | "tsv";
   readonly delimiter: string | undefined;
+  /** The number of the line with the column names, or `NO_HEADER`. */
   readonly headerLine: number | undefined;
-  readonly key: string | undefined;
-  /** A table needs names for its fields, so a first line of words is its header. It may have only one column. */
-  readonly isTable: boolean;
 }
 
 export interface Layout extends Dialect {
@@ -25,6 +38,7 @@ export interface Layout extends Dialect {
   /** Rows before this line are not data. */
   readonly firstLine: number;
   readonly header: CsvRecord | undefined;
+  /** Whether lines above the header are skipped. */
   readonly hasTitle: boolean;
 }
 
@@ -32,30 +46,37 @@ export interface Layout extends Dialect {
 interface Reading {
   readonly delimiter: string;
   readonly records: readonly CsvRecord[];
+  /** With `NO_HEADER`, this is the first row that has several cells. */
   readonly header: CsvRecord;
   /** The rows that have as many cells as the header. */
   readonly fitCount: number;
 }
 
 export async function findLayout(sample: string, choice: LayoutChoice): Promise<Layout> {
-  const declared = /^"?sep=(.)"?[,;\t]*[\r\n]/i.exec(sample)?.[1];
+  const declared = DECLARED_DELIMITER.exec(sample)?.[1];
   const known = choice.delimiter ?? declared ?? (choice.format === "tsv" ? "\t" : undefined);
+  const delimiters = known === undefined ? DELIMITERS : [known];
   const readings: Reading[] = [];
-  for (const delimiter of known === undefined ? DELIMITERS : [known]) {
+  for (const delimiter of delimiters) {
     const records = await sampleRecords(sample, delimiter);
-    const reading = readingOf(records.slice(declared === undefined ? 0 : 1), delimiter, choice);
+    const withoutDeclaration = declared === undefined ? records : records.slice(1);
+    const reading = readingOf(withoutDeclaration, delimiter, choice);
     if (reading !== undefined) readings.push(reading);
   }
+
+  // Keys and values need two columns, but a table may have only one.
   const single = choice.isTable ? await singleColumn(sample, readings, known ?? ",") : undefined;
   if (single !== undefined) return single;
-  const best = bestReading(readings, choice);
-  const { delimiter, records, header } = best;
+  return layoutOf(bestReading(readings, choice), choice);
+}
+
+function layoutOf({ delimiter, records, header }: Reading, choice: LayoutChoice): Layout {
   const trim = isPadded(header);
-  if (choice.headerLine === 0) {
+  if (choice.headerLine === NO_HEADER) {
     const names = Array.from({ length: Math.max(2, ...records.map(extentOf)) }, (_, at) => String(at + 1));
     return { delimiter, trim, names, firstLine: records[0]!.line, header: undefined, hasTitle: false };
   }
-  if (choice.headerLine === undefined) assertClearHeader(best, choice);
+  if (choice.headerLine === undefined) assertClearHeader(header, records, choice);
   return {
     delimiter,
     trim,
@@ -72,10 +93,8 @@ async function singleColumn(
   readings: readonly Reading[],
   delimiter: string,
 ): Promise<Layout | undefined> {
-  const isSplit = ({ records, header, fitCount }: Reading): boolean =>
-    header === records[0] ||
-    (fitCount > 1 && 2 * fitCount >= records.filter(({ line }) => line >= header.line).length);
-  const [header] = readings.some(isSplit) ? [] : await sampleRecords(sample, delimiter);
+  if (readings.some(splitsLines)) return undefined;
+  const [header] = await sampleRecords(sample, delimiter);
   if (header?.cells.length !== 1) return undefined;
   return {
     delimiter,
@@ -85,6 +104,13 @@ async function singleColumn(
     header,
     hasTitle: false,
   };
+}
+
+/** Whether the delimiter splits the first line, or at least half of the lines from the header on. */
+function splitsLines({ records, header, fitCount }: Reading): boolean {
+  if (header === records[0]) return true;
+  const rowCount = records.filter(({ line }) => line >= header.line).length;
+  return fitCount > 1 && 2 * fitCount >= rowCount;
 }
 
 async function sampleRecords(sample: string, delimiter: string): Promise<CsvRecord[]> {
@@ -98,6 +124,7 @@ async function sampleRecords(sample: string, delimiter: string): Promise<CsvReco
   return records;
 }
 
+/** Returns undefined if the records have no header with several cells. */
 function readingOf(
   records: readonly CsvRecord[],
   delimiter: string,
@@ -108,7 +135,7 @@ function readingOf(
   const header =
     headerLine === undefined
       ? findHeader(table, choice)
-      : table.find(({ line }) => headerLine === 0 || line === headerLine);
+      : table.find(({ line }) => headerLine === NO_HEADER || line === headerLine);
   if (header === undefined) return undefined;
   const below = table.filter(({ line }) => line > header.line);
   const fitCount = 1 + below.filter(({ cells }) => cells.length === header.cells.length).length;
@@ -124,107 +151,24 @@ function bestReading(readings: readonly Reading[], choice: LayoutChoice): Readin
   throw new LatticeError("invalid-argument", `the delimiter may be ${names.join(" or ")}: add --delimiter`);
 }
 
-/** A cell of several lines may contain a table of its own. */
+/**
+ * Whether a header lies inside a quoted cell of another reading. A cell of several lines may contain a table
+ * of its own.
+ */
 function isWithinCell({ line }: CsvRecord, { records, header }: Reading): boolean {
   return records.some((row) => header.line < row.line && row.line <= line && line < row.lastLine);
 }
 
+/** More fitting rows rank higher. A header that names the key column outranks all that do not. */
 function rankOf({ records, header, fitCount }: Reading, choice: LayoutChoice): number {
-  if (choice.headerLine === 0 || !namesKey(header, choice)) return fitCount;
+  if (choice.headerLine === NO_HEADER || !namesKey(header, choice)) return fitCount;
   // Every export starts like this, and nothing in its values may outweigh that.
   return header === records[0] && hasLabel(header, "value") ? Infinity : SAMPLE_COUNT + fitCount;
 }
 
-/** Throws if the header, or a row above it, may be data. */
-function assertClearHeader({ records, header }: Reading, choice: LayoutChoice): void {
-  const { line } = header;
-  const above = records.filter((record) => record.line < line);
-  const below = records.filter((record) => record.line > line && record.cells.length > 1);
-  const rival = above.find((record) => extentOf(record) >= extentOf(header));
-  const startsTable = isAfterGap(header, above.at(-1)) && hasLabel(header, choice.key ?? "value");
-  if (rival !== undefined && !startsTable)
-    throw new LatticeError(
-      "invalid-argument",
-      `the column names may be in line ${rival.line} or ${line}: add --header with the line, or --header 0 if all lines are data`,
-    );
-  const isNamed = choice.isTable
-    ? !labelsOf(header).some((label) => FIGURE.test(label))
-    : looksLikeHeader(header, below);
-  if (!namesKey(header, choice) && !isNamed)
-    throw new LatticeError(
-      "invalid-argument",
-      `line ${line} may be column names or data: add --header ${line} for names, or --header 0 for data`,
-    );
-}
-
-/** Rows above the header are narrower than the table, or an empty line follows them. */
-function findHeader(table: readonly CsvRecord[], choice: LayoutChoice): CsvRecord | undefined {
-  const extents = table.map(extentOf).toSorted((a, b) => a - b);
-  const width = Math.max(2, extents[extents.length >>> 1] ?? 0);
-  const top = table.slice(0, TITLE_COUNT_MAX);
-  const firstWide = top.find((record) => extentOf(record) >= width);
-  const named = top.filter((record, at) => {
-    if (extentOf(record) < 2 || !namesKey(record, choice)) return false;
-    if (firstWide === undefined || record.line <= firstWide.line) return true;
-    // Below a header such as `setting,value`, "id" and "key" are ordinary keys.
-    if (hasLabel(firstWide, "value")) return false;
-    return isAfterGap(record, top[at - 1]) || hasLabel(record, "value");
-  });
-  return named.find((record) => extentOf(record) >= width) ?? named[0] ?? firstWide;
-}
-
-function isAfterGap({ line }: CsvRecord, previous: CsvRecord | undefined): boolean {
-  return previous !== undefined && previous.lastLine < line - 1;
-}
-
-function hasLabel(record: CsvRecord, label: string): boolean {
-  return findName(labelsOf(record), label) !== undefined;
-}
-
-function namesKey(record: CsvRecord, { key }: LayoutChoice): boolean {
-  const labels = labelsOf(record);
-  if (key !== undefined && !FIGURE.test(key) && findName(labels, key) !== undefined) return true;
-  // `id,7` is a setting, but `id,2025,2026` is a header.
-  return (
-    findKeyName(labels) !== undefined && (extentOf(record) > 2 || !labels.some((label) => FIGURE.test(label)))
-  );
-}
-
-/** A header has only words, and one of them is "value" or is above a column of figures. */
-function looksLikeHeader(header: CsvRecord, below: readonly CsvRecord[]): boolean {
-  const labels = labelsOf(header);
-  if (labels.some((label) => FIGURE.test(label))) return false;
-  const hasFigures = (label: string, at: number): boolean => {
-    const filled = below.map(({ cells }) => cells[at] ?? "").filter((cell) => cell.trim() !== "");
-    return label !== "" && filled.length > 0 && filled.every((cell) => FIGURE.test(cell));
-  };
-  return hasLabel(header, "value") || labels.some(hasFigures);
-}
-
+/** Whether the header has a space after each delimiter, as in `id, name`. Then spaces around cells are not data. */
 function isPadded(record: CsvRecord): boolean {
   return record.cells.slice(1, Math.max(2, extentOf(record))).every((cell) => cell.startsWith(" "));
-}
-
-function labelsOf({ cells }: CsvRecord): string[] {
-  return cells.map((cell) =>
-    cell
-      .trim()
-      .replace(/^"(.*)"$/, "$1")
-      .replace(/\s+/g, " "),
-  );
-}
-
-function namesOf(header: CsvRecord): string[] {
-  const names = labelsOf(header)
-    .slice(0, Math.max(2, extentOf(header)))
-    .map((label, at) => label || String(at + 1));
-  const seen = new Set<string>();
-  const twice = names.find((name) => seen.has(name) || !seen.add(name));
-  if (twice === undefined) return names;
-  throw new LatticeError(
-    "invalid-argument",
-    `line ${header.line}: two columns are named "${twice}": rename one`,
-  );
 }
 
 function noTable({ headerLine }: LayoutChoice): LatticeError {

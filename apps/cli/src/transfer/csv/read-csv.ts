@@ -1,4 +1,10 @@
-/** Reads entries from a CSV file. */
+/**
+ * Reads the entries of a key-value store from an imported CSV file.
+ *
+ * The keys come from the column that `--key` names, or else from "key" or "id", or else from the first
+ * column. The values come from the column that `--value` names, or else from the only other column. If there
+ * are several others, each value is a JSON object of them all.
+ */
 import type { CommandArguments } from "../../commands/command.ts";
 import { findKeyName, toRow, type Row } from "../entry-fields.ts";
 import type { RowSource } from "../row-source.ts";
@@ -19,15 +25,17 @@ export async function readCsv(
   const mapping = { key, value, prefix: args.value("prefix") ?? "" };
   if (named === undefined && header !== undefined)
     file.notes.push(`the keys come from the column "${key}"; --key chooses another`);
-  await file.findDecimalCommas((name) => name !== key && name === (value ?? name), {
-    isExport: names.includes("value_base64"),
-  });
-  const rowOf = ({ line, cells, doubt }: CsvLine): Row => {
+
+  const isInValue = (name: string): boolean => name !== key && (value === undefined || name === value);
+  await file.findDecimalCommas(isInValue, { isExport: names.includes("value_base64") });
+
+  const rowOf = ({ line, cells, caveat }: CsvLine): Row => {
     const row = toRow(line, unguardFormulas(cells), mapping);
-    return "problem" in row ? row : { ...row, doubt: row.doubt ?? doubt };
+    return "problem" in row ? row : { ...row, caveat: row.caveat ?? caveat };
   };
   return {
     notes: file.notes,
+    // If the first column is only a guess, repeated keys show that the guess is wrong.
     uniqueKey: named === undefined ? key : undefined,
     async *rows(activity) {
       for await (const lines of file.lines(activity))
@@ -36,6 +44,7 @@ export async function readCsv(
   };
 }
 
+/** An export has "key_base64" and "value_base64" too, which count as their plain columns. */
 function onlyOtherColumn(names: readonly string[], key: string): string | undefined {
   const others = new Set(names.map((name) => name.replace(/^(key|value)_base64$/, "$1")));
   others.delete(key);

@@ -1,4 +1,11 @@
-/** Splits CSV text into records and numbers their lines. */
+/**
+ * Splits the text of an imported CSV file into records, with the numbers of their lines for messages. A
+ * record is one row of cells, and spans several lines if a quoted cell has line breaks.
+ *
+ * People write quotes that CSV does not allow, as in `5" disk`. So the parser runs in its lenient mode, and a
+ * suspicious record is parsed again strictly, to find out whether its quotes are stray. Bounds on the length
+ * and width of a record keep a damaged file from filling the memory.
+ */
 import { Parser, type Options } from "csv-parse";
 import { parse } from "csv-parse/sync";
 import { LatticeError } from "@lattice/model";
@@ -19,7 +26,10 @@ export interface CsvRecord {
   readonly strayQuotes?: "plain" | "after-backslash" | undefined;
 }
 
-/** Four times as many as a spreadsheet has. More would not fit into a value, together with their names. */
+/**
+ * Four times as many as a spreadsheet has columns. More would not fit into a value, together with their
+ * names.
+ */
 const CELL_COUNT_MAX = 1 << 16;
 const LINE_BREAKS = /\r\n|\n|\r/g;
 const OPEN_QUOTE =
@@ -39,29 +49,30 @@ export async function* csvRecords(
     // All further cells become one, so that they take no more memory than their text.
     ignore_last_delimiters: CELL_COUNT_MAX + 1,
   };
+  /** The finished records that are not yielded yet. */
   const records: CsvRecord[] = [];
   let line = 1;
   /** The parser counts neither delimiters nor padding, so the length of a row is counted here, in whole parts. */
   let openLength = 0;
   const invalid = (problem: string, cause?: unknown): LatticeError =>
     new LatticeError("invalid-argument", `line ${line}: ${problem}`, { cause });
+
   const take = ({ record: cells, raw }: { record: string[]; raw: string }): void => {
     openLength = 0;
     if (cells.length > CELL_COUNT_MAX) throw invalid(TOO_WIDE);
     const breakCount = cells.reduce((sum, cell) => sum + (cell.match(LINE_BREAKS)?.length ?? 0), 0);
-    const isQuoted = cells.some((cell) => cell.startsWith('"'));
-    // A stray quote is harmless within a line, as in `5" disk`. Across lines, it would swallow rows.
-    if (breakCount > 0 && isQuoted) parse(raw, strict);
-    const mayBeEscaped = raw.includes('\\"') && (isQuoted || cells.some((cell) => cell.endsWith("\\")));
-    const isStray = (isQuoted || mayBeEscaped) && !parses(raw, strict);
-    const strayQuotes = isStray ? (mayBeEscaped ? "after-backslash" : "plain") : undefined;
-    if (cells.some((cell) => cell.trim() !== "") || /"\s+"/.test(raw))
-      records.push({ line, lastLine: line + breakCount, cells, strayQuotes });
+    // A stray quote is harmless within a line, as in `5" disk`. Across lines, it would swallow rows, so this throws.
+    if (breakCount > 0 && keepsOpeningQuote(cells)) parse(raw, strict);
+    const strayQuotes = strayQuotesOf(cells, raw, strict);
+    if (!isBlank(cells, raw)) records.push({ line, lastLine: line + breakCount, cells, strayQuotes });
     line += 1 + breakCount;
   };
+
+  // With `raw`, the parser passes objects instead of arrays, which its types do not say.
   const parser = new Parser({ ...strict, relax_quotes: true, raw: true, on_record: take as never });
   // The callbacks below get the same error.
   parser.on("error", () => {}).resume();
+
   let error: unknown;
   for await (const part of parts) {
     openLength += part.length;
@@ -71,8 +82,27 @@ export async function* csvRecords(
     yield records.splice(0);
   }
   error ??= await new Promise((resolve) => parser.end(resolve as () => void));
+  // The caller still gets the records before an error.
   yield records;
   if (error) throw error instanceof LatticeError ? error : invalid(OPEN_QUOTE, error);
+}
+
+/** The lenient parser leaves the opening quote in a cell that goes on after its closing one. A valid cell may have one too. */
+function keepsOpeningQuote(cells: readonly string[]): boolean {
+  return cells.some((cell) => cell.startsWith('"'));
+}
+
+function strayQuotesOf(cells: readonly string[], raw: string, strict: Options): CsvRecord["strayQuotes"] {
+  const isQuoted = keepsOpeningQuote(cells);
+  const mayBeEscaped = raw.includes('\\"') && (isQuoted || cells.some((cell) => cell.endsWith("\\")));
+  const isSuspicious = isQuoted || mayBeEscaped;
+  if (!isSuspicious || parses(raw, strict)) return undefined;
+  return mayBeEscaped ? "after-backslash" : "plain";
+}
+
+/** Spaces in quotes are content. */
+function isBlank(cells: readonly string[], raw: string): boolean {
+  return cells.every((cell) => cell.trim() === "") && !/"\s+"/.test(raw);
 }
 
 function parses(text: string, options: Options): boolean {
@@ -85,7 +115,10 @@ function parses(text: string, options: Options): boolean {
   }
 }
 
-/** The number of cells up to the last one that is not empty. */
+/**
+ * Returns the number of cells up to the last one that is not empty. Spreadsheets pad all rows to the same
+ * width.
+ */
 export function extentOf({ cells }: CsvRecord): number {
   return cells.findLastIndex((cell) => cell.trim() !== "") + 1;
 }

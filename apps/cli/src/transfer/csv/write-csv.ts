@@ -1,14 +1,20 @@
-/** Writes a line of CSV (RFC 4180). */
+/** Formats the lines of a CSV export, as RFC 4180 describes them. */
+
 export function csvLine(cells: readonly string[], delimiter: string): string {
   return `${cells.map(quote).join(delimiter)}\r\n`;
 }
 
-/** Without a byte order mark, Excel does not read a file as UTF-8. */
+/**
+ * Returns the byte order mark, without which Excel does not read a file as UTF-8. Standard output ("-") gets
+ * none.
+ */
 export function csvStart(path: string): string {
   return path === "-" ? "" : "\ufeff";
 }
 
-/** Also quotes what other programs might trim, or take for the delimiter. */
+/**
+ * Besides what CSV requires, it quotes cells that other programs might trim, or split at another delimiter.
+ */
 function quote(cell: string): string {
   return /[",;\t\n]|^\s|\s$/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell;
 }

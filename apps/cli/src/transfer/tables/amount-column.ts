@@ -1,26 +1,37 @@
-/** Decides whether a column of amounts becomes numbers. That needs one unit, and one way to read all its cells. */
-import { amountOf, type Amount, type DecimalSign } from "./amounts.ts";
+/**
+ * Decides whether a CSV column of amounts, such as `$1,200.50` or `12%`, is imported into a table as numbers.
+ * The unit is lost in that, so all amounts must have the same one, and one decimal sign (point or comma) must
+ * fit all cells.
+ *
+ * Pass each cell that is not empty to `add`, and then ask for the `verdict`.
+ */
+import { amountOf, NO_UNIT, type Amount, type DecimalSign } from "./amounts.ts";
 import { quoted, remedyFor, type Cell } from "./column-survey.ts";
 
 type Example = Cell & Amount;
 
 export interface Verdict {
-  /** Undefined if the amounts stay text. */
+  /** The decimal sign with which the amounts are read. It is undefined if they stay text. */
   readonly sign?: DecimalSign;
+  /** Tells the user what happens to the column, and why. */
   readonly note: string;
 }
 
 export class AmountColumn {
   readonly #name: string;
+  /** Whether the table already has numbers in this column. Then a cell of text does not keep the others from being read. */
   readonly #holdsNumbers: boolean;
+  /** The possible decimal signs: that of `--decimal`, or else both. */
   readonly #signs: readonly DecimalSign[];
+  /** The first amount with each unit. Plain numbers are under `NO_UNIT`. */
   readonly #firstByUnit = new Map<string, Example>();
   /** The first cell that each sign cannot read. */
   readonly #misfits = new Map<DecimalSign, Cell>();
   /** The first cell that is not an amount, in a column that the table has as numbers. */
   #stray: Cell | undefined;
+  /** The first amount whose value depends on the decimal sign. */
   #ambiguous: Example | undefined;
-  /** The amounts, less the other texts. */
+  /** The number of amounts minus the number of other texts. If it is negative, the column is mostly text. */
   #lead = 0;
 
   constructor(
@@ -38,38 +49,47 @@ export class AmountColumn {
       this.#stray ??= { line, text };
       return;
     }
+
     this.#lead += amount === undefined ? -1 : 1;
     for (const sign of this.#signs)
       if (amount?.[sign] === undefined && !this.#misfits.has(sign)) this.#misfits.set(sign, { line, text });
+
+    // A plain 0 fits every unit.
     if (amount === undefined || text === "0") return;
     if (!this.#firstByUnit.has(amount.unit)) this.#firstByUnit.set(amount.unit, { line, text, ...amount });
     if (amount.point !== amount.comma) this.#ambiguous ??= { line, text, ...amount };
   }
 
-  /** Returns undefined if this is not a column of amounts. */
+  /**
+   * Returns undefined if this is not a column of amounts. `holdsText` says that the table already has it as
+   * text.
+   */
   verdict({ holdsText }: { holdsText: boolean }): Verdict | undefined {
-    const [first, second] = [...this.#firstByUnit.values()].filter(({ unit }) => unit !== "");
+    const [first, second] = [...this.#firstByUnit.values()].filter(({ unit }) => unit !== NO_UNIT);
     if (first === undefined || this.#lead < 0) return undefined;
     const staysText = (why: string): Verdict => ({
       note: `column "${this.#name}" stays text, which does not compare like numbers, because ${why}`,
     });
     if (holdsText) return staysText("the table has it as text; for numbers, import into another --table");
+
     // Beside percentages, 5 may be 5% or 500%.
-    const rival = second ?? (first.unit === "%" ? this.#firstByUnit.get("") : undefined);
+    const rival = second ?? (first.unit === "%" ? this.#firstByUnit.get(NO_UNIT) : undefined);
     if (rival !== undefined)
       return staysText(
         `${placeOf(first)} and ${placeOf(rival)} have different units; move the units to a column of their own`,
       );
-    const [sign, other] = this.#signs.filter((each) => !this.#misfits.has(each));
+
+    const [sign, otherSign] = this.#signs.filter((each) => !this.#misfits.has(each));
     if (sign === undefined) {
       const misfit = [...this.#misfits.values()].at(-1)!;
       return staysText(`${placeOf(misfit)} is not like its amounts; ${remedyFor(this.#name, misfit.text)}`);
     }
-    const ambiguous = other && this.#ambiguous;
-    if (ambiguous !== undefined)
+    const ambiguous = this.#ambiguous;
+    if (otherSign !== undefined && ambiguous !== undefined)
       return staysText(
         `${placeOf(ambiguous)} is ambiguous; --decimal point reads it as ${ambiguous.point}, and --decimal comma as ${ambiguous.comma}`,
       );
+
     if (this.#stray !== undefined)
       return {
         sign,

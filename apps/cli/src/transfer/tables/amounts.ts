@@ -1,38 +1,59 @@
-/** Reads the numbers that are written with a currency or as a percentage, such as `$1,200.50`, `(3,20 €)` or `12%`. */
+/**
+ * Reads a CSV cell as an amount: a number that may have a currency or a percent sign, such as `$1,200.50`,
+ * `(3,20 €)` or `12%`. An import into a table can store it as a number.
+ *
+ * One cell often does not show whether a point or a comma is its decimal sign. So an amount has a value for
+ * each, and the caller chooses from what the rest of the column shows.
+ */
 import { jsonOfWord } from "../../fields/json-words.ts";
 import { withDecimalPoint, withoutThousands } from "../csv/decimal-commas.ts";
 
 /** Only common codes, because others are also words, as in `TOP 10`. */
 const CURRENCY =
   "[A-Z]{0,2}\\p{Sc}|USD|EUR|GBP|CHF|JPY|CNY|INR|CAD|AUD|NZD|SEK|NOK|DKK|PLN|CZK|HUF|BRL|MXN|ZAR|kr\\.?|Fr\\.|zł|Kč|円|元";
+/** A sign or parenthesis may be on either side of the currency, which may be before or after the digits. */
 const AMOUNT = new RegExp(
   `^([-+(]?) *(${CURRENCY})? *([-+(]?)(\\d(?:[\\d.,' ]*\\d)?)([-)]?) *(${CURRENCY}|%)?([-)]?)$`,
   "u",
 );
 const LENGTH_MAX = 50;
+/** The signs of a cell, joined. Accountants put a negative amount in parentheses. */
+const VALID_SIGNS = ["", "+", "-", "()"];
+
+export const NO_UNIT = "";
 
 export type DecimalSign = "point" | "comma";
 
 /** Has the value for each decimal sign with which the digits make sense. */
 export interface Amount extends Readonly<Record<DecimalSign, number | undefined>> {
-  /** Empty for a plain number. */
+  /** The currency or `%`. A plain number has `NO_UNIT`. */
   readonly unit: string;
 }
 
 /** As in a spreadsheet, `12%` is 0.12, and `(5)` is negative. */
 export function amountOf(cell: string): Amount | undefined {
   if (cell.length > LENGTH_MAX) return undefined;
-  const match = AMOUNT.exec(cell.trim().replace(/\s/g, " ").replace("\u2212", "-").replaceAll("\u2019", "'"));
+  // Documents have their own spaces, minus sign (U+2212) and apostrophe (U+2019).
+  const plain = cell.trim().replace(/\s/g, " ").replace("\u2212", "-").replaceAll("\u2019", "'");
+  const match = AMOUNT.exec(plain);
   if (match === null) return undefined;
-  const [, first, before = "", second, digits = "", third, after = "", fourth] = match;
-  const signs = [first, second, third, fourth].join("");
-  if (!["", "+", "-", "()"].includes(signs) || (before !== "" && after !== "")) return undefined;
+
+  const [, sign1, unitBefore = "", sign2, digits = "", sign3, unitAfter = "", sign4] = match;
+  const signs = [sign1, sign2, sign3, sign4].join("");
+  const hasTwoUnits = unitBefore !== "" && unitAfter !== "";
+  if (!VALID_SIGNS.includes(signs) || hasTwoUnits) return undefined;
+
+  const minus = /[-(]/.test(signs) ? "-" : "";
+  // An exponent moves the decimal point exactly. A division by 100 would add rounding errors.
+  const exponent = unitAfter === "%" ? -2 : 0;
   const valueOf = (text: string): number | undefined =>
-    jsonOfWord(text) === undefined
-      ? undefined
-      : Number(`${/[-(]/.test(signs) ? "-" : ""}${text}e${after === "%" ? -2 : 0}`);
-  const converted = withDecimalPoint(digits);
+    jsonOfWord(text) === undefined ? undefined : Number(`${minus}${text}e${exponent}`);
+
   const point = valueOf(withoutThousands(digits));
-  const comma = converted === digits && digits.includes(".") ? undefined : valueOf(converted);
-  return (point ?? comma) === undefined ? undefined : { unit: before + after, point, comma };
+  const converted = withDecimalPoint(digits);
+  // A point that the conversion has left does not group thousands, so `1.5` has no value with decimal commas.
+  const hasDecimalPoint = converted === digits && digits.includes(".");
+  const comma = hasDecimalPoint ? undefined : valueOf(converted);
+  if (point === undefined && comma === undefined) return undefined;
+  return { unit: unitBefore + unitAfter, point, comma };
 }

@@ -1,26 +1,43 @@
 /**
- * Remembers the order of the columns of imported files, for exports. The fields of a row have no order, so it is an
- * ordinary row of the table `$columns`, which every release syncs and backs up.
+ * Remembers the order of the columns of an imported CSV file, so that an export of the table has the same
+ * order.
+ *
+ * The fields of a row have no order in the store. So the order is an ordinary row of the table `$columns`,
+ * which every release syncs and backs up. Its id is the name of the table, and its field `names` lists the
+ * columns. A store type in which an import cannot create tables keeps no order.
  */
 import { utf8 } from "@lattice/model";
 import { isField } from "./row-lines.ts";
 import type { Table } from "./table.ts";
 
-const ORDERS = "$columns";
+const ORDER_TABLE = "$columns";
 
 /** Returns the remembered columns, even empty ones, and then the other fields by name. */
 export async function orderColumns(table: Table, fields: Iterable<string>): Promise<string[]> {
-  const saved = table.allowsSiblings ? (await table.sibling(ORDERS).rows()).get(table.name)?.["names"] : [];
-  const names = Array.isArray(saved) ? saved.filter((name) => typeof name === "string") : [];
+  const names = await savedColumns(table);
   return [...new Set([...names, ...[...fields].toSorted()])].filter(isField);
 }
 
-/** Only a file with all fields of the table sets the order. */
+/**
+ * Saves the order if it has changed. Only a file with all fields of the table sets it, except for fields of
+ * files, which CSV cannot hold.
+ */
 export async function rememberColumns(table: Table, columns: readonly string[]): Promise<void> {
   const kinds = await table.kinds();
   const fields = [...kinds.keys()].filter((name) => kinds.get(name)!.some((kind) => kind !== "file"));
-  if (!table.allowsSiblings || fields.length === 0 || !fields.every((name) => columns.includes(name))) return;
-  if (JSON.stringify(await orderColumns(table, fields)) === JSON.stringify(columns)) return;
+  const hasAllFields = fields.length > 0 && fields.every((name) => columns.includes(name));
+  if (!table.allowsSiblings || !hasAllFields) return;
+
+  const current = await orderColumns(table, fields);
+  if (JSON.stringify(current) === JSON.stringify(columns)) return;
   const row = JSON.stringify({ id: table.name, names: columns });
-  await table.sibling(ORDERS).write([{ key: utf8(table.name), value: utf8(row) }]);
+  await table.sibling(ORDER_TABLE).write([{ key: utf8(table.name), value: utf8(row) }]);
+}
+
+/** Somebody may have edited the row, so its shape is checked. */
+async function savedColumns(table: Table): Promise<string[]> {
+  if (!table.allowsSiblings) return [];
+  const orders = await table.sibling(ORDER_TABLE).rows();
+  const saved = orders.get(table.name)?.["names"];
+  return Array.isArray(saved) ? saved.filter((name) => typeof name === "string") : [];
 }

@@ -1,4 +1,10 @@
-/** Finds out which columns of a CSV file hold numbers or other JSON values, and says which cells keep a column from that. */
+/**
+ * Counts how many cells of each CSV column are JSON values, such as numbers, and how many are text. An import
+ * into a table chooses the kind of a new column from that.
+ *
+ * A single cell such as `n/a` keeps a column of numbers as text, which is easy to overlook. So this file also
+ * writes the notes that point at such cells, and at the flag that helps.
+ */
 import { cutText } from "@lattice/model";
 import type { CsvFile } from "../csv/csv-file.ts";
 import { withoutThousands } from "../csv/decimal-commas.ts";
@@ -11,20 +17,24 @@ export interface Cell {
 
 export interface Survey {
   readonly name: string;
+  /** The cells that are JSON values other than text. Empty cells are not counted. */
   valueCount: number;
   textCount: number;
-  /** The first ones. */
+  /** The first cells of text, as examples for the notes. */
   readonly texts: Cell[];
-  /** Postal codes and the like are texts on purpose, and so are their neighbours. */
+  /** Whether a cell is a code, such as the postal code 01234. Then the column is text on purpose. */
   hasCodes: boolean;
 }
 
 const TEXT_COUNT_MAX = 3;
 const SHOWN_LENGTH_MAX = 40;
+/** Digits that would change as a number: with a leading zero or plus, too many of them, or with an `e`. */
 const CODE = /^(0\d+|\+\d+|\d{16,}|\d+e\d+)$/i;
 const WORDS = /^[\p{L} ]{1,40}$/u;
+/** What people and spreadsheets write for "no value", such as `n/a`, `-` and `#DIV/0!`. */
 const MISSING = /^(#?n\/?a|n\.a\.|nan|null|none|nil|tbd|unknown|[-–—?.]+|#[\w/]+[!?])$/i;
 
+/** Reads all of the file. `firstLine` is the number of its first valid line of data. */
 export async function surveyColumns(
   file: CsvFile,
   names: readonly string[],
@@ -36,53 +46,74 @@ export async function surveyColumns(
     texts: [],
     hasCodes: false,
   }));
+  if (names.length === 0) return { surveys, firstLine: undefined };
+
   let firstLine: number | undefined;
-  for await (const lines of names.length === 0 ? [] : file.lines("reading")) {
+  for await (const lines of file.lines("reading")) {
     for (const each of lines) {
       if ("problem" in each) continue;
       firstLine ??= each.line;
-      for (const survey of surveys) {
-        const value = valueOfTypedCell(each.cells[survey.name]!);
-        if (typeof value !== "string") survey.valueCount += Number(value !== undefined);
-        else if (survey.textCount++ < TEXT_COUNT_MAX) survey.texts.push({ line: each.line, text: value });
-        survey.hasCodes ||= typeof value === "string" && CODE.test(value);
-      }
+      for (const survey of surveys) countCell(survey, each.cells[survey.name]!, each.line);
     }
   }
   return { surveys, firstLine };
 }
 
-/** Whether somebody who looks at the column would expect numbers. */
-export function isSpoiled({ valueCount, textCount, texts, hasCodes }: Survey): boolean {
+function countCell(survey: Survey, cell: string, line: number): void {
+  const value = valueOfTypedCell(cell);
+  if (value === undefined) return;
+  if (typeof value !== "string") {
+    survey.valueCount++;
+    return;
+  }
+  survey.textCount++;
+  if (survey.texts.length < TEXT_COUNT_MAX) survey.texts.push({ line, text: value });
+  survey.hasCodes ||= CODE.test(value);
+}
+
+/**
+ * Whether the column has text, although somebody who looks at it would expect numbers: at least half of its
+ * cells are values, or a text is a number with groups of thousands, such as `1,234`.
+ */
+export function hasTextAmongNumbers({ valueCount, textCount, texts, hasCodes }: Survey): boolean {
   if (textCount === 0 || hasCodes) return false;
   return valueCount >= textCount || texts.some(({ text }) => withoutThousands(text) !== text);
 }
 
-/** `outcome` says what becomes of a column. A line that spoils several, or the first one, is probably not data. */
+/**
+ * Returns notes on the columns that have text among numbers. `outcome` says what becomes of a column.
+ *
+ * If the first line has such text, or a line has it in several columns, that line probably holds units or a
+ * remark. Then the note is about the line, and not about its columns.
+ */
 export function notesOn(
-  spoiled: readonly Survey[],
+  mixed: readonly Survey[],
   { firstLine, outcome }: { firstLine: number | undefined; outcome: (name: string) => string },
 ): string[] {
-  const isStrange = ({ text }: Cell): boolean =>
-    !MISSING.test(text) && !/\d/.test(text.replace(/\p{L}\d\b/gu, ""));
-  const cells = spoiled.flatMap(({ name, texts }) =>
-    texts.filter(isStrange).map((cell) => ({ name, ...cell })),
+  const cells = mixed.flatMap(({ name, texts }) =>
+    texts.filter(mayBeRemark).map((cell) => ({ name, ...cell })),
   );
-  const lines = [...Map.groupBy(cells, ({ line }) => line)].filter(
-    ([line, all]) => line === firstLine || all.length > 1,
-  );
-  const ofLines = lines.map(([line, all]) => {
+  const cellsByLine = Map.groupBy(cells, ({ line }) => line);
+  const remarkLines = new Map([...cellsByLine].filter(([line, all]) => line === firstLine || all.length > 1));
+
+  const ofLines = Array.from(remarkLines, ([line, all]) => {
     const where = all.map(({ name, text }) => `${quoted(text)} in column "${name}"`).join(" and ");
     return `line ${line} counts as a row, but has text among numbers (${where}); if it holds units or a remark, --skip-line ${line} leaves it out`;
   });
-  const ofCells = spoiled.flatMap(({ name, texts }) => {
-    const cell = texts.find(({ line }) => !lines.some(([other]) => other === line));
+  const ofCells = mixed.flatMap(({ name, texts }) => {
+    const cell = texts.find(({ line }) => !remarkLines.has(line));
     if (cell === undefined) return [];
     return `column "${name}" ${outcome(name)}, because ${quoted(cell.text)} in line ${cell.line} is not a number; ${remedyFor(name, cell.text)}`;
   });
   return [...ofLines, ...ofCells];
 }
 
+/** A digit suggests a mistyped number, unless it belongs to a unit such as `m2`. */
+function mayBeRemark({ text }: Cell): boolean {
+  return !MISSING.test(text) && !/\d/.test(text.replace(/\p{L}\d\b/gu, ""));
+}
+
+/** Says what the user can do about a cell of text in a column of numbers. */
 export function remedyFor(name: string, text: string): string {
   if (MISSING.test(text)) return `--missing '${text}' reads such cells as empty`;
   if (withoutThousands(text) !== text) return `--decimal point reads it as ${withoutThousands(text)}`;
@@ -92,6 +123,7 @@ export function remedyFor(name: string, text: string): string {
     : otherwise;
 }
 
+/** Quotes and shortens a cell for a note. Each character counts as 1 towards the length. */
 export function quoted(text: string): string {
   return JSON.stringify(cutText(text, SHOWN_LENGTH_MAX, () => 1));
 }

@@ -1,100 +1,153 @@
-/** Reads the lines of a CSV file as rows. */
+/**
+ * Reads the lines of a CSV file as rows for an import into a table. There are two kinds of files:
+ *
+ *   an export of Lattice   It ends with the columns `$created` and `$kinds`, which `ExportReader` uses to restore the
+ *                          exact values. An emptied cell removes the field.
+ *   any other file         `findColumnTypes` guesses what each column holds. An empty cell keeps the table's value.
+ *
+ * A column's name is its header cell, and a field's name is what `nameOfCell` makes of that. Besides fields,
+ * a row tells the store its time of creation (`$created`), special kinds of values (`$kinds`), and the fields
+ * to remove (`$unset`).
+ */
 import type { CommandArguments } from "../../commands/command.ts";
 import { jsonOfWord, valueOfWord } from "../../fields/json-words.ts";
 import type { Json } from "../../fields/json.ts";
 import type { CsvFile, CsvLine } from "../csv/csv-file.ts";
-import { findName, TOTAL } from "../entry-fields.ts";
+import { findName, TOTALS_CAVEAT, TOTALS_LABEL } from "../entry-fields.ts";
 import { nameOfCell } from "./cells.ts";
-import { findColumnTypes } from "./column-types.ts";
+import { findColumnTypes, type CellReader } from "./column-types.ts";
 import { idOfExported, kindsOfCell, LAST_COLUMNS, withoutHints } from "./export-cells.ts";
 import { ExportReader, type Reading } from "./export-reader.ts";
-import { fieldOf, isField, type HeldRow, type RowLine, type RowLines } from "./row-lines.ts";
+import { fieldOf, isField, type StoredRow, type RowLine, type RowLines } from "./row-lines.ts";
 import type { Table } from "./table.ts";
 
-const KEPT = "an empty cell keeps the table's value; only in an export does it remove the field";
-const REMOVED = "an empty cell removes the table's value";
+const KEPT_REMARK = "an empty cell keeps the table's value; only in an export does it remove the field";
+const REMOVED_REMARK = "an empty cell removes the table's value";
+
+/** What is known about a file before its lines become rows. */
+interface Plan {
+  readonly isExport: boolean;
+  readonly firstColumn: string;
+  /** The columns other than the id, `$created` and `$kinds`. */
+  readonly dataColumns: readonly string[];
+  /** The columns that `--text` takes as written. */
+  readonly textColumns: ReadonlySet<string | undefined>;
+  readonly reader: ExportReader | CellReader;
+  /** Returns an empty text if the line has no id. */
+  readonly idOf: (line: CsvLine) => string;
+  readonly storedRows: ReadonlyMap<string, StoredRow>;
+}
+
+/** A line, with the table's row of the same id and the content of its cell `$kinds`. */
+interface LineInTable {
+  readonly line: CsvLine;
+  readonly stored: StoredRow | undefined;
+  readonly hints: StoredRow | undefined;
+}
 
 export async function csvRows(file: CsvFile, args: CommandArguments, table: Table): Promise<RowLines> {
   const { names } = file.layout;
   const key = file.column(args.value("key")) ?? findName(names, "id") ?? "id";
   const isExport = LAST_COLUMNS.every((name) => names.includes(name));
-  const declared = new Set(args.values("text").map((name) => file.column(name)));
-  const others = names.filter((name) => name !== key && !LAST_COLUMNS.includes(name));
+  const textColumns = new Set(args.values("text").map((name) => file.column(name)));
+  const dataColumns = names.filter((name) => name !== key && !LAST_COLUMNS.includes(name));
   const kinds = await table.kinds();
-  const rows = await table.rows();
+  const storedRows = await table.rows();
+
   const idOf = ({ cells }: CsvLine): string => {
     const cell = cells[key] ?? "";
     return isExport ? idOfExported(cell, kindsOfCell(cells["$kinds"])?.["id"]) : cell;
   };
   const target = {
-    names: others.filter((name) => !declared.has(name)),
+    names: dataColumns.filter((name) => !textColumns.has(name)),
     kindsOf: (name: string): string[] =>
       (kinds.get(nameOfCell(name)) ?? []).filter((kind) => kind !== "null"),
-    heldOf: (line: CsvLine): HeldRow | undefined => rows.get(idOf(line)),
+    storedRowOf: (line: CsvLine): StoredRow | undefined => storedRows.get(idOf(line)),
   };
   const reader = await (isExport
     ? ExportReader.open(file, args, target)
     : findColumnTypes(file, args, target));
+  const plan = { isExport, firstColumn: names[0]!, dataColumns, textColumns, reader, idOf, storedRows };
 
-  const rowOf = (line: CsvLine): RowLine => {
-    const { cells, written } = line;
-    const id = idOf(line);
-    const hints = kindsOfCell(cells["$kinds"]);
-    const held = rows.get(id);
-    const read = (name: string, field: string): Reading => {
-      const cell = written[name]!;
-      const before = fieldOf(held, field);
-      // An export may have lost its last columns, and still have the quotes around a formula.
-      if (typeof before === "string" && (jsonOfWord(cell) === before || cell + before === ""))
-        if (fieldOf(hints, field) !== "string") return { value: before };
-      if (declared.has(name)) return { value: cell || undefined };
-      return reader instanceof ExportReader
-        ? reader.read(line, name, { held, kind: fieldOf(hints, field) })
-        : { value: reader(line, name) };
-    };
-    const readings = others.map((name) => ({ field: nameOfCell(name), ...read(name, nameOfCell(name)) }));
-    const emptied = readings
-      .filter(
-        ({ field, value }) => value === undefined && isField(field) && fieldOf(held, field) !== undefined,
-      )
-      .map(({ field }) => field);
-    const total = TOTAL.test(cells[names[0]!]!)
-      ? "a row of totals is imported like any other row"
-      : undefined;
-    return {
-      line: line.line,
-      id: id || undefined,
-      fields: {
-        ...Object.fromEntries(readings.map(({ field, value }) => [field, value])),
-        $created: held === undefined ? createdOf(cells["$created"]) : undefined,
-        $kinds: hints === undefined ? cells["$kinds"] || undefined : withoutHints(hints),
-        ...(isExport && emptied.length > 0 && { $unset: emptied }),
-      },
-      written: Object.fromEntries(others.map((name) => [nameOfCell(name), written[name] || undefined])),
-      doubt: line.doubt ?? total,
-      remarks: [
-        ...readings.flatMap(({ remark }) => remark ?? []),
-        ...(emptied.length === 0 ? [] : [isExport ? REMOVED : KEPT]),
-      ],
-    };
-  };
-  const columns = others.map(nameOfCell).filter(isField);
-  const hasAll = kinds.size > 0 && kinds.keys().every((name) => columns.includes(name));
+  const columns = dataColumns.map(nameOfCell).filter(isField);
+  const hasAllFields = kinds.size > 0 && kinds.keys().every((name) => columns.includes(name));
   return {
     notes: file.notes,
     key,
     columns,
-    added: hasAll ? columns.filter((name) => !kinds.has(name)) : [],
+    added: hasAllFields ? columns.filter((name) => !kinds.has(name)) : [],
     isExport,
     guessed: isExport || args.value("decimal") === "keep" ? [] : target.names.map(nameOfCell),
     async *lines(activity) {
       for await (const lines of file.lines(activity))
-        yield lines.map((each) => ("problem" in each ? each : rowOf(each)));
+        yield lines.map((each) => ("problem" in each ? each : rowOf(each, plan)));
     },
   };
 }
 
-/** Gnumeric saves a time with slashes, and without its zone. */
+function rowOf(line: CsvLine, plan: Plan): RowLine {
+  const { cells, written } = line;
+  const { isExport, dataColumns } = plan;
+  const id = plan.idOf(line);
+  const hints = kindsOfCell(cells["$kinds"]);
+  const stored = plan.storedRows.get(id);
+  const inTable = { line, stored, hints };
+
+  const readings = dataColumns.map((name) => ({ field: nameOfCell(name), ...readCell(inTable, name, plan) }));
+  const emptied = readings
+    .filter(
+      ({ field, value }) => value === undefined && isField(field) && fieldOf(stored, field) !== undefined,
+    )
+    .map(({ field }) => field);
+  const remarks = readings.flatMap(({ remark }) => remark ?? []);
+  if (emptied.length > 0) remarks.push(isExport ? REMOVED_REMARK : KEPT_REMARK);
+  const totalsCaveat = TOTALS_LABEL.test(cells[plan.firstColumn]!) ? TOTALS_CAVEAT : undefined;
+
+  return {
+    line: line.line,
+    id: id || undefined,
+    fields: {
+      ...Object.fromEntries(readings.map(({ field, value }) => [field, value])),
+      // A row that exists keeps its time of creation.
+      $created: stored === undefined ? createdOf(cells["$created"]) : undefined,
+      // A cell that is not a JSON object goes to the store as it is, and the store judges it.
+      $kinds: hints === undefined ? cells["$kinds"] || undefined : withoutHints(hints),
+      ...(isExport && emptied.length > 0 && { $unset: emptied }),
+    },
+    written: Object.fromEntries(dataColumns.map((name) => [nameOfCell(name), written[name] || undefined])),
+    caveat: line.caveat ?? totalsCaveat,
+    remarks,
+  };
+}
+
+function readCell(
+  { line, stored, hints }: LineInTable,
+  name: string,
+  { textColumns, reader }: Plan,
+): Reading {
+  const field = nameOfCell(name);
+  const cell = line.written[name]!;
+  const before = fieldOf(stored, field);
+  const kind = fieldOf(hints, field);
+  // The hint "string" says that the cell is literal, so quotes in it belong to the text.
+  if (kind !== "string" && isExportedText(cell, before)) return { value: before };
+  if (textColumns.has(name)) return { value: cell || undefined };
+  if (reader instanceof ExportReader) return reader.read(line, name, { stored, kind });
+  return { value: reader(line, name) };
+}
+
+/**
+ * Whether the cell is how an export writes the table's text: in the quotes of JSON, or empty. This also holds for an
+ * export that has lost its last columns, and is no longer recognized as one.
+ */
+function isExportedText(cell: string, before: Json | undefined): boolean {
+  return typeof before === "string" && (jsonOfWord(cell) === before || (cell === "" && before === ""));
+}
+
+/**
+ * Reads the cell `$created`. The spreadsheet Gnumeric saves that time with slashes and without its zone,
+ * which is UTC.
+ */
 function createdOf(cell = ""): Json | undefined {
   const time = cell.replace(
     /^(\d{4})\/(\d\d)\/(\d\d)(?: ([\d:.]+))?$/,

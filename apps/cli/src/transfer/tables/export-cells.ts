@@ -1,6 +1,10 @@
 /**
- * The cells of an export. A cell is JSON if it looks like JSON, unless `$kinds` says otherwise. So a spreadsheet shows
- * texts as they are. Besides the kinds of the store, `$kinds` has these hints:
+ * Defines the cells of a table's CSV export, for writing them and for reading them back exactly.
+ *
+ * A cell is JSON if it looks like JSON, and otherwise text. So a spreadsheet shows most texts as they are.
+ * The last column, `$kinds`, is a JSON object that lists the exceptions by field. The store puts special
+ * kinds of values there, such as "text" and "blocks" for rich texts. The export adds these hints, which an
+ * import removes again:
  *
  *   "zip": "string"   the cell is a text, such as 12345
  *   "note": "empty"   an empty cell is an empty text
@@ -13,51 +17,80 @@ import { isFormula } from "../csv/formulas.ts";
 import { amountOf } from "./amounts.ts";
 import { valueOfCell } from "./cells.ts";
 import { isRespelling, looksTyped } from "./respelling.ts";
-import { fieldOf, type HeldRow } from "./row-lines.ts";
+import { fieldOf, type StoredRow } from "./row-lines.ts";
 
+/** Every export ends with these columns, by which an import recognizes it. */
 export const LAST_COLUMNS: readonly string[] = ["$created", "$kinds"];
 
-/** Spreadsheets save it unchanged. */
+/** Spreadsheets save such a number unchanged, so as an id it needs no hint. */
 const SHORT_NUMBER = /^(0|[1-9]\d{0,10})$/;
 
-/** `$kinds` is the last name. A text gets JSON's quotes only if it could run as a formula, or no hint can explain it. */
-export function cellsOfRow(row: HeldRow, names: readonly string[], guards: boolean): string[] {
-  const kinds = new Map(Object.entries((row["$kinds"] ?? {}) as HeldRow));
+/**
+ * Returns the cells of a row. `$kinds` must be the last of `names`, because the other cells add their hints to it.
+ * With `guards`, no cell can run as a formula.
+ */
+export function cellsOfRow(row: StoredRow, names: readonly string[], guards: boolean): string[] {
+  const kinds = new Map(Object.entries((row["$kinds"] ?? {}) as StoredRow));
   return names.map((name) => {
     if (name === "$kinds") return kinds.size === 0 ? "" : jsonText(Object.fromEntries(kinds));
     const value = fieldOf(row, name);
-    if (typeof value !== "string") return value === undefined ? "" : jsonText(value);
-    if (decodePrintable(Buffer.from(value)) !== value || (guards && isFormula(value))) return jsonText(value);
-    if (name === "id" && (looksTyped(value) || value.startsWith("'")) && !SHORT_NUMBER.test(value))
-      kinds.set(name, value);
-    if (name === "id" || kinds.has(name)) {
-      const read = name === "id" ? textOf(value) : valueOfExported(value, kinds.get(name));
-      return read === value && value.trim() !== "" ? value : jsonText(value);
-    }
-    if (value === "") kinds.set(name, "empty");
-    else if (valueOfCell(value) !== value || !Number.isNaN(Number(value)) || amountOf(value) !== undefined)
-      kinds.set(name, "string");
-    return value;
+    if (value === undefined) return "";
+    if (typeof value !== "string") return jsonText(value);
+
+    const isPrintable = decodePrintable(Buffer.from(value)) === value;
+    if (!isPrintable || (guards && isFormula(value))) return jsonText(value);
+    return cellOfText(value, name, kinds);
   });
 }
 
+/** Adds a hint to `kinds` if the text would be misread. A text gets the quotes of JSON only if no hint can explain it. */
+function cellOfText(text: string, name: string, kinds: Map<string, Json>): string {
+  if (name === "id") {
+    const mayBeRespelled = (looksTyped(text) || text.startsWith("'")) && !SHORT_NUMBER.test(text);
+    if (mayBeRespelled) kinds.set(name, text);
+    return quotedUnlessReadAs(text, textOf(text));
+  }
+  // The store's own kind takes the place where a hint would go.
+  if (kinds.has(name)) return quotedUnlessReadAs(text, valueOfExported(text, kinds.get(name)));
+
+  if (text === "") kinds.set(name, "empty");
+  else if (looksLikeValue(text)) kinds.set(name, "string");
+  return text;
+}
+
+/** `read` is what an import would make of the bare text. */
+function quotedUnlessReadAs(text: string, read: Json | undefined): string {
+  return read === text && text.trim() !== "" ? text : jsonText(text);
+}
+
+/** Whether an import could take the text for JSON, a number or an amount. */
+function looksLikeValue(text: string): boolean {
+  return valueOfCell(text) !== text || !Number.isNaN(Number(text)) || amountOf(text) !== undefined;
+}
+
+/** Reads a cell back. `kind` is the entry of its field in `$kinds`. Returns undefined if the row lacks the field. */
 export function valueOfExported(cell: string, kind: Json | undefined): Json | undefined {
   if (cell === "") return kind === "empty" ? "" : undefined;
   if (isHint(kind)) return cell;
   return kind === "text" || kind === "blocks" ? textOf(cell) : valueOfCell(cell);
 }
 
+/**
+ * Returns the id in the hint if the cell only spells it as a spreadsheet does. Any other cell was edited, and
+ * counts.
+ */
 export function idOfExported(cell: string, hint: Json | undefined): string {
   const isHinted = [true, false].some((isDayFirst) => isRespelling(cell, hint, isDayFirst));
   return typeof hint === "string" && isHinted ? hint : textOf(cell);
 }
 
 /** Returns undefined unless the cell of `$kinds` is a JSON object. */
-export function kindsOfCell(cell = ""): HeldRow | undefined {
-  return cell.startsWith("{") ? (jsonOfWord(cell) as HeldRow | undefined) : undefined;
+export function kindsOfCell(cell = ""): StoredRow | undefined {
+  return cell.startsWith("{") ? (jsonOfWord(cell) as StoredRow | undefined) : undefined;
 }
 
-export function withoutHints(kinds: HeldRow): HeldRow {
+/** Returns only the kinds that the store knows. */
+export function withoutHints(kinds: StoredRow): StoredRow {
   return Object.fromEntries(Object.entries(kinds).filter(([name, kind]) => name !== "id" && !isHint(kind)));
 }
 
@@ -65,6 +98,7 @@ function isHint(kind: Json | undefined): boolean {
   return kind === "string" || kind === "empty";
 }
 
+/** Removes the quotes of JSON, if the cell has them. Other JSON, such as `12`, stays text. */
 function textOf(cell: string): string {
   const json = jsonOfWord(cell);
   return typeof json === "string" ? json : cell;

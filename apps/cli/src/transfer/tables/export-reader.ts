@@ -1,4 +1,15 @@
-/** Reads the cells of an export, which somebody may have edited in a spreadsheet. */
+/**
+ * Reads the cells of a table's CSV export, which somebody may have edited and saved in a spreadsheet. A cell
+ * is one of:
+ *
+ *   unchanged    it still gives the table's value
+ *   respelled    the spreadsheet has changed it by itself, such as `007` to `7`; the table's value stays
+ *   edited       a person has typed it; it gets the kind of its column, so `1902` among texts is text
+ *
+ * `open` first reads all exported lines, to learn the kinds of the columns and the order of day and month. An
+ * exported line has a `$created` cell, and a line that a person has added does not. `kind` is always a
+ * field's entry in `$kinds`.
+ */
 import type { CommandArguments } from "../../commands/command.ts";
 import type { Json } from "../../fields/json.ts";
 import type { CsvFile, CsvLine } from "../csv/csv-file.ts";
@@ -7,15 +18,16 @@ import { booleanOf, nameOfCell, valueOfTypedCell } from "./cells.ts";
 import { holdsOnlyText, isTextKind, type Columns } from "./column-types.ts";
 import { kindsOfCell, valueOfExported } from "./export-cells.ts";
 import { isRespelling } from "./respelling.ts";
-import { fieldOf, type HeldRow } from "./row-lines.ts";
+import { fieldOf, type StoredRow } from "./row-lines.ts";
 
 interface Target extends Columns {
-  /** The row of the table with the id of a line. */
-  readonly heldOf: (line: CsvLine) => HeldRow | undefined;
+  /** Returns the table's row with the id of a line. */
+  readonly storedRowOf: (line: CsvLine) => StoredRow | undefined;
 }
 
 export interface Reading {
   readonly value: Json | undefined;
+  /** A note for the user, shown once for all lines that have it. */
   readonly remark?: string;
 }
 
@@ -23,10 +35,14 @@ export class ExportReader {
   readonly #target: Target;
   /** The kinds that the exported lines have in each column. */
   readonly #kinds: ReadonlyMap<string, Set<string>>;
+  /** The value of `--decimal`. */
   readonly #decimal: string | undefined;
   /** Only a spreadsheet with decimal commas saves an export with semicolons. */
   readonly #hasSemicolons: boolean;
-  /** The dates that are unchanged if the day comes first, less those that are if the month does. */
+  /**
+   * Each date that matches the table only with the day first adds 1. Each that needs the month first
+   * subtracts 1.
+   */
   #dayFirstLead = 0;
 
   private constructor(file: CsvFile, args: CommandArguments, target: Target) {
@@ -40,45 +56,52 @@ export class ExportReader {
     const mayHoldNumbers = (name: string): boolean =>
       target.names.includes(name) && !holdsOnlyText(target.kindsOf(name));
     await file.findDecimalCommas(mayHoldNumbers, { isExport: true });
+
     const reader = new ExportReader(file, args, target);
     for await (const lines of file.lines("reading"))
-      for (const line of lines) if ("cells" in line && line.cells["$created"] !== "") reader.#survey(line);
+      for (const line of lines) if ("cells" in line && wasExported(line)) reader.#survey(line);
     return reader;
   }
 
   read(
     line: CsvLine,
     name: string,
-    { held, kind }: { held?: HeldRow | undefined; kind?: Json | undefined },
+    { stored, kind }: { stored?: StoredRow | undefined; kind?: Json | undefined },
   ): Reading {
     const cell = line.written[name]!;
-    const before = fieldOf(held, nameOfCell(name));
+    const before = fieldOf(stored, nameOfCell(name));
     if (before !== undefined && valueOfExported(cell, kind) === before) return { value: before };
+
     if (cell !== before && isRespelling(cell, before, this.#dayFirstLead > 0)) {
       const remedy = typeof before === "string" ? "; --text NAME takes a column as written" : "";
       const remark = `column "${name}" only spells the table's value as a spreadsheet does, so that value stays${remedy}`;
       return { value: before, remark };
     }
+
     const value = this.#exported(line, name, kind);
-    const isCopy = held === undefined && line.cells["$created"] !== "";
+    // An exported line that the table lacks is being copied into it, and keeps its values exactly.
+    const isCopy = stored === undefined && wasExported(line);
     return { value: isCopy || kind !== undefined ? value : this.#fitted(value, { name, cell }) };
   }
 
   #survey(line: CsvLine): void {
-    const held = this.#target.heldOf(line);
+    const stored = this.#target.storedRowOf(line);
     const kinds = kindsOfCell(line.cells["$kinds"]);
     for (const [name, found] of this.#kinds) {
       const cell = line.written[name]!;
       const field = nameOfCell(name);
       const value = this.#exported(line, name, fieldOf(kinds, field));
-      const before = fieldOf(held, field);
+      const before = fieldOf(stored, field);
       if (value !== undefined && value !== null) found.add(typeof value);
-      if (value !== before)
-        this.#dayFirstLead +=
-          Number(isRespelling(cell, before, true)) - Number(isRespelling(cell, before, false));
+      if (value === before) continue;
+      if (isRespelling(cell, before, true)) this.#dayFirstLead++;
+      if (isRespelling(cell, before, false)) this.#dayFirstLead--;
     }
   }
 
+  /**
+   * Reads a cell as an export has written it, except that a spreadsheet may have given it a decimal comma.
+   */
   #exported({ cells, written }: CsvLine, name: string, kind: Json | undefined): Json | undefined {
     if (kind !== undefined) return valueOfExported(written[name]!, kind);
     const cell = cells[name]!;
@@ -88,18 +111,30 @@ export class ExportReader {
 
   /** A cell that somebody has typed or formatted gets the kind of its column. */
   #fitted(value: Json | undefined, { name, cell }: { name: string; cell: string }): Json | undefined {
-    const held = this.#target.kindsOf(name);
-    const kinds = held.length > 0 ? held : [...this.#kinds.get(name)!];
+    const stored = this.#target.kindsOf(name);
+    const kinds = stored.length > 0 ? stored : [...this.#kinds.get(name)!];
     if (typeof value === "number" || typeof value === "boolean") return holdsOnlyText(kinds) ? cell : value;
-    if (value !== cell || kinds.length === 0 || kinds.some(isTextKind)) return value;
-    return (kinds.includes("boolean") ? booleanOf(cell) : this.#numberOf(cell)) ?? valueOfTypedCell(cell);
+
+    const isPlainText = value === cell;
+    const mayBeText = kinds.length === 0 || kinds.some(isTextKind);
+    if (!isPlainText || mayBeText) return value;
+
+    // The column has no text, so the cell probably spells a value in another way, such as `WAHR` or `$5`.
+    const spelled = kinds.includes("boolean") ? booleanOf(cell) : this.#numberOf(cell);
+    return spelled ?? valueOfTypedCell(cell);
   }
 
+  /** Reads an amount. Returns undefined if its value depends on a decimal sign that is not known. */
   #numberOf(cell: string): number | undefined {
     const sign = this.#decimal ?? (this.#hasSemicolons ? "comma" : undefined);
     const { point, comma } = amountOf(cell) ?? {};
     if (sign === "keep") return undefined;
     if (point === undefined || comma === undefined || point === comma) return point ?? comma;
-    return sign === undefined ? undefined : sign === "point" ? point : comma;
+    if (sign === undefined) return undefined;
+    return sign === "point" ? point : comma;
   }
+}
+
+function wasExported({ cells }: CsvLine): boolean {
+  return cells["$created"] !== "";
 }

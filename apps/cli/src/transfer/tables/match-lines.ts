@@ -1,9 +1,17 @@
 /**
- * Finds the rows of the lines without an id, so that a file can be imported again with more lines. A line belongs to the
- * row that an equal line has made, or else to a row with its values. Each row takes one line, so equal lines stay apart.
+ * Gives ids to the lines of an imported file that have none, so that importing the file again, or a longer
+ * version of it, does not add the same rows twice. Think of a bank statement that repeats last week's
+ * payments.
+ *
+ * A line belongs to the row that an equal line has made, or else to a row with its values. Each row takes one
+ * line, so two equal lines stay two rows. An id contains a hash of its line, which still matches after
+ * somebody edits the row:
  *
  *   id of a new row   "r" ‖ a number that keeps the rows in order [8] ‖ hash of the line [13]
  *   id by place       hash of the file [13] ‖ number of the line [9]; for --add-all, and from releases 0.3 and 0.4
+ *
+ * Lengths are in characters. In a table where only a row's author may change it, each id starts with that
+ * person's prefix.
  */
 import { hash } from "node:crypto";
 import { withDecimalPoint } from "../csv/decimal-commas.ts";
@@ -13,84 +21,115 @@ import { dateKeys, isMoment } from "./moments.ts";
 import { fieldOf, isField, type RowLine } from "./row-lines.ts";
 import type { Table } from "./table.ts";
 
-const ID = /^r(\d{8})([0-9a-f]{13})$/;
+const NEW_ROW_ID = /^r(\d{8})([0-9a-f]{13})$/;
 
-/** What is needed of a line, so that a large file fits into memory. */
-export interface LinePrint {
+/** The hashes of a line. Only they are kept, so that a large file fits into memory. */
+export interface LineFingerprint {
   readonly line: number;
+  /** A hash of the cells as the file spells them, which no flag changes. */
   readonly written: string;
+  /** The values that the import has read from those cells. */
   readonly values: Values;
 }
 
 interface Values {
-  /** Without the dates, which a spreadsheet spells in its own way. */
+  /** A hash of the fields without their dates, which a spreadsheet spells in its own way. */
   readonly digest: string;
   readonly dates: readonly string[];
 }
 
 interface FileFacts {
+  /** A hash of the whole file. */
   readonly digest: string;
-  /** The ids that other lines have. */
+  /** The ids that lines of the file state. Those rows are not free for lines without an id. */
   readonly named: ReadonlySet<string>;
-  /** The fields that the lines have. The others do not count. */
+  /** The fields that the lines have. Other fields of a row are not compared. */
   readonly names: readonly string[];
-  /** Whether the rows of other files are ignored. */
+  /** Whether `--add-all` is given. Then only the same line of the same file finds a row again. */
   readonly appends: boolean;
 }
 
-/** The `added` columns are new to the table, so its rows cannot have their values. */
-export function printOf({ line, written, fields }: RowLine, added: readonly string[]): LinePrint {
+interface Pairing {
+  readonly fingerprints: readonly LineFingerprint[];
+  /** The ids of the rows that no line has taken yet. */
+  readonly free: Set<string>;
+  /** The row that each line has taken, by the line's number. */
+  readonly ids: Map<number, string>;
+}
+
+/**
+ * The `added` columns are new to the table, so its rows cannot have their values, and they are not compared.
+ */
+export function fingerprintOf({ line, written, fields }: RowLine, added: readonly string[]): LineFingerprint {
   const names = Object.keys(fields).filter((name) => !added.includes(name));
   return { line, written: hashOf(pairsOf(written, Object.keys(written))), values: valuesOf(fields, names) };
 }
 
-/** Returns the id for each line. */
+/** Returns the id for each line, by the line's number: that of a row of the table, or a new one. */
 export async function matchLines(
-  prints: readonly LinePrint[],
+  fingerprints: readonly LineFingerprint[],
   table: Table,
   { digest, named, names, appends }: FileFacts,
 ): Promise<Map<number, string>> {
-  if (prints.length === 0) return new Map();
+  if (fingerprints.length === 0) return new Map();
   const rows = await table.rows();
-  const own = await table.ownPrefix();
-  const start = own + shortHash(`${digest} ${table.name}`);
-  const idByPlace = ({ line }: LinePrint): string => start + String(line).padStart(9, "0");
-  if (appends) return new Map(prints.map((print) => [print.line, idByPlace(print)]));
+  const ownPrefix = await table.ownPrefix();
+  const start = ownPrefix + shortHash(`${digest} ${table.name}`);
+  const idByPlace = ({ line }: LineFingerprint): string => start + String(line).padStart(9, "0");
+  if (appends) return new Map(fingerprints.map((fingerprint) => [fingerprint.line, idByPlace(fingerprint)]));
 
-  const ids = new Map<number, string>();
-  const free = new Set(rows.keys().filter((id) => id.startsWith(own) && !named.has(id)));
-  const pair = (ofLine: (print: LinePrint) => string, ofRow: (id: string) => string | undefined): void => {
-    const groups = Map.groupBy([...free].toReversed(), ofRow);
-    for (const print of prints) {
-      const id = ids.has(print.line) ? undefined : groups.get(ofLine(print))?.pop();
-      if (id !== undefined && free.delete(id)) ids.set(print.line, id);
-    }
-  };
-  const partsOf = (id: string): readonly string[] => ID.exec(id.slice(own.length)) ?? [];
-  pair(idByPlace, (id) => id);
-  pair(
-    ({ written }) => written,
-    (id) => partsOf(id)[2],
-  );
-  const held = new Map(Array.from(free, (id) => [id, valuesOf(rows.get(id)!, names)]));
-  pair(
-    ({ values }) => keyOf(values),
-    (id) => keyOf(held.get(id)!),
-  );
-  const inFile = dateKeys(prints.flatMap(({ values }) => values.dates));
-  const inTable = dateKeys([...held.values()].flatMap(({ dates }) => dates));
-  pair(
-    ({ values }) => keyOf(values, inFile),
-    (id) => keyOf(held.get(id)!, inTable),
-  );
+  // Each round pairs only the lines and rows that are left, from the surest sign to the weakest.
+  const free = new Set(rows.keys().filter((id) => id.startsWith(ownPrefix) && !named.has(id)));
+  const pairing = { fingerprints, free, ids: new Map<number, string>() };
+  pairEqual(pairing, { ofLine: idByPlace, ofRow: (id) => id });
+  pairEqual(pairing, { ofLine: ({ written }) => written, ofRow: (id) => decodeId(id, ownPrefix)?.lineHash });
+  pairByValues(pairing, new Map(Array.from(free, (id) => [id, valuesOf(rows.get(id)!, names)])));
 
-  let number = [...rows.keys(), ...named].reduce(
-    (last, id) => Math.max(last, Number(partsOf(id)[1] ?? 0)),
+  const { ids } = pairing;
+  let lastNumber = [...rows.keys(), ...named].reduce(
+    (last, id) => Math.max(last, decodeId(id, ownPrefix)?.number ?? 0),
     0,
   );
-  for (const { line, written } of prints)
-    if (!ids.has(line)) ids.set(line, `${own}r${String(++number).padStart(8, "0")}${written}`);
+  for (const { line, written } of fingerprints) {
+    if (ids.has(line)) continue;
+    lastNumber++;
+    ids.set(line, `${ownPrefix}r${String(lastNumber).padStart(8, "0")}${written}`);
+  }
   return ids;
+}
+
+/** Returns undefined for an id of another form. */
+function decodeId(id: string, prefix: string): { number: number; lineHash: string } | undefined {
+  const match = NEW_ROW_ID.exec(id.slice(prefix.length));
+  return match === null ? undefined : { number: Number(match[1]), lineHash: match[2]! };
+}
+
+/** Compares dates as they are spelled first, and then by their meaning. The file and the table may spell them differently. */
+function pairByValues(pairing: Pairing, valuesById: ReadonlyMap<string, Values>): void {
+  pairEqual(pairing, { ofLine: ({ values }) => keyOf(values), ofRow: (id) => keyOf(valuesById.get(id)!) });
+
+  const dateInFile = dateKeys(pairing.fingerprints.flatMap(({ values }) => values.dates));
+  const dateInTable = dateKeys([...valuesById.values()].flatMap(({ dates }) => dates));
+  pairEqual(pairing, {
+    ofLine: ({ values }) => keyOf(values, dateInFile),
+    ofRow: (id) => keyOf(valuesById.get(id)!, dateInTable),
+  });
+}
+
+/** Gives each line without a row the first free row that has the same key. */
+function pairEqual(
+  { fingerprints, free, ids }: Pairing,
+  keys: { ofLine: (fingerprint: LineFingerprint) => string; ofRow: (id: string) => string | undefined },
+): void {
+  // The rows are reversed, so that `pop` takes them in the order of the table.
+  const rowsByKey = Map.groupBy([...free].toReversed(), keys.ofRow);
+  for (const fingerprint of fingerprints) {
+    if (ids.has(fingerprint.line)) continue;
+    const id = rowsByKey.get(keys.ofLine(fingerprint))?.pop();
+    if (id === undefined) continue;
+    free.delete(id);
+    ids.set(fingerprint.line, id);
+  }
 }
 
 function valuesOf(fields: Fields, names: readonly string[]): Values {
@@ -106,6 +145,10 @@ function keyOf({ digest, dates }: Values, keyOfDate: (text: string) => string = 
   return [digest, ...dates.map(keyOfDate)].join("\n");
 }
 
+/**
+ * Returns the names and values of the fields that are set, sorted, so that the order of the columns does not
+ * matter.
+ */
 function pairsOf(fields: Fields, names: readonly string[]): [string, unknown][] {
   return names
     .filter((name) => isField(name) && fieldOf(fields, name) !== undefined)
@@ -113,7 +156,7 @@ function pairsOf(fields: Fields, names: readonly string[]): [string, unknown][] 
     .map((name) => [name, fields[name]]);
 }
 
-/** Ids contain this hash, so it must not change. */
+/** Stored ids contain this hash, so neither it nor the shape of its input may change. */
 function hashOf(pairs: readonly unknown[]): string {
   return shortHash(
     JSON.stringify(pairs, (_name, value: unknown) => {

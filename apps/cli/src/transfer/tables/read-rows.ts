@@ -1,4 +1,14 @@
-/** Reads the rows of a table from JSON Lines or CSV. The key of each entry is its id, and the value is the whole row. */
+/**
+ * Prepares the rows of an import into a table, from JSON Lines or CSV. It compares the file with the table
+ * first:
+ *
+ *   - A line with an id updates the row with that id, or creates it.
+ *   - A line without an id is matched with a row from an earlier import (match-lines.ts), or else gets a new id.
+ *   - Rows that no line refers to stay, with a note. `--delete-others` deletes them.
+ *
+ * The result is a `RowSource`, as for a key-value store. The key of each entry is the id, and the value is
+ * the row as JSON.
+ */
 import { counted, utf8 } from "@lattice/model";
 import type { CommandArguments } from "../../commands/command.ts";
 import { CsvFile } from "../csv/csv-file.ts";
@@ -10,8 +20,8 @@ import type { TextFile } from "../text-file.ts";
 import { amountOf } from "./amounts.ts";
 import { valueOfTypedCell } from "./cells.ts";
 import { csvRows } from "./csv-rows.ts";
-import { matchLines, printOf, type LinePrint } from "./match-lines.ts";
-import { fieldOf, type HeldRow, type RowLine, type RowLines } from "./row-lines.ts";
+import { matchLines, fingerprintOf, type LineFingerprint } from "./match-lines.ts";
+import { fieldOf, type StoredRow, type RowLine, type RowLines } from "./row-lines.ts";
 import type { Table } from "./table.ts";
 
 interface Input {
@@ -21,58 +31,59 @@ interface Input {
 }
 
 export interface TableSource extends RowSource {
+  /** The fields of a CSV file, in its order. Undefined for JSON Lines. */
   readonly columns: readonly string[] | undefined;
   /** The ids of the rows to delete. */
   readonly obsolete: readonly string[];
 }
 
-export async function readRows({ text, args, table }: Input, format: PlainFormat): Promise<TableSource> {
-  const file =
-    format === "jsonl"
-      ? jsonRows(text, args.value("key"))
-      : await csvRows(await CsvFile.open(text, args, { format, isTable: true }), args, table);
-  const { named, prints, names, notes } = await scan(file);
-  const appends = args.has("add-all");
-  const deletes = args.has("delete-others");
-  const rows =
-    prints.length > 0 || deletes || format !== "jsonl" ? await table.rows() : new Map<string, HeldRow>();
-  const own = await table.ownPrefix();
-  for (const id of named) if (rows.has(own + id)) named.add(own + id);
-  const ids = await matchLines(prints, table, { digest: text.digest, named, names, appends });
-  const matched = new Set(ids.values().filter((id) => rows.has(id)));
-  const others = [...rows.keys()].filter((id) => !named.has(id) && !matched.has(id));
-  if (matched.size > 0 && !appends)
-    notes.push(
-      `the table already has ${counted(matched.size, "line")} without an id, and keeps later edits of such rows; --add-all adds the lines of another file even if they are equal`,
-    );
-  if (others.length > 0 && !deletes && file.isExport)
-    notes.push(
-      `the table keeps ${counted(others.length, "row")} that the file lacks; --delete-others deletes such rows`,
-    );
-  else if (others.length > 0 && !deletes && !appends && ids.size > matched.size)
-    notes.push(
-      `the table keeps ${counted(others.length, "row")} that the file lacks, and an edited line without an id is a new row; to change rows, edit an export`,
-    );
+/** What a first pass over the file finds. */
+interface Scan {
+  /** The ids that lines state. */
+  readonly named: Set<string>;
+  /** One for each line without an id. */
+  readonly fingerprints: readonly LineFingerprint[];
+  /** The names of all fields. */
+  readonly names: readonly string[];
+  readonly notes: readonly string[];
+}
 
-  const rowOf = (line: RowLine): Row => {
-    if (line.fields["id"] !== undefined)
-      return { line: line.line, problem: `the ids come from "${file.key}", so "id" needs another name` };
-    const id = line.id ?? ids.get(line.line)!;
-    const fields = matched.has(id) ? uneditedFields(line, rows.get(id)!, file.added) : line.fields;
-    return entryOf(line, id, withHeldNumbers(fields, rows.get(id) ?? rows.get(own + id), file.guessed));
-  };
+interface Comparison {
+  readonly rows: ReadonlyMap<string, StoredRow>;
+  /** The start of the ids of this person's rows; empty in most tables. */
+  readonly ownPrefix: string;
+  /** The ids for the lines that have none, by the line's number. */
+  readonly ids: ReadonlyMap<number, string>;
+  /** Those of `ids` that the table already has. */
+  readonly matched: ReadonlySet<string>;
+  /** The ids of the rows that no line refers to. */
+  readonly others: readonly string[];
+}
+
+export async function readRows(input: Input, format: PlainFormat): Promise<TableSource> {
+  const { args } = input;
+  const file = await openRows(input, format);
+  const scanned = await scan(file);
+  const comparison = await compare(input, format, scanned);
   return {
-    notes: [...file.notes, ...notes],
+    notes: [...file.notes, ...scanned.notes, ...notesOn(comparison, file, args)],
     uniqueKey: file.key,
     columns: file.columns,
-    obsolete: deletes ? others : [],
+    obsolete: args.has("delete-others") ? comparison.others : [],
     async *rows(activity) {
       for await (const lines of file.lines(activity))
-        yield lines.map((each) => ("problem" in each ? each : rowOf(each)));
+        yield lines.map((each) => ("problem" in each ? each : importedRow(each, file, comparison)));
     },
   };
 }
 
+async function openRows({ text, args, table }: Input, format: PlainFormat): Promise<RowLines> {
+  if (format === "jsonl") return jsonRows(text, args.value("key"));
+  const csv = await CsvFile.open(text, args, { format, isTable: true });
+  return csvRows(csv, args, table);
+}
+
+/** `chosen` is the field that `--key` names for the ids. Every line must have that one, but "id" is optional. */
 function jsonRows(text: TextFile, chosen: string | undefined): RowLines {
   const key = chosen ?? "id";
   const rowOf = ({ line, fields: all }: JsonLine): RowLine | Problem => {
@@ -96,16 +107,14 @@ function jsonRows(text: TextFile, chosen: string | undefined): RowLines {
   };
 }
 
-async function scan(
-  file: RowLines,
-): Promise<{ named: Set<string>; prints: LinePrint[]; names: string[]; notes: string[] }> {
+async function scan(file: RowLines): Promise<Scan> {
   const named = new Set<string>();
   const names = new Set<string>();
-  const prints: LinePrint[] = [];
+  const fingerprints: LineFingerprint[] = [];
   const remarks = new Map<string, { line: number; moreCount: number }>();
   for await (const lines of file.lines("comparing")) {
     for (const each of lines.filter((line) => "fields" in line)) {
-      if (each.id === undefined) prints.push(printOf(each, file.added));
+      if (each.id === undefined) fingerprints.push(fingerprintOf(each, file.added));
       else named.add(each.id);
       for (const name of Object.keys(each.fields)) names.add(name);
       for (const remark of each.remarks ?? [])
@@ -113,42 +122,100 @@ async function scan(
         else remarks.set(remark, { line: each.line, moreCount: 0 });
     }
   }
+
   const notes = Array.from(
     remarks,
     ([remark, { line, moreCount }]) =>
       `line ${line}${moreCount > 0 ? ` and ${moreCount} more` : ""}: ${remark}`,
   );
-  return { named, prints, names: [...names], notes };
+  return { named, fingerprints, names: [...names], notes };
 }
 
-/** An old line must not undo an edit of its row. But other flags, such as `--decimal`, may correct how a cell was read. */
-function uneditedFields({ fields, written }: RowLine, row: HeldRow, added: readonly string[]): Fields {
+async function compare(
+  { text, args, table }: Input,
+  format: PlainFormat,
+  scanned: Scan,
+): Promise<Comparison> {
+  const { named, fingerprints, names } = scanned;
+  // JSON Lines with an id in every line can be imported without loading the table into memory.
+  const needsRows = fingerprints.length > 0 || args.has("delete-others") || format !== "jsonl";
+  const rows = needsRows ? await table.rows() : new Map<string, StoredRow>();
+  const ownPrefix = await table.ownPrefix();
+  // A line may state its id without the prefix.
+  for (const id of named) if (rows.has(ownPrefix + id)) named.add(ownPrefix + id);
+
+  const facts = { digest: text.digest, named, names, appends: args.has("add-all") };
+  const ids = await matchLines(fingerprints, table, facts);
+  const matched = new Set(ids.values().filter((id) => rows.has(id)));
+  const others = [...rows.keys()].filter((id) => !named.has(id) && !matched.has(id));
+  return { rows, ownPrefix, ids, matched, others };
+}
+
+function notesOn({ ids, matched, others }: Comparison, file: RowLines, args: CommandArguments): string[] {
+  const appends = args.has("add-all");
+  const notes: string[] = [];
+  if (matched.size > 0 && !appends)
+    notes.push(
+      `the table already has ${counted(matched.size, "line")} without an id, and keeps later edits of such rows; --add-all adds the lines of another file even if they are equal`,
+    );
+  if (others.length === 0 || args.has("delete-others")) return notes;
+
+  const kept = `the table keeps ${counted(others.length, "row")} that the file lacks`;
+  const addsLinesWithoutId = ids.size > matched.size;
+  if (file.isExport) notes.push(`${kept}; --delete-others deletes such rows`);
+  else if (addsLinesWithoutId && !appends)
+    notes.push(`${kept}, and an edited line without an id is a new row; to change rows, edit an export`);
+  return notes;
+}
+
+function importedRow(line: RowLine, file: RowLines, { rows, ownPrefix, ids, matched }: Comparison): Row {
+  if (line.fields["id"] !== undefined)
+    return { line: line.line, problem: `the ids come from "${file.key}", so "id" needs another name` };
+  const id = line.id ?? ids.get(line.line)!;
+  const stored = rows.get(id) ?? rows.get(ownPrefix + id);
+  const fields = matched.has(id) ? correctedFields(line, stored!, file.added) : line.fields;
+  return entryOf(line, id, withStoredNumbers(fields, stored, file.guessed));
+}
+
+/**
+ * Returns the fields to write for a line that was imported before. The line must not undo later edits of its
+ * row. So it writes only new columns, and values that are still another reading of its cell, which a flag
+ * such as `--decimal` corrects.
+ */
+function correctedFields({ fields, written }: RowLine, row: StoredRow, added: readonly string[]): Fields {
   const isCorrected = ([name, value]: [string, unknown]): boolean => {
     if (added.includes(name)) return true;
     const cell = fieldOf(written, name);
-    const held = fieldOf(row, name);
-    if (typeof cell !== "string" || held === undefined || held === value) return false;
-    return readingsOf(cell).includes(held);
+    const stored = fieldOf(row, name);
+    if (typeof cell !== "string" || stored === undefined || stored === value) return false;
+    return readingsOf(cell).includes(stored);
   };
   return Object.fromEntries(Object.entries(fields).filter(isCorrected));
 }
 
 /** Other cells can make a column look like text. That must not turn the numbers of the table into texts. */
-function withHeldNumbers(fields: Fields, row: HeldRow | undefined, guessed: readonly string[]): Fields {
+function withStoredNumbers(fields: Fields, row: StoredRow | undefined, guessed: readonly string[]): Fields {
   const kept = guessed.flatMap((name) => {
     const value = fieldOf(fields, name);
-    const held = fieldOf(row, name);
-    const isSame = typeof value === "string" && typeof held === "number" && readingsOf(value).includes(held);
-    return isSame ? [[name, held] as const] : [];
+    const stored = fieldOf(row, name);
+    const isSame =
+      typeof value === "string" && typeof stored === "number" && readingsOf(value).includes(stored);
+    return isSame ? [[name, stored] as const] : [];
   });
   return { ...fields, ...Object.fromEntries(kept) };
 }
 
+/**
+ * Returns the values that an import can make of a cell, depending on its flags and the rest of the column.
+ */
 function readingsOf(cell: string): unknown[] {
   return [cell, valueOfTypedCell(cell), amountOf(cell)?.point, amountOf(cell)?.comma];
 }
 
-function entryOf({ line, doubt }: RowLine, id: string, fields: Fields): Row {
+/**
+ * A table stores numbers as doubles, so a line is invalid if it has a whole number that a double cannot hold.
+ */
+function entryOf({ line, caveat }: RowLine, id: string, fields: Fields): Row {
   let rounded: string | undefined;
   const json = JSON.stringify({ ...fields, id }, (name, value: unknown) => {
     const digits = digitsOf(value);
@@ -157,5 +224,5 @@ function entryOf({ line, doubt }: RowLine, id: string, fields: Fields): Row {
     return value;
   });
   if (rounded !== undefined) return { line, problem: rounded };
-  return { line, entry: { key: utf8(id), value: utf8(json) }, doubt };
+  return { line, entry: { key: utf8(id), value: utf8(json) }, caveat };
 }

@@ -1,37 +1,46 @@
+/**
+ * The lines of an imported file as rows of a table, in the same form for JSON Lines and CSV. read-rows.ts
+ * compares them with the rows that the table already has.
+ */
 import type { Json } from "../../fields/json.ts";
 import type { Fields, Problem } from "../entry-fields.ts";
 
 /** A line of a file, read as a row. */
 export interface RowLine {
   readonly line: number;
+  /** Undefined if the line states none. The import then finds or makes one. */
   readonly id: string | undefined;
-  /** An empty cell is undefined. */
+  /** The values that were read, without the id. An empty cell is undefined. */
   readonly fields: Fields;
   /** The fields as the file spells them, whichever flags read it. */
   readonly written: Fields;
-  readonly doubt?: string | undefined;
-  /** Each becomes one note for all the lines that have it. */
+  /** Why the row may not be what the file's author meant. Only the first line with each caveat gets a note. */
+  readonly caveat?: string | undefined;
+  /** Each remark becomes one note, which counts the lines that have it. */
   readonly remarks?: readonly string[];
 }
 
 export interface RowLines {
+  /** What the reader has guessed about the whole file. */
   readonly notes: readonly string[];
-  /** The name of the ids. */
+  /** The name of the column or field that has the ids. */
   readonly key: string;
   /** The fields of a CSV file, in its order. */
   readonly columns?: readonly string[];
-  /** The columns that a CSV file has besides all the fields of the table. */
+  /** The new columns of a CSV file that also has all the fields of the table. Empty for any other file. */
   readonly added: readonly string[];
+  /** Whether the file is a CSV export of Lattice. */
   readonly isExport: boolean;
   /** The columns whose kind neither the file nor a flag states. */
   readonly guessed: readonly string[];
+  /** Reads the file from its start. `activity` names the pass in the progress line. */
   lines(activity: string): AsyncIterable<readonly (RowLine | Problem)[]>;
 }
 
 /** A row of the table, as an export has it. */
-export type HeldRow = Readonly<Record<string, Json>>;
+export type StoredRow = Readonly<Record<string, Json>>;
 
-/** A field may be called `constructor`. */
+/** Ignores inherited properties, because a field may be called `constructor`. */
 export function fieldOf<Value>(
   row: Readonly<Record<string, Value>> | undefined,
   name: string,
@@ -39,6 +48,9 @@ export function fieldOf<Value>(
   return row !== undefined && Object.hasOwn(row, name) ? row[name] : undefined;
 }
 
+/**
+ * Whether a name is that of a user's field. The id, and names such as `$created`, describe the row itself.
+ */
 export function isField(name: string): boolean {
   return name !== "id" && !name.startsWith("$");
 }

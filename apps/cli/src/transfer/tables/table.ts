@@ -1,4 +1,10 @@
-/** Reads and writes many rows of one table. It finds the methods for that by their messages (docs/build/store-types.md). */
+/**
+ * Reads and writes many rows of one table, for imports and exports of JSON Lines and CSV.
+ *
+ * The command knows no store type by name. So any type has tables if it has one query that dumps rows page by
+ * page, and one command that loads rows and can do a dry run. The functions at the end recognize these
+ * methods, and two optional ones, by the fields of their messages. Rows travel as JSON texts.
+ */
 import { basename, extname } from "node:path";
 import { isRepeated, jsonFormOf } from "@lattice/rpc/reflecting";
 import { LatticeError, toHex } from "@lattice/model";
@@ -9,14 +15,14 @@ import type { MessageType } from "../../fields/message.ts";
 import type { StoreMethod } from "../../session/store-methods.ts";
 import type { Entry } from "../key-value-store.ts";
 import type { StoreCalls } from "../store-calls.ts";
-import type { HeldRow } from "./row-lines.ts";
+import type { StoredRow } from "./row-lines.ts";
 
-/** Calls in flight share one sync of the disk. */
+/** Rows are deleted one per call. This many calls run at once, so that they share one sync of the disk. */
 const DELETION_COUNT_MAX = 50;
 
 export interface TablePage {
   /** Each has its `id`, its fields, and what else an import needs under names that start with `$`. */
-  readonly rows: readonly HeldRow[];
+  readonly rows: readonly StoredRow[];
   /** The files that the rows leave out. */
   readonly fileCount: number;
   /** The fields of which the rows have only one version. */
@@ -25,17 +31,28 @@ export interface TablePage {
   readonly textCount: number;
 }
 
+/** A page as the store sends it. An empty `next` marks the last one. */
+interface DumpReply extends Omit<TablePage, "rows"> {
+  readonly rows: readonly string[];
+  readonly next: Uint8Array;
+}
+
 interface Methods {
   readonly dump: StoreMethod;
   readonly load: StoreMethod;
 }
 
+/** The flags that work for only one kind of store. */
+const KEY_VALUE_FLAGS = { flags: ["value", "prefix"], stores: "key-value stores" };
+const TABLE_FLAGS = { flags: ["table", "new", "text", "add-all", "delete-others"], stores: "tables" };
+
 export class Table {
+  /** The id of the store. */
   readonly id: string;
   readonly name: string;
   readonly #calls: StoreCalls;
   readonly #methods: Methods;
-  #rows: Map<string, HeldRow> | undefined;
+  #rows: Map<string, StoredRow> | undefined;
   /** What the writes so far have done. */
   readonly counts = { inserted: 0, updated: 0, unchanged: 0 };
 
@@ -46,22 +63,21 @@ export class Table {
     this.#methods = methods;
   }
 
-  /** Returns undefined if the store has no tables. By default, the table is named like the file. */
+  /**
+   * Returns undefined if the store has no tables. Throws if a flag is for the other kind of store. By
+   * default, the table is named like the file.
+   */
   static find(calls: StoreCalls, args: CommandArguments, path: string): Table | undefined {
-    const dump = calls.find(
-      ({ kind, request, reply }) => kind === "query" && has(request, "table", "cursor") && hasRows(reply),
-    );
-    const load = calls.find(
-      ({ kind, request }) => kind === "command" && has(request, "table", "dry_run") && hasRows(request),
-    );
+    const dump = calls.find(dumpsRows);
+    const load = calls.find(loadsRows);
     const isFound = dump !== undefined && load !== undefined;
-    const [flags, others] = isFound
-      ? [["value", "prefix"], "key-value stores"]
-      : [["table", "new", "text", "add-all", "delete-others"], "tables"];
+
+    const { flags, stores } = isFound ? KEY_VALUE_FLAGS : TABLE_FLAGS;
     const given = flags.find((flag) => args.has(flag) || args.values(flag).length > 0);
     if (given !== undefined)
-      throw new UsageError(`--${given} works only for ${others}, and this is a ${calls.type}`);
+      throw new UsageError(`--${given} works only for ${stores}, and this is a ${calls.type}`);
     if (!isFound) return undefined;
+
     const name = args.value("table") ?? (path === "-" ? undefined : basename(path, extname(path)));
     if (name === undefined) throw new UsageError("name the table with --table");
     return new Table(calls, name, { dump, load });
@@ -77,19 +93,23 @@ export class Table {
     return new Table(this.#calls, name, this.#methods);
   }
 
-  /** Returns the rows by id, as they were at the first call. */
-  async rows(): Promise<ReadonlyMap<string, HeldRow>> {
+  /** Returns the rows by id, as they were at the first call. A table that does not exist yet has none. */
+  async rows(): Promise<ReadonlyMap<string, StoredRow>> {
     if (this.#rows !== undefined) return this.#rows;
-    const found = new Map<string, HeldRow>();
+    const found = new Map<string, StoredRow>();
     try {
       for await (const { rows } of this.pages()) for (const row of rows) found.set(row["id"] as string, row);
     } catch (error) {
       if (!isNewTable(error)) throw error;
     }
-    return (this.#rows = found);
+    this.#rows = found;
+    return found;
   }
 
-  /** Under the rule `author`, the ids of a person's rows start with that of the person. */
+  /**
+   * In a table whose name ends with `@author`, only its author may change a row, and the row's id starts with
+   * that person's id. Returns that start for this node's person, or an empty text for any other table.
+   */
   async ownPrefix(): Promise<string> {
     const person = this.name.endsWith("@author") ? await this.#calls.person() : undefined;
     return person === undefined ? "" : `${toHex(person).slice(0, 32)}-`;
@@ -98,23 +118,18 @@ export class Table {
   async *pages(): AsyncGenerator<TablePage> {
     let cursor: Uint8Array | undefined;
     do {
-      const page = (await this.#calls.call(this.#methods.dump, { table: this.name, cursor })) as Omit<
-        TablePage,
-        "rows"
-      > & {
-        rows: string[];
-        next: Uint8Array;
-      };
-      yield { ...page, rows: page.rows.map((row) => JSON.parse(row) as HeldRow) };
+      const page = (await this.#calls.call(this.#methods.dump, { table: this.name, cursor })) as DumpReply;
+      yield { ...page, rows: page.rows.map((row) => JSON.parse(row) as StoredRow) };
       cursor = page.next;
     } while (cursor.length > 0);
   }
 
-  /** Returns the kinds of values that each field has now. */
+  /**
+   * Returns the kinds of values that each field has now, such as "number". It is empty if the store cannot
+   * say.
+   */
   async kinds(): Promise<ReadonlyMap<string, readonly string[]>> {
-    const method = this.#calls.find(
-      ({ kind, request, reply }) => kind === "query" && has(request, "table") && has(reply, "fields"),
-    );
+    const method = this.#calls.find(describesFields);
     if (method === undefined) return new Map();
     const { fields } = (await this.#calls.call(method, { table: this.name }).catch(noFields)) as {
       fields: { name: string; kind: string }[];
@@ -124,12 +139,18 @@ export class Table {
     );
   }
 
-  /** Throws if the store would refuse one of the rows. */
+  /**
+   * Throws if the store would refuse one of the rows. `allowsNew` permits a new table, field or kind of
+   * value.
+   */
   async check(entries: readonly Entry[], { allowsNew }: { allowsNew: boolean }): Promise<void> {
     await this.#load(entries, { new: allowsNew, dryRun: true });
   }
 
-  /** Takes only rows that were checked. Earlier batches may have changed which fields exist. */
+  /**
+   * Takes only rows that were checked. It always permits new fields, because earlier batches may have changed
+   * which exist.
+   */
   async write(entries: readonly Entry[]): Promise<void> {
     const counts = await this.#load(entries, { new: true, dryRun: false });
     for (const name of ["inserted", "updated", "unchanged"] as const) this.counts[name] += counts[name];
@@ -137,17 +158,13 @@ export class Table {
 
   async delete(ids: readonly string[]): Promise<void> {
     if (ids.length === 0) return;
-    const method = this.#calls.find(
-      ({ rpc, request }) => /^delete$/i.test(rpc) && has(request, "table", "id"),
-    );
+    const method = this.#calls.find(deletesRow);
     if (method === undefined)
       throw new UsageError(`a ${this.#calls.type} cannot delete rows: leave out --delete-others`);
-    for (let at = 0; at < ids.length; at += DELETION_COUNT_MAX)
-      await Promise.all(
-        ids
-          .slice(at, at + DELETION_COUNT_MAX)
-          .map((id) => this.#calls.call(method, { table: this.name, id })),
-      );
+    for (let at = 0; at < ids.length; at += DELETION_COUNT_MAX) {
+      const some = ids.slice(at, at + DELETION_COUNT_MAX);
+      await Promise.all(some.map((id) => this.#calls.call(method, { table: this.name, id })));
+    }
   }
 
   async #load(
@@ -155,17 +172,12 @@ export class Table {
     options: { new: boolean; dryRun: boolean },
   ): Promise<Table["counts"]> {
     const rows = entries.map(({ value }) => Buffer.from(value).toString());
-    return (await this.#calls
-      .call(this.#methods.load, {
-        table: this.name,
-        rows,
-        ...options,
-      })
-      .catch(explainOldLoad)) as Table["counts"];
+    const request = { table: this.name, rows, ...options };
+    return (await this.#calls.call(this.#methods.load, request).catch(explainOldLoad)) as Table["counts"];
   }
 }
 
-/** The check of the rows says whether a new table is allowed. */
+/** A table that does not exist has no fields. Whether it may be created shows later, in `check`. */
 function noFields(error: unknown): object {
   if (isNewTable(error)) return { fields: [] };
   throw error;
@@ -173,6 +185,22 @@ function noFields(error: unknown): object {
 
 function isNewTable(error: unknown): boolean {
   return error instanceof LatticeError && error.code === "not-found";
+}
+
+function dumpsRows({ kind, request, reply }: StoreMethod): boolean {
+  return kind === "query" && has(request, "table", "cursor") && hasRows(reply);
+}
+
+function loadsRows({ kind, request }: StoreMethod): boolean {
+  return kind === "command" && has(request, "table", "dry_run") && hasRows(request);
+}
+
+function describesFields({ kind, request, reply }: StoreMethod): boolean {
+  return kind === "query" && has(request, "table") && has(reply, "fields");
+}
+
+function deletesRow({ rpc, request }: StoreMethod): boolean {
+  return /^delete$/i.test(rpc) && has(request, "table", "id");
 }
 
 function has({ fields }: MessageType, ...names: readonly string[]): boolean {

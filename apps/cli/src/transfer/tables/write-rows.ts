@@ -1,4 +1,10 @@
-/** Writes the rows of a table as JSON Lines or CSV. */
+/**
+ * Produces the content of `store export` for one table, as JSON Lines or CSV. It yields one part for each
+ * page of rows, with the number of rows so far. At the end, it warns about what these formats cannot hold.
+ *
+ * Rows may have different fields, but CSV starts with the names of all columns. So for CSV, the table is read
+ * twice.
+ */
 import { counted, LatticeError, utf8 } from "@lattice/model";
 import type { CommandArguments } from "../../commands/command.ts";
 import type { Context } from "../../line/context.ts";
@@ -8,8 +14,8 @@ import type { PlainFormat } from "../format.ts";
 import { cellOfName } from "./cells.ts";
 import { orderColumns } from "./column-order.ts";
 import { cellsOfRow, LAST_COLUMNS } from "./export-cells.ts";
-import type { HeldRow } from "./row-lines.ts";
-import type { Table } from "./table.ts";
+import type { StoredRow } from "./row-lines.ts";
+import type { Table, TablePage } from "./table.ts";
 
 export async function* tableParts(
   context: Context,
@@ -18,9 +24,11 @@ export async function* tableParts(
 ): AsyncGenerator<{ data: Uint8Array; count: number }> {
   const names = format === "jsonl" ? [] : await columnsOf(table);
   const delimiter = format === "tsv" ? "\t" : ",";
+  // `--bare` leaves cells as they are, even if a spreadsheet would run them as formulas.
   const guards = !args.has("bare");
-  const lineOf = (row: HeldRow): string =>
+  const lineOf = (row: StoredRow): string =>
     format === "jsonl" ? `${jsonText(row)}\n` : csvLine(cellsOf(row, names, guards), delimiter);
+
   const total = { count: 0, fileCount: 0, conflictCount: 0, textCount: 0 };
   if (format !== "jsonl")
     yield { data: utf8(csvStart(args.text("file")) + csvLine(names.map(cellOfName), delimiter)), count: 0 };
@@ -32,6 +40,10 @@ export async function* tableParts(
     context.progress(`store export: ${counted(total.count, "row")}`);
     yield { data: utf8(rows.map(lineOf).join("")), count: total.count };
   }
+  warnOfLosses(context, total);
+}
+
+function warnOfLosses(context: Context, total: Omit<TablePage, "rows">): void {
   if (total.fileCount > 0)
     context.output.warn(
       `${counted(total.fileCount, "file is", "files are")} left out; a signed export (.lattice) contains files`,
@@ -52,8 +64,10 @@ async function columnsOf(table: Table): Promise<string[]> {
   return ["id", ...(await orderColumns(table, names)), ...LAST_COLUMNS];
 }
 
-function cellsOf(row: HeldRow, names: readonly string[], guards: boolean): string[] {
-  if (names.filter((name) => Object.hasOwn(row, name)).length < Object.keys(row).length)
+function cellsOf(row: StoredRow, names: readonly string[], guards: boolean): string[] {
+  // The table can change between the two passes, and a field without a column would be lost silently.
+  const coveredCount = names.filter((name) => Object.hasOwn(row, name)).length;
+  if (coveredCount < Object.keys(row).length)
     throw new LatticeError("conflict", "the table got a new field during the export: try again");
   return cellsOfRow(row, names, guards);
 }

@@ -1,4 +1,11 @@
-/** Finds out whether an import of signed exports would succeed. It changes nothing. */
+/**
+ * Finds out whether an import of signed exports would succeed, for `--dry-run`. It changes nothing.
+ *
+ * A file may build on writes that it does not contain: its `base`. The node can check a base against its own
+ * stores, but in a dry run it never gets the earlier files. So the trial remembers what the accepted files
+ * contain, and asks the node only about the rest. Call `verify` for every file, and then `accept` in the
+ * order of the import.
+ */
 import type { LatticeClient } from "@lattice/rpc";
 import { verifyExport } from "@lattice/rpc/backup";
 import {
@@ -12,12 +19,13 @@ import {
 } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { ExportedWrites } from "@lattice/runtime/internal/exported-writes";
-import type { Context } from "../line/context.ts";
+import type { Context } from "../../line/context.ts";
 
 export class ImportTrial {
   readonly #context: Context;
   /** Undefined if no node is running. */
   readonly #client: LatticeClient | undefined;
+  /** The writes of each verified file, one item per store. */
   readonly #writes = new Map<daemon.ExportHeader, ExportedWrites[]>();
   /** The stores of the files that would be imported by now. */
   readonly #accepted: ExportedWrites[] = [];
@@ -46,6 +54,7 @@ export class ImportTrial {
   /** Like `verifyExport`, and checks the writes too. */
   async verify(file: AsyncIterable<Uint8Array>): Promise<daemon.ExportHeader> {
     const code = await import("@lattice/runtime/internal/exported-writes");
+    // The header is known only with the first batch, or at the end if the file has no batch.
     let stores: ExportedWrites[] | undefined;
     const storesOf = (header: daemon.ExportHeader): ExportedWrites[] =>
       (stores ??= header.stores.map((target) => new code.ExportedWrites(target)));
@@ -58,37 +67,47 @@ export class ImportTrial {
   /** Throws unless the node would import this verified file after those that were accepted before. */
   async accept(header: daemon.ExportHeader): Promise<void> {
     const { signal } = this.#context;
-    const own = this.#writes.get(header)!;
-    const stores = own.map((writes) => this.#remainderOf(writes));
+    const ofFile = this.#writes.get(header)!;
+    const stores = ofFile.map((writes) => this.#remainderOf(writes));
     if (this.#client !== undefined) {
-      await this.#client.store.checkImport(
-        { ...header, stores: [...this.#above(own[0]!), ...stores] },
-        { signal },
-      );
-      assertNotAhead(own, (await this.#client.node.getStatus({}, { signal })).publicKey);
+      const ancestors = this.#ancestorsOf(ofFile[0]!);
+      await this.#client.store.checkImport({ ...header, stores: [...ancestors, ...stores] }, { signal });
+      const { publicKey } = await this.#client.node.getStatus({}, { signal });
+      assertNotAhead(ofFile, publicKey);
     }
-    this.#accepted.push(...own);
+    this.#accepted.push(...ofFile);
   }
 
-  /** Returns the store with a base of all the writes that the node itself must have. */
+  /**
+   * Returns the store with a new base: only the writes that no accepted file has, so that the node must have
+   * them.
+   */
   #remainderOf(writes: ExportedWrites): daemon.ExportedStore {
     const { target } = writes;
+    // An export without a base is a full one, and must contain every write that it refers to.
     if (target.base.length === 0 && writes.lackedAfter([]).length > 0)
       throw new LatticeError("invalid-argument", "some writes are missing: export the store again");
     const earlier = this.#accepted.filter((each) => equalBytes(each.target.genesis, target.genesis));
     const lacked = writes.lackedAfter(earlier);
+    // A store that prunes has a window, which repeats the base with authors and sequence numbers.
     const window = target.window && { ...target.window, base: lacked.flatMap(({ tip }) => tip ?? []) };
     return { ...target, base: lacked.map(({ id }) => id), ...(window && { window }) };
   }
 
-  /** The stores above this one that earlier files would add, so that the node does not miss them. */
-  #above({ parent }: ExportedWrites): daemon.ExportedStore[] {
+  /**
+   * Returns the stores above this one that accepted files would add, so that the node does not miss the
+   * parent.
+   */
+  #ancestorsOf({ parent }: ExportedWrites): daemon.ExportedStore[] {
     const found = this.#accepted.find(({ target }) => equalBytes(sha256(target.genesis), parent));
-    return found === undefined ? [] : [...this.#above(found), { ...found.target, base: [] }];
+    return found === undefined ? [] : [...this.#ancestorsOf(found), { ...found.target, base: [] }];
   }
 }
 
-/** A node accepts its own writes whatever their time. */
+/**
+ * Throws if a write is dated too far in the future for the node. It accepts its own writes whatever their
+ * time.
+ */
 function assertNotAhead(stores: readonly ExportedWrites[], self: Uint8Array): void {
   const others = stores.flatMap(({ latest }) => [...latest].filter(([author]) => author !== bytesKey(self)));
   const latestMs = others.reduce((ms, [, timestamp]) => Math.max(ms, hlcToMs(timestamp)), 0);

@@ -1,0 +1,40 @@
+/**
+ * The first pass of an import of JSON Lines or CSV. It reads all lines and throws if the import should not
+ * start, so that a mistake near the end of a file does not leave half of the file in the store.
+ */
+import { LatticeError } from "@lattice/model";
+import type { BatchWriter } from "./batch-writer.ts";
+import type { ImportReport } from "./import-report.ts";
+import { RepeatedKeys } from "./repeated-keys.ts";
+import type { RowSource } from "./row-source.ts";
+
+/** For a table, `tableChecker` also sends the rows to the store as a dry run. A key-value store has no such check. */
+export async function checkRows(
+  source: RowSource,
+  report: ImportReport,
+  tableChecker?: BatchWriter,
+): Promise<void> {
+  const keys = new RepeatedKeys();
+  for await (const rows of source.rows("checking")) {
+    for (const row of rows) {
+      if ("problem" in row) report.addInvalid(row.line, row.problem);
+      else {
+        keys.add(row.entry.key);
+        report.addValid(row);
+      }
+    }
+    await tableChecker?.add(rows.filter((row) => "entry" in row));
+  }
+  await tableChecker?.finish();
+  report.assertImportable();
+
+  const linesWithSameKey = await keys.example(source.rows("checking"));
+  if (linesWithSameKey === undefined) return;
+  const place = `as in lines ${linesWithSameKey.join(" and ")}`;
+  if (source.uniqueKey === undefined)
+    return report.warn(`keys repeat, ${place}; the last line of each key counts`);
+  throw new LatticeError(
+    "invalid-argument",
+    `the column "${source.uniqueKey}" has duplicates, ${place}: choose the column of the ${tableChecker ? "ids" : "keys"} with --key`,
+  );
+}

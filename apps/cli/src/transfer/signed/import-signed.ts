@@ -1,0 +1,108 @@
+/**
+ * Imports signed exports (.lattice), for `store import` and `account restore`. It verifies all files first,
+ * and then imports them in an order in which each finds the writes that it builds on.
+ *
+ * A file holds one store and its child stores. A store that has pruned its old writes is exported with a
+ * snapshot. An encrypted snapshot opens only with keys from its root store, which another file or the user's
+ * recovery phrase may have to bring. In that case, the first store of each file is imported ahead of the
+ * rest.
+ */
+import { importExport, verifyExport } from "@lattice/rpc/backup";
+import { advises } from "@lattice/model";
+import type { daemon } from "@lattice/proto";
+import type { Context } from "../../line/context.ts";
+import { storeKey } from "../../session/store-key.ts";
+import type { InputFile } from "../input-file.ts";
+import { recoverRoots } from "./phrase-recovery.ts";
+import { contentOf, showResult } from "./summary.ts";
+import { idOf, takeImportable, verifyAll, type Verified } from "./verified-files.ts";
+
+interface ImportedRoots {
+  /** The number of new writes from each file, for the summary of its full import. */
+  readonly counts: Map<Verified, number>;
+  /** The imported stores that have no parent, by id. */
+  readonly roots: Map<string, daemon.Store>;
+}
+
+/** With a phrase, this node becomes a device of its person in each root store of the files. */
+export async function importSigned(
+  context: Context,
+  files: readonly InputFile[],
+  phrase?: string,
+): Promise<void> {
+  const waiting = await verifyAll(context, files, verifyExport);
+  const { signal } = context;
+
+  const hasSnapshots = waiting.some(({ header }) => header.stores.some(({ window }) => window?.partCount));
+  const needsKeys = phrase !== undefined || (hasSnapshots && waiting.length > 1);
+  const early = needsKeys ? await importRoots(context, waiting) : undefined;
+  if (early !== undefined && phrase !== undefined) await recoverRoots(context, early.roots, phrase);
+
+  const warnings = new Map<string, readonly string[]>();
+  while (waiting.length > 0) {
+    const { store } = await context.client();
+    const next = await takeImportable(waiting, (header) => store.checkImport(header, { signal }));
+    const ofFile = await importOne(context, next, early?.counts.get(next));
+    // Only the last warnings of a store count, because a later file can admit this node.
+    warnings.set(idOf(next.header.stores[0]!), ofFile);
+  }
+  for (const text of [...warnings.values()].flat()) context.output.warn(text);
+}
+
+/**
+ * Imports only the first store of each file. It skips a file whose first store prunes its writes (has a
+ * `window`).
+ */
+export async function importRoots(context: Context, all: readonly Verified[]): Promise<ImportedRoots> {
+  const { signal } = context;
+  const waiting = all.filter(({ header }) => header.stores[0]!.window === undefined);
+  const counts = new Map<Verified, number>();
+  const roots = new Map<string, daemon.Store>();
+  while (waiting.length > 0) {
+    const client = await context.client();
+    const next = await takeImportable(waiting, (header) =>
+      client.store.checkImport({ ...header, stores: header.stores.slice(0, 1) }, { signal }),
+    );
+    const importing = importExport(client, next.file.chunks("importing the root"), {
+      signal,
+      onlyRoot: true,
+    });
+    const { store, newCount } = await next.file.named(importing);
+    counts.set(next, newCount);
+    if (store.parentId.length === 0) roots.set(storeKey(store), store);
+  }
+  return { counts, roots };
+}
+
+/**
+ * Imports a whole file, prints its summary, and returns the node's warnings. `earlyCount` is from
+ * `importRoots`.
+ */
+export async function importOne(
+  context: Context,
+  verified: Verified,
+  earlyCount = 0,
+): Promise<readonly string[]> {
+  const { session, signal } = context;
+  const { file, header } = verified;
+  const client = await context.client();
+  const send = () => importExport(client, file.chunks("importing"), { signal });
+  const importing = send().catch((error: unknown) => {
+    // The file itself has made this node a member, so it can open the snapshots only in a second pass.
+    if (advises(error, "import-again")) return send();
+    throw error;
+  });
+  const { store, warnings, ...imported } = await file.named(importing);
+  const newCount = earlyCount + imported.newCount;
+
+  // If no store can be selected, for whatever reason, the imported one takes its place. An account's own store never does.
+  if (store.ofAccount !== true) {
+    const selected = await session.seekStore(signal).catch(() => undefined);
+    if (selected === undefined) session.select(store);
+  }
+  showResult(context, verified, {
+    text: `imported ${contentOf(header)} from ${file.name}, ${newCount} new`,
+    newCount,
+  });
+  return warnings;
+}
