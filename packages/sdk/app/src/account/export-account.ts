@@ -8,8 +8,7 @@
  *   FOLDER/files/HASH/NAME
  *   FOLDER/STORE.json                 the value of a store with one of the app's JSON types; `leftOut` in account.json names all others
  *
- * An export that would lack something that this device could still fetch throws. With `force`, it lists that in
- * `leftOut` instead.
+ * The export throws if a team, rows or a file are not available. With `force`, it lists them in `leftOut` instead.
  */
 import {
   Handle,
