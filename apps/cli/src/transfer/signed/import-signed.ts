@@ -95,8 +95,9 @@ export async function importOne(
   const { store, warnings, ...imported } = await file.named(importing);
   const newCount = earlyCount + imported.newCount;
 
-  // If no store can be selected, for whatever reason, the imported one takes its place. An account's own store never does.
+  // An account's own store is never selected.
   if (store.ofAccount !== true) {
+    // If no store can be selected, for whatever reason, the imported one takes its place.
     const selected = await session.seekStore(signal).catch(() => undefined);
     if (selected === undefined) session.select(store);
   }
