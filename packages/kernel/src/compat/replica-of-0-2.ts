@@ -1,6 +1,6 @@
 /**
  * The members that `Replica` had in release 0.2, for programs that use them. Lattice itself uses the gate and `OwnChain`.
- * The bundle for pages leaves them out, so each is marked as deprecated, and the linter refuses it in the product.
+ * Each is marked as deprecated, so that the linter refuses it in the product.
  */
 import { say, type PubKey } from "@lattice/model";
 import type { Tip } from "../base/tips.ts";

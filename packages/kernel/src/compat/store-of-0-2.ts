@@ -1,6 +1,6 @@
 /**
  * The methods that `Store` had in releases 0.1 and 0.2 for what its parts do now. Programs may still call them.
- * The bundle for pages leaves them out, so each is marked as deprecated, and the linter refuses it in the product.
+ * Each is marked as deprecated, so that the linter refuses it in the product.
  */
 import { say, type Hash } from "@lattice/model";
 import type { CallOptions, Contest } from "@lattice/store";
