@@ -17,7 +17,10 @@ export const QUICK: readonly string[] = [
   ...testsIn(
     "packages/consensus/cluster/test/{auth,lease,lock-election,machine,services,sessions,store,wire}",
   ),
-  ...named("test/docs", "readme console-blocks documents example-modules installs/versions map paths tutorial"),
+  ...named(
+    "test/docs",
+    "readme console-blocks documents example-modules installs/versions map paths tutorial",
+  ),
   // The following packages have many tests that start processes or need Linux, so their quick ones are named.
   ...named("apps/cli/test", "keys method-roles one-shot search transcripts version-line window/erase"),
   ...named("apps/cli/test/terminal", "colours json print"),
@@ -50,4 +53,5 @@ export const NOT_QUICK: readonly string[] = [
   ...named("packages/sync/test", "session-convergence session-hostile"),
   ...named("packages/types", "list/test/list rows/test/history.property {rows,yjs}/test/contract"),
   ...named("packages/wire/rpc/test", "descriptors"),
+  ...named("test/repo", "searches"),
 ];

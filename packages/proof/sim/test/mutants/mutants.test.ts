@@ -7,11 +7,11 @@ import { MUTANTS } from "./mutants.ts";
 
 const SEARCH = ["--conditions=@lattice/source", join(import.meta.dirname, "search.program.ts")];
 
-it("each world has at least two mutants, except the large form of the mesh", () => {
+it("each world has two mutants, except the large form of the mesh", () => {
   const worlds = Object.keys(SIMULATIONS).filter((world) => world !== "large");
-  const byWorld = Map.groupBy(MUTANTS, ({ world }) => world);
-  expect([...byWorld.keys()]).toEqual(worlds);
-  for (const [world, mutants] of byWorld) expect(mutants.length, world).toBeGreaterThanOrEqual(2);
+  // The crisis that ends a year has rules of its own, and so two mutants of its own.
+  const stories = worlds.flatMap((world) => (world === "year" ? [world, world] : [world]));
+  expect(MUTANTS.map(({ world }) => world)).toEqual(stories.flatMap((world) => [world, world]));
 });
 
 it.each(MUTANTS)("$world notices if $about", async (mutant) => {
