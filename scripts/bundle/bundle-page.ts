@@ -1,6 +1,9 @@
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { BuildOptions } from "esbuild";
 import { bundle, sharedProtobuf, type Bundled, type BundleOptions } from "./bundle.ts";
+import { directNamespaces } from "./direct-namespaces.ts";
+import { shortenedNames } from "./internal-methods.ts";
 import { lazyCode } from "./lazy-code.ts";
 import { narrowBarrels } from "./narrow-barrels.ts";
 import { slimPage } from "./slim-page.ts";
@@ -20,10 +23,14 @@ const SYMBOLS = ["dispose", "asyncDispose"]
 
 /** Bundles `@lattice/browser`, or entries on top of it. The runtime of protobuf stays a dependency, because the page's store types share it. */
 export async function bundlePage(options: PageOptions): Promise<Bundled> {
-  const plain = await bundleWith([], options);
   // As one more entry, the inspector's handlers would leave code in the chunks that every page loads.
   const outdir = join(options.outdir, "inspected");
-  const inspected = await bundleWith([INSPECTOR], { ...options, outdir });
+  const inspected = await bundleWith({ conditions: [INSPECTOR] }, { ...options, outdir });
+  // The twin serves development, so it stays as it was written. It has all inputs of the plain bundle, and more.
+  const plain = await bundleWith(
+    { minifySyntax: true, mangleProps: shortenedNames(inspected.inputs) },
+    options,
+  );
   return { ...plain, packages: [...plain.packages, ...inspected.packages] };
 }
 
@@ -32,7 +39,7 @@ export function inspectedEntry(path: string): Record<string, string> {
   return { [INSPECTOR]: path.replace(/[^/]+$/, "inspected/$&") };
 }
 
-async function bundleWith(conditions: string[], options: PageOptions): Promise<Bundled> {
+async function bundleWith(variant: BuildOptions, options: PageOptions): Promise<Bundled> {
   const { outdir } = options;
   const bundled = await bundle({
     name: "@lattice/browser",
@@ -43,9 +50,9 @@ async function bundleWith(conditions: string[], options: PageOptions): Promise<B
     overrides: {
       platform: "browser",
       target: "es2022",
-      conditions,
+      ...variant,
       banner: { js: SYMBOLS },
-      plugins: [lazyCode, narrowBarrels, slimPage, sharedProtobuf],
+      plugins: [lazyCode, narrowBarrels, slimPage, directNamespaces, sharedProtobuf],
     },
   });
   for (const file of globSync("*.js", { cwd: outdir })) dropBareImports(join(outdir, file));

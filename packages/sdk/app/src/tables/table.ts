@@ -38,7 +38,7 @@ import type { LiveQueries } from "./live-queries.ts";
 import type { LiveRows } from "./live-rows.ts";
 import { totalsOf, type TotalsParts } from "./totals.ts";
 
-const { Change_Kind: Kind } = rowsV1;
+const Kind = rowsV1.Change_Kind;
 
 /**
  * One table of a team, from {@link Team.tables}. A write shows in live queries before the call returns, and its promise

@@ -9,7 +9,8 @@ import { compareValues, rowsV1, type Json } from "@lattice/rows/client";
 import { StoredRow } from "../reading/stored-row.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
 
-const { Change_Kind: Kind, Row } = rowsV1;
+const Kind = rowsV1.Change_Kind;
+const Row = rowsV1.Row;
 
 /** A change of this device that the node has not reported yet. */
 export interface OwnChange {

@@ -12,7 +12,7 @@ import { fileFieldOf } from "../content/stored-file.ts";
 import { invalid, type TableSchema, type Validated } from "../schema/table-schema.ts";
 import { isPlainObject, validateToStore } from "../schema/validate.ts";
 
-const { Change_Kind: Kind } = rowsV1;
+const Kind = rowsV1.Change_Kind;
 
 /** Returns a change that names only its row. That is all that a delete or a restore needs. */
 export function bareChange(schema: TableSchema, kind: rowsV1.Change_Kind, id: string): rowsV1.Change {

@@ -19,7 +19,7 @@ import { invalid } from "../schema/table-schema.ts";
 import { Batch } from "./batch.ts";
 import { UndoHistory, type Direction } from "./undo-history.ts";
 
-const { Change_Kind: Kind } = rowsV1;
+const Kind = rowsV1.Change_Kind;
 
 type FieldValues = Readonly<Record<string, Json>>;
 
