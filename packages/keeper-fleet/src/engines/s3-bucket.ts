@@ -4,8 +4,8 @@
  *
  * It needs neither conditional writes nor versions of objects, because some servers get those wrong.
  */
-import { setTimeout } from "node:timers/promises";
 import { LatticeError, sha256, toHex, type ErrorCode } from "@lattice/model";
+import { backOffMs, foregroundTimers, pause } from "@lattice/model/internal/waiting";
 import { AwsV4Signer } from "aws4fetch";
 import { BUCKET_ATTEMPTS_MAX, BUCKET_WAIT_MS, RETRY_MS } from "../limits.ts";
 import type { Bucket } from "./engines.ts";
@@ -91,7 +91,7 @@ export class S3Bucket implements Bucket {
       } catch (cause) {
         const error = cause instanceof LatticeError ? cause : this.#error(networkFailureOf(cause as Error));
         if (error.code !== "unavailable" || attempt === BUCKET_ATTEMPTS_MAX) throw error;
-        await setTimeout(RETRY_MS * 2 ** attempt);
+        await pause(foregroundTimers, backOffMs(attempt, { minMs: RETRY_MS, maxMs: Infinity }));
       }
     }
   }

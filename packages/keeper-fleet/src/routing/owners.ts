@@ -14,6 +14,7 @@ import {
   type ProcessParts,
 } from "@lattice/keeper/internal";
 import { fromHex, LatticeError, steadyNow, type Clock } from "@lattice/model";
+import { backOffMs, pause } from "@lattice/model/internal/waiting";
 import { FULL_LOAD, OWNER_WAIT_MS, RETRY_MS } from "../limits.ts";
 import type { Lease, Process } from "../owners/lease.ts";
 import type { OwnedTeam } from "../owners/owned-team.ts";
@@ -112,7 +113,7 @@ export class Owners {
   async run<Result>(task: TeamTask<Result>): Promise<Result> {
     const { clock, lease, teams } = this.#options;
     const deadlineMs = steadyNow(clock) + OWNER_WAIT_MS;
-    for (let backoffMs = RETRY_MS; lease.id !== undefined && !teams.signal.aborted; backoffMs *= 2) {
+    for (let retryCount = 0; lease.id !== undefined && !teams.signal.aborted; retryCount++) {
       const { outcome, leaseEndMs } = await this.#attempt(task);
       if (outcome !== undefined) return outcome.result;
 
@@ -120,7 +121,7 @@ export class Owners {
       if (nowMs >= deadlineMs || task.isWanted?.() === false) break;
       // The team is free when the owner's lease ends, so the pause never lasts much beyond that.
       const leaseLeftMs = leaseEndMs === undefined ? 0 : Math.max(0, leaseEndMs - nowMs);
-      await new Promise<void>((resolve) => clock.after(Math.min(backoffMs, leaseLeftMs + RETRY_MS), resolve));
+      await pause(clock, backOffMs(retryCount, { minMs: RETRY_MS, maxMs: leaseLeftMs + RETRY_MS }));
     }
     throw new LatticeError("unavailable", "it cannot reach the data of the team now: try again");
   }

@@ -3,6 +3,7 @@
  * It only passes on bytes that page and node have encrypted, and it never gets the node's key.
  */
 import type { Clock } from "@lattice/model";
+import { backOffMs } from "@lattice/model/internal/waiting";
 import { CERTIFICATE_CHECK_MS, GATEWAY_PAUSE_MS_MAX, GATEWAY_PAUSE_MS_MIN } from "../limits.ts";
 import { periodAt, webRtcCertificate, webTransportCertificate, type Certificate } from "./certificates.ts";
 import type { Bound, GatewayConfig } from "./gateway-config.ts";
@@ -26,7 +27,7 @@ export class GatewayListener implements PageListener {
   readonly #loopbackServer: LoopbackServer;
   #bound: Bound;
   #process: GatewayProcess | undefined;
-  #pauseMs = GATEWAY_PAUSE_MS_MIN;
+  #retryCount = 0;
   #restart: NodeJS.Timeout | undefined;
   #cancelCheck: (() => void) | undefined;
   #isClosed = false;
@@ -90,9 +91,10 @@ export class GatewayListener implements PageListener {
   /** The pause doubles while the gateway keeps ending early. */
   #runLater(livedMs: number): void {
     if (this.#isClosed) return;
-    if (livedMs > GATEWAY_PAUSE_MS_MAX) this.#pauseMs = GATEWAY_PAUSE_MS_MIN;
-    this.#restart = setTimeout(() => void this.#run().catch(() => this.#process?.kill()), this.#pauseMs);
-    this.#pauseMs = Math.min(2 * this.#pauseMs, GATEWAY_PAUSE_MS_MAX);
+    if (livedMs > GATEWAY_PAUSE_MS_MAX) this.#retryCount = 0;
+    const pauseMs = backOffMs(this.#retryCount, { minMs: GATEWAY_PAUSE_MS_MIN, maxMs: GATEWAY_PAUSE_MS_MAX });
+    this.#restart = setTimeout(() => void this.#run().catch(() => this.#process?.kill()), pauseMs);
+    this.#retryCount++;
   }
 
   /**

@@ -7,12 +7,11 @@ import {
   equalBytes,
   LatticeError,
   steadyNow,
-  nextAbort,
-  withTimeout,
   type Clock,
   type Hash,
   type PubKey,
 } from "@lattice/model";
+import { pause } from "@lattice/model/internal/waiting";
 import {
   type Channel,
   failedAttempt,
@@ -142,7 +141,8 @@ export class Dialler {
       timeoutMs > 0 &&
       transport.traversal?.listening.some((address) => scopeOf(address) !== "machine") === true
     )
-      await withTimeout({ clock, timeoutMs, signal }, (over) => nextAbort(over));
+      signal.throwIfAborted();
+    await pause(clock, timeoutMs, signal);
   }
 
   #knownRoutes(peer: PubKey): Required<Pick<OpenOptions, "addresses" | "nameScope">> {

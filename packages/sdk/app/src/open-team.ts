@@ -7,6 +7,7 @@
  */
 import type { StoreHandle } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
+import { foregroundTimers, pause } from "@lattice/model/internal/waiting";
 import type { RowsClient } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
 import { PREVIEW_HEAD_START_MS } from "./limits.ts";
@@ -32,7 +33,7 @@ export async function openTeam(store: StoreHandle<RowsClient>, options: TeamOpti
  */
 export function previewTeam(preview: SavedPreview, options: TeamOptions): Promise<Team> {
   // The page draws the saved rows before the node starts.
-  const opening = new Promise((resolve) => setTimeout(resolve, PREVIEW_HEAD_START_MS))
+  const opening = pause(foregroundTimers, PREVIEW_HEAD_START_MS)
     .then(() => options.device.open(preview.store.id, { type: rowsService }))
     // The caller has its team by now, so its signal no longer counts.
     .then((store) => storesOf(store, { ...options, signal: undefined }))

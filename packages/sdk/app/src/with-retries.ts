@@ -4,6 +4,7 @@
  */
 import { problemOf, type Problem } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
+import { backOffMs, foregroundTimers, pause } from "@lattice/model/internal/waiting";
 import { JOIN_RETRY_MS_MAX, RETRY_MS } from "./limits.ts";
 
 /** The options of a call that can wait for a connection. */
@@ -26,7 +27,7 @@ const TEMPORARY_PROBLEMS: readonly Problem["code"][] = [
 ];
 
 export async function withRetries<T>({ onRetry, signal }: RetryOptions, work: () => Promise<T>): Promise<T> {
-  for (let pauseMs = RETRY_MS; ; pauseMs = Math.min(2 * pauseMs, JOIN_RETRY_MS_MAX)) {
+  for (let retryCount = 0; ; retryCount++) {
     try {
       return await work();
     } catch (error) {
@@ -35,22 +36,19 @@ export async function withRetries<T>({ onRetry, signal }: RetryOptions, work: ()
       onRetry(LatticeError.from(error));
     }
     // After an abort, `work` runs once more, and throws the same error as any call that is cancelled.
-    if (!signal?.aborted) await pause(pauseMs, signal);
+    const pauseMs = backOffMs(retryCount, { minMs: RETRY_MS, maxMs: JOIN_RETRY_MS_MAX });
+    if (!signal?.aborted) await pauseUntilOnline(pauseMs, signal);
   }
 }
 
 /** Ends early if the signal aborts, or if the browser is online again. Node has no such event on its global object. */
-function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
+async function pauseUntilOnline(ms: number, signal: AbortSignal | undefined): Promise<void> {
   const page = globalThis as Partial<EventTarget>;
-  return new Promise((resolve) => {
-    const end = (): void => {
-      clearTimeout(timer);
-      page.removeEventListener?.("online", end);
-      signal?.removeEventListener("abort", end);
-      resolve();
-    };
-    const timer = setTimeout(end, ms);
-    page.addEventListener?.("online", end);
-    signal?.addEventListener("abort", end);
-  });
+  const over = new AbortController();
+  const end = (): void => over.abort();
+  page.addEventListener?.("online", end);
+  signal?.addEventListener("abort", end);
+  await pause(foregroundTimers, ms, over.signal);
+  page.removeEventListener?.("online", end);
+  signal?.removeEventListener("abort", end);
 }

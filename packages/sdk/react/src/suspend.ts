@@ -5,6 +5,7 @@
  * Two slow values could then unload each other in turn. So all stay subscribed until no component has waited for a moment.
  */
 import type { Live } from "@lattice/app";
+import { foregroundTimers, pause } from "@lattice/model/internal/waiting";
 import { RENDER_AGAIN_MS, REPLACEMENT_MS_MAX } from "./limits.ts";
 
 const held = new Map<Live<unknown>, () => void>();
@@ -29,7 +30,7 @@ export function suspend(live: Live<unknown>): never {
 /** Suspends a view whose team has closed before it had anything to show. Throws the error if the provider keeps the view. */
 export function awaitReplacement(error: Error): never {
   if (!replacements.has(error)) {
-    const waited = new Promise((resolve) => setTimeout(resolve, REPLACEMENT_MS_MAX));
+    const waited = pause(foregroundTimers, REPLACEMENT_MS_MAX);
     replacements.set(
       error,
       waited.then(() => replacements.set(error, error)),

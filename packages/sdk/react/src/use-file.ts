@@ -1,4 +1,5 @@
 import { LatticeError, type StoredFile } from "@lattice/app";
+import { backOffMs } from "@lattice/model/internal/waiting";
 import { useEffect, useState } from "react";
 import { FILE_RETRY_MS, FILE_RETRY_MS_MAX, REVOKE_MS } from "./limits.ts";
 import { useReport } from "./team-context.ts";
@@ -43,7 +44,7 @@ function useLoaded(file: StoredFile | undefined, report: ((error: unknown) => vo
     const onProgress = (progress: number): void => {
       if (!signal.aborted && progress > state.progress) show({ progress, error: undefined });
     };
-    const load = async (pauseMs: number): Promise<void> => {
+    const load = async (retryCount: number): Promise<void> => {
       try {
         const blob = await source.blob({ signal, onProgress });
         if (!signal.aborted) show({ url: URL.createObjectURL(blob), progress: 1, error: undefined });
@@ -51,10 +52,11 @@ function useLoaded(file: StoredFile | undefined, report: ((error: unknown) => vo
         if (signal.aborted) return;
         show({ error: LatticeError.from(error) });
         if (state.error?.code !== "unavailable") return report?.(error);
-        retry = setTimeout(() => void load(Math.min(2 * pauseMs, FILE_RETRY_MS_MAX)), pauseMs);
+        const pauseMs = backOffMs(retryCount, { minMs: FILE_RETRY_MS, maxMs: FILE_RETRY_MS_MAX });
+        retry = setTimeout(() => void load(retryCount + 1), pauseMs);
       }
     };
-    void load(FILE_RETRY_MS);
+    void load(0);
     return () => {
       const { url } = state;
       unmounted.abort();

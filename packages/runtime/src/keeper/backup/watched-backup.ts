@@ -14,6 +14,7 @@ import { addAbortListener } from "node:events";
 import { resolve } from "node:path";
 import type { BackupFolder } from "@lattice/keeper";
 import { LatticeError, type Log } from "@lattice/model";
+import { backOffMs } from "@lattice/model/internal/waiting";
 import type { KeeperKeys } from "../keeper-keys.ts";
 import { BackupProcess } from "./backup-process.ts";
 import { OwedChanges, type Change } from "./owed-changes.ts";
@@ -57,7 +58,7 @@ export class WatchedBackup implements BackupFolder {
   #keeper: KeeperPhase = { name: "starting" };
   /** The latest process, which may have ended. `open` starts the first. */
   #process!: BackupProcess;
-  #pauseMs = PAUSE_MS_MIN;
+  #retryCount = 0;
 
   private constructor(options: WatchedBackupOptions) {
     this.#options = options;
@@ -172,7 +173,7 @@ export class WatchedBackup implements BackupFolder {
 
   async addGeneration(nowMs: number): Promise<string> {
     const generation = await this.#workingProcess().call("addGeneration", nowMs);
-    this.#pauseMs = PAUSE_MS_MIN;
+    this.#retryCount = 0;
     return generation;
   }
 
@@ -224,8 +225,9 @@ export class WatchedBackup implements BackupFolder {
   }
 
   #restartLater(): void {
-    setTimeout(() => this.#restart(), this.#pauseMs).unref();
-    this.#pauseMs = Math.min(2 * this.#pauseMs, PAUSE_MS_MAX);
+    const pauseMs = backOffMs(this.#retryCount, { minMs: PAUSE_MS_MIN, maxMs: PAUSE_MS_MAX });
+    setTimeout(() => this.#restart(), pauseMs).unref();
+    this.#retryCount++;
   }
 
   #restart(): void {

@@ -6,6 +6,7 @@
  */
 import { supplyTokens, type AccountStatus, type Device } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
+import { foregroundTimers, pause } from "@lattice/model/internal/waiting";
 import { REOPEN_PAUSE_MS } from "../limits.ts";
 import type { AppSchema } from "../team.ts";
 import { shareOf } from "./device-calls.ts";
@@ -23,7 +24,7 @@ export async function* watchAccount(options: WatchOptions): AsyncIterable<Accoun
   const { device, keeperToken, signal } = options;
   for (let attemptsSinceStatus = 0; !signal.aborted; attemptsSinceStatus++) {
     // A node that stays closed answers at once. Without a pause, this loop would block the event loop.
-    if (attemptsSinceStatus > 1) await new Promise((resolve) => setTimeout(resolve, REOPEN_PAUSE_MS));
+    if (attemptsSinceStatus > 1) await pause(foregroundTimers, REOPEN_PAUSE_MS);
 
     const share = shareOf(typeof device === "function" ? await device() : device);
     try {

@@ -11,6 +11,7 @@
  * `reset` leads back to `empty`. An `empty` slice may have saved rows as a preview, but ignores changes. An
  * `outdated` slice still has its rows and takes changes, while it waits for a load.
  */
+import { partitionPoint } from "@lattice/model/internal/partition-point";
 import { compareRows, matches, type rowsV1 } from "@lattice/rows/client";
 import { SPARE_ROW_COUNT } from "../limits.ts";
 import type { People } from "../people/people.ts";
@@ -175,14 +176,8 @@ export class RowSlice {
    */
   place(row: StoredRow, rows: StoredRow[]): boolean {
     if (!this.covers(row)) return false;
-    let low = 0;
-    let high = rows.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#isAfter(row, rows[middle]!)) low = middle + 1;
-      else high = middle;
-    }
-    rows.splice(low, 0, row);
+    const place = partitionPoint(0, rows.length, (at) => this.#isAfter(row, rows[at]!));
+    rows.splice(place, 0, row);
     return true;
   }
 

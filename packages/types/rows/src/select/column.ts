@@ -11,6 +11,7 @@
  *
  * The table's index fills in the keys. Sorting is done on demand, in steps between which a search can pause.
  */
+import { partitionPoint } from "@lattice/model/internal/partition-point";
 import type { StateRange } from "@lattice/store";
 import { INDEXED_ELEMENT_COUNT_MAX, INDEXED_UNIT_COUNT_MAX } from "../limits.ts";
 import { compareValues, type Condition, type Json, type Operators } from "../query.ts";
@@ -172,14 +173,7 @@ export class Column {
   }
 }
 
-/** `holds` must be true from some place on. */
+/** Returns the first place in `order` at whose slot `holds` is true. It must be true at all later places too. */
 function firstWhere(order: Int32Array, holds: (slot: number) => boolean, from: number): number {
-  let low = from;
-  let high = order.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (holds(order[middle]!)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return partitionPoint(from, order.length, (place) => !holds(order[place]!));
 }

@@ -58,6 +58,7 @@ export class Slots {
   #findSorted(id: string): number | undefined {
     if (this.#isAfterSorted(id)) return undefined;
     if (this.ids[this.#next] === id) return this.#next++;
+    // This search runs for every row, and `partitionPoint` would make it slower.
     let low = 0;
     for (let high = this.#sortedCount; low < high;) {
       const middle = (low + high) >>> 1;

@@ -12,7 +12,6 @@ import {
   equalBytes,
   joinReasons,
   LatticeError,
-  nextAbort,
   reason,
   reasonOf,
   withTimeout,
@@ -22,6 +21,7 @@ import {
   type Reason,
 } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
+import { pause } from "@lattice/model/internal/waiting";
 import { attemptsText, UnreachableError } from "@lattice/net";
 import { probeMembership, SYNC_PROTOCOL } from "@lattice/sync";
 import type { StoreLink } from "@lattice/systemstore";
@@ -64,7 +64,8 @@ export async function followLink(
       }
       // A member closes the channel without a verdict if it is dialling this node at the same time, or if it prefers a
       // recent session with an earlier run of this node. Both pass soon.
-      await withTimeout({ clock, timeoutMs: SIMULTANEOUS_MS / 4, signal: over }, (pause) => nextAbort(pause));
+      over.throwIfAborted();
+      await pause(clock, SIMULTANEOUS_MS / 4, over);
     }
   };
   const giveUp = (member: Named, error: unknown): never => {

@@ -26,6 +26,7 @@ import {
   type Reason,
 } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
+import { waitAtMost } from "@lattice/model/internal/waiting";
 import { faultReason } from "@lattice/sync";
 import type { InviteToken, StoreLink } from "@lattice/systemstore";
 import { seekAcceptance, type Acceptance, type Asker } from "./acceptance.ts";
@@ -357,11 +358,7 @@ async function* withProgress<T>(work: Promise<T>, copy: Copy, join: Join): Async
   void work.finally(() => (isDone = true)).catch(() => undefined);
   while (!isDone) {
     yield { stage: "syncing", ...progressOf(copy, join) };
-    let cancel = () => {};
-    const pause = new Promise<void>(
-      (resolve) => (cancel = join.clock.after(FIRST_SYNC_PROGRESS_MS, resolve)),
-    );
-    await Promise.race([work, pause]).finally(cancel);
+    await waitAtMost(join.clock, FIRST_SYNC_PROGRESS_MS, work);
   }
   return await work;
 }

@@ -5,6 +5,7 @@
  * undone, is retried after a pause, which doubles each time. The task is *paused* while it waits for that retry.
  */
 import type { Clock } from "@lattice/model";
+import { backOffMs } from "@lattice/model/internal/waiting";
 import { ACCOUNT_RETRY_MS_MAX, ACCOUNT_RETRY_MS_MIN } from "../../../../limits.ts";
 
 interface RetryingTaskOptions {
@@ -21,7 +22,7 @@ export class RetryingTask {
   #latestRun: Promise<void> = Promise.resolve();
   /** Whether `#latestRun` has yet to begin, so that further requests can share it. */
   #isQueued = false;
-  #pauseMs = ACCOUNT_RETRY_MS_MIN;
+  #retryCount = 0;
   /** Set while the task is paused. */
   #cancelRetry: (() => void) | undefined;
 
@@ -43,7 +44,7 @@ export class RetryingTask {
    * succeed.
    */
   runAfresh(): Promise<void> {
-    this.#pauseMs = ACCOUNT_RETRY_MS_MIN;
+    this.#retryCount = 0;
     return this.run();
   }
 
@@ -70,12 +71,13 @@ export class RetryingTask {
       if (!signal.aborted) onError(error);
       return false;
     });
-    if (isDone) this.#pauseMs = ACCOUNT_RETRY_MS_MIN;
+    if (isDone) this.#retryCount = 0;
     else if (!signal.aborted) this.#pause();
   }
 
   #pause(): void {
-    this.#cancelRetry = this.#options.clock.after(this.#pauseMs, () => void this.run());
-    this.#pauseMs = Math.min(2 * this.#pauseMs, ACCOUNT_RETRY_MS_MAX);
+    const pauseMs = backOffMs(this.#retryCount, { minMs: ACCOUNT_RETRY_MS_MIN, maxMs: ACCOUNT_RETRY_MS_MAX });
+    this.#cancelRetry = this.#options.clock.after(pauseMs, () => void this.run());
+    this.#retryCount++;
   }
 }
