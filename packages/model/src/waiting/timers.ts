@@ -7,6 +7,7 @@ export interface Timers {
 /** Plain `setTimeout`. Unlike those of `systemClock`, these timers keep a process running while they wait. */
 export const foregroundTimers: Timers = {
   after(ms, callback) {
+    // oxlint-disable-next-line no-restricted-globals -- This is a port for the edges. A core passes its `Clock`.
     const timer = setTimeout(callback, ms);
     return () => clearTimeout(timer);
   },

@@ -140,9 +140,10 @@ export class Dialler {
     if (
       timeoutMs > 0 &&
       transport.traversal?.listening.some((address) => scopeOf(address) !== "machine") === true
-    )
+    ) {
       signal.throwIfAborted();
-    await pause(clock, timeoutMs, signal);
+      await pause(clock, timeoutMs, signal);
+    }
   }
 
   #knownRoutes(peer: PubKey): Required<Pick<OpenOptions, "addresses" | "nameScope">> {
