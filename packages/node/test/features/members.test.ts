@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { syncStores, verifyStore, admit } from "@lattice/kernel";
+import { syncStores, verifyStore, admit, type Store } from "@lattice/kernel";
 import { formatStoreId, say, toHex } from "@lattice/model";
 import { makeAppeal, verifyAppeal } from "@lattice/sync";
 import { Role } from "@lattice/systemstore";
@@ -54,6 +54,18 @@ async function values(node: Node): Promise<(string | undefined)[]> {
 
 async function putAll(node: Node, value: string) {
   for (const name of STORES) await put(node.open(name), "k", value);
+}
+
+/** Resolves as soon as the child has a cut for the revocation with this name. */
+async function untilCut(child: Store, name: Uint8Array): Promise<void> {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const check = () => {
+    if (child.system.cutOf(name) !== undefined) resolve();
+  };
+  const stopListening = child.listen({ systemChanged: check });
+  check();
+  await promise;
+  stopListening();
 }
 
 async function expectAgreement(...nodes: Node[]) {
@@ -191,6 +203,41 @@ describe("a revocation", () => {
     expect(await get(child, "k")).toBe("before");
     const cuts = [...child.system.ops()].filter(({ op }) => op.op.oneofKind === "cut");
     expect(cuts).toHaveLength(1);
+  });
+
+  it("keeps a write in a child that is still on its way from another member", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben, cat } = await team(mesh);
+    const dan = await mesh.node("dan");
+    await share(ann, ann.open("notes"), dan);
+    for (const node of [dan, ben]) await syncAll(node);
+    // Ann drops her copy of the child, so Ben has to write the cut there.
+    await ann.lifecycle.syncChildren(ann.open("notes"), "none");
+    await ann.lifecycle.delete(ann.resolve("child"), { force: false });
+    const child = ben.open("child");
+
+    // Cat's write can reach Ben only through Dan. Dan's packets to Ben are held up, but their session stays open.
+    mesh.cut(cat, ann, ben);
+    mesh.cut(ann, dan);
+    mesh.network.cut("dan", "ben");
+    await put(cat.open("child"), "k", "before");
+    await syncStores(cat.open("child"), dan.open("child"));
+    mesh.cut(cat, dan);
+
+    // The revocation is dated after the write, and reaches Ben first.
+    mesh.skip(1);
+    await change(ann, cat, NONE);
+    await syncAll(ann, ["notes"]);
+    expect([roleOf(ben, cat), await get(child, "k")]).toEqual([NONE, undefined]);
+
+    mesh.network.heal("dan", "ben");
+    await ben.sync(child);
+    const [name] = ann.open("notes").system.standingOf(cat.self)!.revocations;
+    await untilCut(child, name!);
+
+    expect(await get(child, "k")).toBe("before");
+    const [lastWrite] = cat.open("child").history.local.tips(cat.self);
+    expect(child.system.cutOf(name!)?.tips.map(toHex)).toEqual([toHex(lastWrite!.id)]);
   });
 
   it.each([false, true])(
