@@ -33,6 +33,8 @@ interface FileList {
   readonly keys: ReadonlySet<string>;
 }
 
+type DepositsParts = Pick<NodeParts, "catalog" | "clock" | "files" | "pruning">;
+
 interface DepositsPorts {
   readonly storage: Storage;
   readonly quota: Quota;
@@ -44,7 +46,7 @@ interface DepositsPorts {
 }
 
 export class Deposits implements NodeFeature {
-  readonly #parts: NodeParts;
+  readonly #parts: DepositsParts;
   readonly #storage: Storage;
   readonly #quota: Quota;
   readonly #onDamage: (text: string) => void;
@@ -54,7 +56,7 @@ export class Deposits implements NodeFeature {
   readonly #tables = new Map<string, DepositTable>();
   readonly #maintainedMs = new WeakMap<Store, number>();
 
-  constructor(parts: NodeParts, { storage, quota, onDamage, onUnfit, isRecentlyDamaged }: DepositsPorts) {
+  constructor(parts: DepositsParts, { storage, quota, onDamage, onUnfit, isRecentlyDamaged }: DepositsPorts) {
     this.#onUnfit = onUnfit;
     this.#isRecentlyDamaged = isRecentlyDamaged;
     this.#onDamage = onDamage;

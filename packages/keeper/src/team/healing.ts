@@ -2,12 +2,12 @@
 import { verifyLog } from "@lattice/kernel/internal";
 import { fromHex, say, toHex, type Clock, type Log } from "@lattice/model";
 import type { Node, StoreRow } from "@lattice/node";
-import type { NodeFeature, NodeParts } from "@lattice/node/internal/keeper";
+import type { NodeFeature } from "@lattice/node/internal/keeper";
 import type { Registry } from "../accounts/registry.ts";
 import { FILE_GRACE_MS, SET_ASIDE_KEEP_MS } from "../limits.ts";
 import type { TeamRecord } from "../team-record.ts";
 import type { Deposits } from "./deposits.ts";
-import { beginOrphans, openWaiting, repairStores } from "./repair-stores.ts";
+import { beginOrphans, openWaiting, repairStores, type RepairParts } from "./repair-stores.ts";
 
 interface HealingOptions {
   readonly registry: Registry;
@@ -25,14 +25,14 @@ export class Healing implements NodeFeature {
   readonly #options: HealingOptions;
   #orphans = new Set<StoreRow>();
   /** Set while the team runs. */
-  #team: { readonly parts: NodeParts; readonly deposits: Deposits } | undefined;
+  #team: { readonly parts: RepairParts; readonly deposits: Deposits } | undefined;
 
   constructor(id: string, options: HealingOptions) {
     this.#id = id;
     this.#options = options;
   }
 
-  async start(node: Node, parts: NodeParts, deposits: Deposits): Promise<void> {
+  async start(node: Node, parts: RepairParts, deposits: Deposits): Promise<void> {
     const { clock, log } = this.#options;
     const stored = this.#record.genesis;
     const genesis = stored && { body: fromHex(stored.body)!, signature: fromHex(stored.signature) };
@@ -63,7 +63,7 @@ export class Healing implements NodeFeature {
   }
 
   /** The logs of release 0.3 get their checksums later, and those would vouch for earlier damage. */
-  async checkOldLogs(node: Node, { catalog }: NodeParts): Promise<void> {
+  async checkOldLogs(node: Node, { catalog }: RepairParts): Promise<void> {
     const { signal, onLoss } = this.#options;
     if (this.#record.isChecked === true) return;
     let hasSeenAll = true;
@@ -101,6 +101,6 @@ export class Healing implements NodeFeature {
   }
 }
 
-export function lacksWrites({ catalog }: NodeParts): boolean {
+export function lacksWrites({ catalog }: RepairParts): boolean {
   return catalog.entries().some(({ store, row }) => store === undefined || row.isRecovering);
 }

@@ -4,6 +4,8 @@ import { say, toHex, type Log } from "@lattice/model";
 import type { Node, StoreRow } from "@lattice/node";
 import type { NodeParts } from "@lattice/node/internal/keeper";
 
+export type RepairParts = Pick<NodeParts, "catalog" | "inventory" | "logged" | "placeOf" | "stores">;
+
 interface RepairOptions {
   /** That of the root. A parent has those of its children. */
   readonly genesis: Offered | undefined;
@@ -14,7 +16,7 @@ interface RepairOptions {
 /** Returns the lost stores that cannot begin again yet, because their parents have lost their geneses. */
 export async function repairStores(
   node: Node,
-  parts: NodeParts,
+  parts: RepairParts,
   { genesis, log, onDamage }: RepairOptions,
 ): Promise<StoreRow[]> {
   const { catalog, stores, logged } = parts;
@@ -37,7 +39,7 @@ export async function repairStores(
 }
 
 /** Begins those again whose parents have their geneses now, and takes them out of the set. */
-export async function beginOrphans(parts: NodeParts, orphans: Set<StoreRow>): Promise<void> {
+export async function beginOrphans(parts: RepairParts, orphans: Set<StoreRow>): Promise<void> {
   for (const row of orphans) {
     const entry = parts.catalog.get(row.id);
     const genesis = listedGenesis(parts, row);
@@ -47,13 +49,13 @@ export async function beginOrphans(parts: NodeParts, orphans: Set<StoreRow>): Pr
   }
 }
 
-function listedGenesis({ catalog }: NodeParts, row: StoreRow): Offered | undefined {
+function listedGenesis({ catalog }: RepairParts, row: StoreRow): Offered | undefined {
   const listed = catalog.parentOf(row)?.store?.system.child(row.genesisHash);
   return listed && { body: listed.genesisBody, signature: listed.genesisSignature };
 }
 
 /** Opens the stores that were held back because the list had lost the row of a store above them. */
-export async function openWaiting({ catalog, stores }: NodeParts): Promise<void> {
+export async function openWaiting({ catalog, stores }: RepairParts): Promise<void> {
   const waiting = catalog
     .entries()
     .find(({ waitsForRoot, row }) => waitsForRoot && catalog.rootAbove(row)?.store);
@@ -62,7 +64,7 @@ export async function openWaiting({ catalog, stores }: NodeParts): Promise<void>
 
 /** Its files stay, and the members that its row remembers may send the log. */
 export async function beginAgain(
-  { inventory, placeOf, stores }: NodeParts,
+  { inventory, placeOf, stores }: RepairParts,
   lost: StoreRow,
   genesis: Offered,
 ): Promise<void> {
