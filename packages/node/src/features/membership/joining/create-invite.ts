@@ -49,14 +49,14 @@ interface Draft extends NewInvite {
   readonly expiresMs: number;
   /** Whether the secret is the seed of a key. */
   readonly isKey: boolean;
-  /** Set only for a ticket. */
+  /** How many people it admits. It is set only for a ticket. */
   readonly uses: number | undefined;
   /** Whether members that are not admins can let the newcomer in. */
   readonly membersAdmit: boolean;
 }
 
 export async function createInvite(store: Store, invite: NewInvite, ports: InvitePorts): Promise<MadeInvite> {
-  // Any member may add a device to its own person.
+  // Any member may add a device to its own person. `People.addDevice` has made the checks for such an invite.
   if (invite.isForDevice !== true) assertMayInvite(store, invite.role);
   assertUses(store, invite);
   const draft = draftInvite(store, invite, ports);
@@ -70,11 +70,14 @@ export async function createInvite(store: Store, invite: NewInvite, ports: Invit
   const helpers = (decodeInviteToken(token).helpers ?? []).map(({ peer, addresses, admits }) => ({
     peer,
     addresses,
+    // `admits` marks keepers, and admins that can grant the role. An invite that is a key needs no right of the helper,
+    // because the newcomer signs its own admission.
     canAdmit: admits || isKey || (membersAdmit && store.roster.can(peer, "write")),
   }));
   const allAddresses = [contacts, ...helpers].flatMap(({ addresses }) => addresses);
   const scopes = allAddresses.map(scopeOf);
-  // `SCOPES` begins with the widest.
+  // A scope says from where an address is reachable, and `SCOPES` begins with the widest. The caller can then tell the
+  // user if the token works only nearby.
   const scope = SCOPES.find((each) => scopes.includes(each));
   const isForPages = allAddresses.some(isForBrowsers);
   return { token, secretHash, expiresMs, isLocal: scope === "private", isForPages, scope, helpers };
@@ -94,7 +97,8 @@ function draftInvite({ system, roster }: Store, invite: NewInvite, { clock, rand
   const secret = random.bytes(SECRET_BYTES);
   const isKey = system.hasPeople();
   const uses = system.hasTickets() ? (invite.uses ?? 1) : undefined;
-  // A store of level 0 may have nodes of release 0.1, which would not know the members that writers admit.
+  // At levels 1 and 2, a writer may let in a newcomer that is not to be an admin. It may not at level 0, because such a
+  // store may have nodes of release 0.1, which would not know those members.
   const membersAdmit = isKey || (system.levelNow() > 0 && !roster.gives(role, "admin"));
   return { ...invite, secret, secretHash: inviteId({ secret, isKey }), expiresMs, isKey, uses, membersAdmit };
 }
@@ -139,7 +143,7 @@ function encodeToken(
 function assertUses({ system, roster }: Store, { uses = 1, role }: NewInvite): void {
   if (!Number.isInteger(uses) || uses < 1 || uses > TICKET_USES_MAX)
     throw new LatticeError("invalid-argument", `an invite can admit 1 to ${TICKET_USES_MAX} people`);
-  // Every admin must outrank the ticket, so that each can close it.
+  // Every admin must outrank a ticket for a group, so that each can *close* it, that is, revoke its key.
   if (uses > 1 && roster.gives(role, "admin"))
     throw new LatticeError("invalid-argument", "an invite for a group admits only readers or writers");
   if (uses > 1 && !system.hasTickets())

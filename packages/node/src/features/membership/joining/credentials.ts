@@ -25,7 +25,10 @@ import { enrolByInvite, enrolByRecoveryKey, enrolByTicket, type Offer } from "./
 
 const NOTHING = new Uint8Array(0);
 
-/** Why a recovery refuses a member or a copy that lacks one of the `heads` of its link. */
+/**
+ * Why a recovery refuses a member or a copy that lacks one of the `heads` of its link. Those are the ids of the latest
+ * changes of the members that the link's maker knew.
+ */
 export const LACKS_HEADS = coded(
   "member-behind",
   {},
@@ -33,20 +36,23 @@ export const LACKS_HEADS = coded(
 );
 const OUTDATED = "it runs an older Lattice, and must be updated before it can let you in";
 
+/** Returns a function, because the newcomer asks several members, and shows admins more than others. */
 export function inviteCredentials(token: InviteToken, newcomer: Newcomer): CredentialsFor {
   const { secret, genesisHash } = token;
   const member = newcomer.signer.publicKey;
   return ({ isAdmin }) => {
     // With the secret, a member could admit anybody. So only admins see it, and only if it is not the seed of a key.
+    // The admin then writes the admission, and nothing is enrolled.
     if (isAdmin && token.isKey !== true) return { secret };
 
     const { phraseKey } = newcomer;
     return {
       secret,
-      // The request carries this proof in place of the secret.
+      // If there is a proof, the request carries it, and `secret` is not sent.
       proof: { secretHash: inviteId(token), proof: proveInvite(secret, { genesisHash, member }) },
       enrol: async (offer) => enrolWithInvite(token, offer, newcomer),
-      // By this tag, the member recognizes a former member on a new device.
+      // The *tag* is a hash of the public key of the newcomer's phrase. By it, the member recognizes a former member on
+      // a new device.
       phraseTag: phraseKey && boxTag(phraseKey, genesisHash),
     };
   };
@@ -54,13 +60,15 @@ export function inviteCredentials(token: InviteToken, newcomer: Newcomer): Crede
 
 function enrolWithInvite(token: InviteToken, offer: Offer, newcomer: Newcomer): Offered[] | undefined {
   const invite = inviteSigner(token.secret);
-  // A ticket is the kind of invite that stores have from level 4 on.
+  // A ticket is the kind of invite that stores have from level 4 on. A member that does not mark its offer knows no
+  // tickets. `unavailable` makes the newcomer ask the next member.
   const isTicket = token.uses !== undefined;
   if (isTicket && offer.isTicket !== true)
     throw new LatticeError("unavailable", coded("member-outdated", {}, OUTDATED));
 
-  // Every holder of the invite can sign its consent to another person, so the token decides, if it has this field. The
-  // field is empty if the newcomer founds a person, for which the invite's own key then stands.
+  // Every holder of the invite can sign its consent to another person, so the offer must name the person in the token.
+  // Tokens of older releases name none, and only the consent can be checked. An empty person says that the newcomer
+  // founds one, and the offer must then name the invite's own key.
   const { person = offer.person, genesisHash, role } = token;
   const isGenuine =
     equalBytes(offer.person, person.length > 0 ? person : invite.publicKey) &&
@@ -82,11 +90,13 @@ export function phraseCredentials(
 ): CredentialsFor {
   const keys = keysOfPhrase(phrase);
   return () => ({
+    // A recovery has no invite, but the field is required.
     secret: NOTHING,
     recoveryTag: boxTag(keys.publicKey, genesisHash),
     heads,
     enrol: async (offer) => {
       if (offer.lacksHeads === true) throw new LatticeError("unavailable", LACKS_HEADS);
+      // The phrase does not open a box that is forged, or that belongs to a key which has only copied the tag.
       const recovery = openBox(keys, offer.sealed, genesisHash);
       const isGenuine =
         recovery && hasConsented(recovery.publicKey, { ...offer, genesisHash, kind: KeyKind.RECOVERY });

@@ -26,12 +26,16 @@ export async function enrolNewcomer(
   consent: weaver.Consent,
 ): Promise<sync.Enrol | undefined> {
   const { store, request, clock, peer, assertMayEnrol } = attempt;
+  // The offer dates the enrolment by this node's clock, and nobody can redate it later. So this refuses if that clock
+  // is far ahead.
   assertMayDateChain(store);
   const intentions = request.enrolment?.intentions;
   if (intentions === undefined) return offerOf(attempt, key, consent);
 
   if (!isWholeEnrolment(store, intentions, { key, person: consent.person, peer, nowMs: clock.now() }))
     throw refusal("enrolment");
+  // Only a keeper has this check, for its quota and rate limits. It also counts the enrolment, so an invalid one does
+  // not get here.
   assertMayEnrol?.(store, key);
   await ingestChain(store, intentions);
   return undefined;
@@ -41,10 +45,12 @@ function offerOf({ store, request, clock }: JoinAttempt, key: PubKey, consent: w
   const { system, history } = store;
   const isTicket = system.isTicket(key);
   const isLevel3Invite = system.inviteTermOf(key) !== undefined && !isTicket;
-  // Such an invite must begin its chain again. A newcomer with release 0.3 builds on the end that it is offered, and
-  // would keep what another holder of the invite has written before.
+  // An invite of level 3, unlike a *ticket* of level 4, must enrol at the start of its chain. The revocation that later
+  // closes it keeps the whole chain up to the enrolment, including what another holder of the token has written there.
+  // Newer software starts again by itself, but a newcomer with release 0.3 builds on the end that it is offered.
   const restart = isLevel3Invite && { prev: history.genesis.intention.id, prevSeq: 0 };
   const end = { ...chainEndOf(store, key, clock.now()), ...restart };
+  // The newcomer refuses an offer with `lacksHeads`, because this copy may then lack a removal.
   const lacksHeads = headsIn(request).some((id) => !history.has(id));
 
   return {
@@ -52,7 +58,7 @@ function offerOf({ store, request, clock }: JoinAttempt, key: PubKey, consent: w
     consent: consent.signature,
     role: system.roleNow(key),
     end,
-    // The caller fills these two in for a recovery.
+    // The caller fills these two in for a recovery: the sealed seed of the recovery key, and the revocations to lift.
     sealed: NOTHING,
     after: NOTHING,
     ...(isTicket && { isTicket }),
@@ -62,7 +68,7 @@ function offerOf({ store, request, clock }: JoinAttempt, key: PubKey, consent: w
 
 /**
  * The latest changes of the members that the link of a recovery knows. The request has their ids in one string of
- * bytes.
+ * bytes. It is untrusted, so a partial id, and any beyond the limit of a link, are ignored.
  */
 function headsIn({ heads = NOTHING }: sync.JoinRequest): IntentionId[] {
   const length = Math.min(Math.floor(heads.length / ID_BYTES), LINK_HEADS_MAX);

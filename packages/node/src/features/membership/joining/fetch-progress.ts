@@ -25,7 +25,9 @@ export class FetchProgress {
     this.#ports = ports;
   }
 
-  /** Covers a store and those below it. Default: all stores. */
+  /**
+   * Covers a store and those below it. Default: all stores. While any snapshot is arriving, only that step is reported.
+   */
   of(top?: Entry): Fetched {
     const { catalog, connector, pruning } = this.#ports;
     const snapshot = { done: 0, total: 0 };
@@ -41,6 +43,7 @@ export class FetchProgress {
       const { count } = store.history.local.summary();
       // The writes that a snapshot covers are never fetched, so they are not part of the second step.
       const coveredCount = store.history.snapshot?.coverage.count ?? 0;
+      // Each peer says how many writes it has, including covered ones. The number is 0 once its session has caught up.
       const announced = connector.sessions(store).map(({ announcedCount }) => announcedCount);
       writeCount += count;
       // While the state is computed from the log, a write is done only when it is applied.

@@ -46,6 +46,7 @@ export async function followLink(
   { self, dialler, clock, signal, isNew }: FollowOptions,
 ): Promise<Named> {
   const members = otherMembers(link, self);
+  // A member leaves `stillAsked` when this node gives it up. It stays in `refusing` from its first refusal on.
   const stillAsked = new Set(members);
   const refusing = new Set<Named>();
   // A new device keeps asking a member that has refused it, for as long as another one has not answered. A dial to a
@@ -53,6 +54,7 @@ export async function followLink(
   const isRefusalFinal = (): boolean => isNew !== true || [...stillAsked].every((each) => refusing.has(each));
 
   const ask = async (member: Named, over: AbortSignal): Promise<Named> => {
+    // If the member cannot be dialled directly, any other one in the link may relay the connection.
     const relays = members.filter((other) => other !== member);
     for (;;) {
       const channel = await dialler.openInvited(member, SYNC_PROTOCOL, { relays, signal: over });
@@ -62,8 +64,10 @@ export async function followLink(
         refusing.add(member);
         if (isRefusalFinal()) throw refusal();
       }
-      // A member closes the channel without a verdict if it is dialling this node at the same time, or if it prefers a
-      // recent session with an earlier run of this node. Both pass soon.
+      // The loop repeats after a refusal that is not final, and if the member has closed the channel without a verdict.
+      // A member does that if it is dialling this node at the same time, or if it prefers a session with an earlier run
+      // of this node. Both last at most `SIMULTANEOUS_MS`, so this asks a few times within that. `pause` does not throw
+      // at an abort.
       over.throwIfAborted();
       await pause(clock, SIMULTANEOUS_MS / 4, over);
     }
@@ -81,6 +85,7 @@ export async function followLink(
       ),
     );
   } catch (error) {
+    // A cancellation by the caller fails every dial too, and must not be reported as unreachable members.
     signal?.throwIfAborted();
     throw error instanceof AggregateError ? nobodyKnows(self, members, error.errors) : error;
   }
@@ -88,8 +93,8 @@ export async function followLink(
 
 /** The members that a link names, except this node. Throws `failed-precondition` if there is none. */
 export function otherMembers(link: Pick<StoreLink, "members">, self: PubKey): [Named, ...Named[]] {
-  // The first member has made the link and given its own addresses, so their host names may lead anywhere, even to this
-  // machine.
+  // The first member has made the link and given its own addresses, so their host names may resolve to any address,
+  // even one of this machine. The other addresses are only passed on, and keep the dialler's stricter default.
   const [first, ...others] = link.members
     .map((member, at): Named => (at === 0 ? { ...member, nameScope: "machine" } : member))
     .filter(({ peer }) => !equalBytes(peer, self));

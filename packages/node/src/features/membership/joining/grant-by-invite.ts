@@ -8,7 +8,9 @@
  * - If the invite is not a key, a writer can *redeem* it: the peer is a reader until an admin's node gives it the
  *   invite's role.
  *
- * A former key has *gone alone* if it has left or was removed without its person, as a stolen or sold device is.
+ * A request shows the invite's secret only to an admin, and only if the invite is not a key. Otherwise it has a `proof`
+ * of the secret. A former key has *gone alone* if it has left or was removed without its person, like a stolen or sold
+ * device.
  */
 import { blockReason } from "@lattice/kernel/internal";
 import { assert, compareBytes, equalBytes, LatticeError, type PubKey } from "@lattice/model";
@@ -39,8 +41,11 @@ export async function grantByInvite(
   const { store, request, peer } = attempt;
   const { system, roster, gate } = store;
   const inviteKey = invite.key as PubKey | undefined;
+  // An invite that is a key needs no such check: it shows as revoked as soon as its inviter loses the role.
   if (inviteKey === undefined) assertMayGrantRole(attempt, invite);
   assertSupported(attempt, system.levelNow());
+  // The store may be archived. This is not `gate.assert`, because the peer is told the text only of a refusal such as
+  // `permission-denied`.
   const block = gate.check("use");
   if (block !== undefined) throw new LatticeError("permission-denied", blockReason(block));
   if (!shouldUse(attempt, invite)) return undefined;
@@ -50,18 +55,24 @@ export async function grantByInvite(
   if (isStranger && !addsDevice) assertNewPerson(attempt);
   if (isStranger && inviteKey !== undefined)
     return await enrolNewcomer(attempt, inviteKey, consentOfInvite(system, inviteKey));
+  // An invite for a device is a key, so only a peer that the store knows gets here with one. A known key cannot move to
+  // another person, so the request succeeds only if there is nothing to do.
   if (addsDevice) {
     assertSamePerson(attempt, invite.inviter as PubKey);
     return undefined;
   }
 
-  // From here on, this node writes with its own key. After the restore of a backup, that could fork its chain.
+  // From here on, this node writes with its own key. After the restore of a backup, that could fork its chain. Only
+  // that block is checked here, because the write itself checks the others.
   if (gate.find("restored")) gate.assert("automatic-write");
   const name = request.nodeName.slice(0, NODE_NAME_CHARS_MAX);
   if (roster.canGrant(store.author, invite.role)) {
     await admitAsAdmin(attempt, invite, name);
   } else if (request.proof !== undefined) {
+    // Only an admin can lift a revocation. "former" tells the peer to ask for the readmission of its person. That would
+    // not bring back a device that has gone alone, so "rank" tells it to try again when the inviter is online.
     if (system.isFormerMember(peer)) throw refusal(hasGoneAlone(system, peer) ? "rank" : "former");
+    // If the invite is a key, the peer is a member already, and only an admin could raise its role.
     if (inviteKey === undefined) await redeem(attempt, request.proof, name);
   }
   return undefined;
@@ -91,10 +102,14 @@ function shouldUse(attempt: JoinAttempt, invite: InviteState): boolean {
   // A join that broke off is repeated with the invite that it has used.
   const hasUsedIt = [invite.usedBy, ...invite.users].some((user) => equalBytes(user, peer));
   if (!hasUsedIt) assertOpen(condition, invite.uses);
+  // A former member needs an invite that is unused, and newer than its departure. For a person who has left by their
+  // own will, the admins are asked instead.
   if (system.isFormerMember(peer) && (hasUsedIt || isRevokedSince(system, invite, peer)))
     throw hasLeft(system, peer) ? askForReadmission(attempt, peer) : refusal("stale");
   if (hasUsedIt) return false;
 
+  // A present member leaves the invite unused if it asks for that. It never takes a place in one for a group, which
+  // therefore promotes nobody.
   const isForGroup = (invite.uses ?? 1) > 1;
   if (roster.can(peer, "read") && (request.sparesInvite === true || isForGroup)) return false;
 
@@ -126,6 +141,7 @@ function assertNewPerson(attempt: JoinAttempt): void {
 
   const former = formerPhraseWith(system, phraseTag);
   if (former !== undefined) throw askForReadmission(attempt, former);
+  // If the person was readmitted already, this device must recover with the phrase.
   if (recoveryKeysWith(system, phraseTag).some(({ key }) => readmissionOf(system, key)))
     throw refusal("returned");
 }
@@ -141,13 +157,17 @@ async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: str
   // The peer comes back as a person of its own if it has gone alone. It also does if it no longer has its person's
   // phrase, because that may have leaked, and brought the devices of a thief.
   const isAlone = isFormer && (lacksPhrase(attempt, personKeys) || hasGoneAlone(system, peer));
+  // A peer that the store has never seen has no `personKeys`.
   const keys = isAlone || personKeys.length === 0 ? [peer] : personKeys;
 
   const steps = keys.flatMap((key) => {
     const isRevoked = isRevokedSince(system, invite, key);
+    // The peer always gets a grant, whose `secretHash` marks the invite as used. If its role was lowered after the
+    // invite was made, that revocation applies to the new grant too.
     if (equalBytes(key, peer))
       return grantStep(system, key, { role, secretHash, name, isAlone, liftsNothing: isRevoked });
-    // Only its own person can give a role to an unconfirmed key.
+    // A key is *unconfirmed* if it has joined its person with an invite, and no key of that person has vouched for it
+    // yet. Only its own person can give it a role.
     const isSkipped = isRevoked || roster.hasRole(key, role) || isUnconfirmed(system, key);
     return isSkipped ? [] : grantStep(system, key, { role });
   });
@@ -185,13 +205,14 @@ async function redeem({ store, peer }: JoinAttempt, proof: sync.InviteProof, nam
  */
 function isRevokedSince(system: SystemState, { secretHash, key }: InviteState, member: PubKey): boolean {
   const revocations = system.standingOf(member)?.terms.flatMap((term) => term.revocations) ?? [];
-  // A binding only confirms the step down of a phrase, and can come at any later time. The step down itself is in this
-  // list too.
+  // A *binding* is a revocation that nodes write by themselves to make the step down of a phrase final. It can come at
+  // any later time, so its date says nothing. The step down itself is in this list too.
   const ids = revocations.filter((each) => !isBinding(system, member, each)).map(({ id }) => id);
   if (ids.length === 0) return false;
 
   const madeId = key === undefined ? system.inviteOp(secretHash)?.id : system.admissionOf(key as PubKey);
   assert(madeId !== undefined, "a listed invite has an op that made it");
+  // Ids sort by time.
   return ids.some((id) => compareBytes(id, madeId) > 0);
 }
 

@@ -24,7 +24,8 @@ const NOTHING = new Uint8Array(0);
 
 /**
  * Admits the peer, or offers it an enrolment. Otherwise throws the reason, which the peer is told. The peer can repeat
- * the request. `store` is undefined if this node does not have it. That gets the same answer as a wrong invite.
+ * the request. `store` is undefined if this node does not have it. That gets the same answer as a wrong invite, and
+ * counts as a wrong guess.
  */
 export async function grantJoin(
   store: Store | undefined,
@@ -40,13 +41,16 @@ export async function grantJoin(
   if (passkeyBox) return { genesis: genesisOf(store), peers: [], passkeyBox };
 
   const attempt = { ...ports, store, request };
+  // This is read before the admission changes it. A node that was a member must wait for its earlier writes before it
+  // writes.
   const wasMember = store.system.admissionOf(peer) !== undefined;
   const offer = await admitOrOffer(attempt);
   const genesis = genesisOf(store);
   if (offer !== undefined) return { genesis, peers: [], enrol: offer };
   if (store.system.isMember(peer)) return { genesis, peers: ports.peers(), wasMember };
 
-  // A key that has a role but is not a member is a device beyond the limit of its person.
+  // A key that has a role but is not a member is a device beyond the limit of its person. A peer without a role was not
+  // admitted, as when the inviter is no longer an admin.
   throw refusal(store.roster.can(peer, "read") ? "devices" : "demoted");
 }
 
@@ -62,6 +66,8 @@ function admitOrOffer(attempt: JoinAttempt): Promise<sync.Enrol | undefined> {
 
   // Anybody can copy a tag, so several keys may have it. The newcomer skips those that its phrase does not open.
   const recovery = recoveryKeysWith(store.system, recoveryTag)[recoverySkip];
+  // The phrase of a person who has left or was removed is not a wrong guess. Its holder is told to ask for a
+  // readmission.
   if (formerPhraseWith(store.system, recoveryTag)) throw refusal("formerPhrase");
   if (recovery === undefined) refuseUnknown(request, attempt);
   return grantByPhrase(attempt, recovery);
@@ -91,9 +97,12 @@ async function grantByPhrase(attempt: JoinAttempt, recovery: Recovery): Promise<
   const { key, consent, sealed } = recovery;
   // Nobody syncs with this node any more, so the enrolment would reach no member.
   if (gate.find("leaving")) throw new LatticeError("unavailable", "this node has left the store");
-  // A thief may have archived the store, or raised its level beyond any software. Neither may keep the owner out.
+  // A thief may have archived the store, or raised its level beyond any software. Neither may keep the owner out. So,
+  // unlike an invite, this works in an archived store, and asks for no higher level than this node's software has.
   assertSupported(attempt, Math.min(system.levelNow(), STORE_LEVEL));
 
+  // A peer that the key may not admit is one that the store knows. If it is a device of this person already, as when a
+  // recovery is repeated, nothing is left to do. Otherwise it is refused.
   if (!mayAdmit(attempt, key)) {
     assertSamePerson(attempt, consent.person as PubKey);
     return undefined;
@@ -106,8 +115,8 @@ async function grantByPhrase(attempt: JoinAttempt, recovery: Recovery): Promise<
 }
 
 /**
- * A recovery key admits any unknown device. It admits a former one only if it need not lift a revocation, or is an
- * admin.
+ * A recovery key admits any unknown device. It admits a former one only if the recovery key is an admin, or if the
+ * device has no revocation, because only admins lift those. A device can be out without one, if its admission was cut.
  */
 function mayAdmit({ store: { system, roster }, peer }: JoinAttempt, recoveryKey: PubKey): boolean {
   if (!system.isFormerMember(peer)) return system.admissionOf(peer) === undefined;

@@ -14,7 +14,7 @@ import { refusal } from "./refusals.ts";
 interface Attempts {
   /** The times of the recent wrong guesses. */
   wrongMs: number[];
-  /** It is in the past if the peer is not blocked. */
+  /** This time is in the past if the peer is not blocked. */
   blockedUntilMs: number;
 }
 
@@ -39,8 +39,8 @@ export class InviteRateLimiter {
     attempts.wrongMs = [...attempts.wrongMs.filter((ms) => ms > now - WRONG_SECRETS_WITHIN_MS), now];
     if (attempts.wrongMs.length >= WRONG_SECRETS_MAX) attempts.blockedUntilMs = now + INVITES_BLOCKED_MS;
 
-    // A map keeps the order of insertion. So the peer moves to the end, and a full map forgets the one with the oldest
-    // guess.
+    // Anybody can make new keys, so the map has a limit. It keeps the order of insertion. So the peer moves to the end,
+    // and a full map forgets the one with the oldest guess.
     this.#attemptsByPeer.delete(key);
     this.#attemptsByPeer.set(key, attempts);
     if (this.#attemptsByPeer.size > LIMITED_PEERS_MAX) {

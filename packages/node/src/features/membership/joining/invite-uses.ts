@@ -35,7 +35,10 @@ export function secondUses({ system }: Store): SecondUse[] {
   return [...ofSingleInvites(system, invites), ...ofTickets(system, invites)];
 }
 
-/** The row of such an invite names only its first user, so this looks at the admission of each other member. */
+/**
+ * Covers the invites that are not tickets. Their row names only the first user, so this looks at the admission of each
+ * other member.
+ */
 function ofSingleInvites(system: SystemState, invites: readonly InviteState[]): SecondUse[] {
   const firstUsers = new Set(invites.map(({ usedBy }) => bytesKey(usedBy)));
   const used = invites.filter(({ uses, usedBy }) => !uses && usedBy.length > 0);
@@ -53,6 +56,7 @@ function ofSingleInvites(system: SystemState, invites: readonly InviteState[]): 
 
 function ofTickets(system: SystemState, invites: readonly InviteState[]): SecondUse[] {
   return invites.flatMap((invite) => {
+    // An invite that is not a ticket has no `users`, so it has no surplus.
     const surplus = invite.users.slice(invite.uses) as PubKey[];
     return surplus.filter((member) => system.isMember(member)).map((member) => ({ member, invite }));
   });
@@ -68,6 +72,7 @@ export function whyInviteAdmitsNobody(
 ): string | undefined {
   const role = roster.roleOf(author);
   const isLink = decodeStoreLink(tokenText) !== undefined;
+  // A link is not meant to admit anybody. A node without a role is not a member, so the warning would be false.
   if (isLink || !roster.can(author, "read")) return undefined;
 
   const id = inviteId(decodeInviteToken(tokenText));
@@ -87,8 +92,9 @@ export function whyInviteAdmitsNobody(
 }
 
 /**
- * Whether the member's person was readmitted after the invite was made. A new device has no readmission, but its
- * recovery key has.
+ * Whether the member's person was readmitted after the invite was made, by the ids of the two ops, which sort by time.
+ * A device that has recovered since then has no readmission of its own, so this looks at the person's recovery key if
+ * there is one.
  */
 function isReadmittedSince(
   system: SystemState,
@@ -120,8 +126,10 @@ function ticketBehind(
   { member, admitter }: { member: PubKey; admitter: PubKey },
 ): Uint8Array | undefined {
   if (system.isTicket(admitter)) return admitter;
+  // The second check is only defensive: the member is a device, so it is not a recovery key.
   if (system.kindOf(admitter) !== KeyKind.RECOVERY || equalBytes(admitter, member)) return undefined;
 
+  // A recovery key also admits later devices, without any invite. The ticket's `users` has only the first one.
   const ticket = system.standingOf(admitter)!.terms[0]?.by;
   const users = ticket && system.invite(keyInviteId(ticket))?.users;
   return users?.some((user) => equalBytes(user, member)) ? ticket : undefined;

@@ -18,6 +18,7 @@ import { WAIT_MS_MAX } from "../../../limits.ts";
 import type { InviteRateLimiter } from "./invite-rate-limiter.ts";
 import { refusal } from "./refusals.ts";
 
+/** What this node supplies for deciding a request, apart from the store and the request itself. */
 export interface GrantPorts {
   /** The newcomer. The channel has authenticated it. */
   readonly peer: PubKey;
@@ -25,7 +26,10 @@ export interface GrantPorts {
   readonly limiter: InviteRateLimiter;
   /** The addresses of the members, which an admitted newcomer gets. */
   readonly peers: () => sync.PeerAddresses[];
-  /** Hears of a former member that only a readmission can let in. */
+  /**
+   * Is called when a former member is refused because an admin must first *readmit* it, that is, give it a role again.
+   * The node then shows the request to its user.
+   */
   readonly onAsksBack?: ((root: Store, key: PubKey) => void) | undefined;
   /** A keeper throws here if it takes no further enrolment that this invite or recovery key has signed. */
   readonly assertMayEnrol?: ((root: Store, key: PubKey) => void) | undefined;
@@ -38,22 +42,25 @@ export interface JoinAttempt extends GrantPorts {
 }
 
 /**
- * Refuses a newcomer whose software is below this level of the protocol, or whose clock is far behind. That does not
- * use up an invite, so the newcomer can try again after an update.
+ * Refuses a newcomer whose software is below this level of the protocol, or whose clock is far behind. Callers check
+ * that before they write. So the invite stays unused, and the newcomer can try again when it has fixed the problem.
  */
 export function assertSupported({ store, request }: JoinAttempt, level: number): void {
   if (request.level < level) throw refusal("level");
+  // The time is optional in a request. Without it, the clock cannot be checked.
   if (request.timeMs !== undefined) assertBegun(store, request.timeMs);
 }
 
 /**
- * Refuses a newcomer if the store was created more than a day ahead of the newcomer's clock. The store would stay empty
- * there until that time. If the newcomer's clock is behind, correcting it helps. If the creator's clock was ahead, only
- * a copy of the store helps.
+ * Refuses a newcomer if the store was created more than a day, `WAIT_MS_MAX`, ahead of the newcomer's clock. A node
+ * holds back writes from the future, so the store would stay empty there until that time. If the newcomer's clock is
+ * behind, correcting it helps. If the creator's clock was ahead, only a copy of the store helps, because that has a new
+ * genesis.
  */
 function assertBegun(store: Store, newcomerMs: number): void {
   const aheadMs = hlcToMs(store.history.genesis.intention.timestamp) - newcomerMs;
   if (aheadMs <= WAIT_MS_MAX) return;
+  // `refusal` has only fixed texts, and this one states the difference.
   throw new LatticeError(
     "permission-denied",
     reason`by the clock of its creator the store begins ${durationText(aheadMs)} after your time: correct your clock if it is wrong; if not, ask for ${advice("invite-to-copy", "an invite to a copy")}`,
@@ -61,8 +68,10 @@ function assertBegun(store: Store, newcomerMs: number): void {
 }
 
 /**
- * A key that the store knows cannot join a person. So this refuses the peer, unless it is a device of `other`'s person
- * already.
+ * Checks a peer that asks to become a device of a person, but whose key the store has admitted before. Callers use it
+ * only for such a peer: an unknown one signs its own admission instead, which a known key cannot do. So this passes
+ * only if the peer is a device of that person already, as when it repeats a join. `other` is any key of the person: the
+ * maker of an invite for a device, or the first key of the phrase's person.
  */
 export function assertSamePerson({ store: { system }, peer }: JoinAttempt, other: PubKey): void {
   if (system.isMember(peer) && equalBytes(system.personOf(peer), system.personOf(other))) return;

@@ -45,7 +45,10 @@ export interface JoinChoices {
   readonly isNew?: boolean | undefined;
   /** With a phrase: removes no device to make room. An account does that in all its teams together. */
   readonly sparesDevices?: boolean | undefined;
-  /** Gets the warning that the keeper may lack writes, which the last step has too. */
+  /**
+   * Is called if the keeper says that it may have lost writes. The last `JoinStep` has that warning too, but an account
+   * that joins many stores collects them here, to show each once.
+   */
   readonly onLoss?: ((warning: Reason) => void) | undefined;
 }
 
@@ -86,8 +89,9 @@ interface TokenPorts {
   readonly catalog: StoreCatalog;
 }
 
-/** Decodes a token. Throws if it is plain, without asking a member, that the token cannot work. */
+/** Decodes a token. Throws if this node can tell by itself that the token cannot work. */
 export function readToken(text: string, { phrase }: JoinChoices, ports: TokenPorts): InviteToken | Link {
+  // The link that adds a device to an account is a third kind of token, which a join does not take.
   assertNoAccountLink(text);
   const token = decodeStoreLink(text) ?? decodeInviteToken(text);
   if (!isInvite(token)) return token;
@@ -108,6 +112,8 @@ export function methodOf(
   const makesRoom = sparesDevices !== true;
   if (isInvite(token)) {
     const mayEnrol = isNew !== false;
+    // `readToken` refuses a caller's phrase with an invite. Only the join's second attempt passes one, from
+    // `ownPhrase`. An invite has no `heads`.
     if (phrase === undefined) return { kind: "invite", token, mayEnrol };
     return { kind: "recovery-by-invite", token, mayEnrol, phrase, heads: [], makesRoom };
   }
@@ -133,10 +139,12 @@ function assertNotExpired({ expiresMs }: InviteToken, { clock }: TokenPorts): vo
   }
 }
 
+/** A node can never use its own invite. The rest of this only chooses the error. */
 function assertNotOwnInvite({ inviter, genesisHash }: InviteToken, { self, catalog }: TokenPorts): void {
   if (!equalBytes(inviter, self)) return;
 
   const { store, row } = catalog.byGenesis(genesisHash) ?? {};
+  // A removed node may never get its revocation. `removal` then has the refusal that a member has sent instead.
   const isStillMember = store?.system.isMember(self) === true && row?.removal === undefined;
   if (isStillMember) {
     const text = "this node created the invite itself: join from another node";

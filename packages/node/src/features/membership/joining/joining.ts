@@ -112,7 +112,10 @@ type JoinState =
   | { kind: "done"; copy: Copy; warnings: Reason[] };
 
 type In<Kind> = Extract<JoinState, { kind: Kind }>;
-/** Takes the keys of an encrypted store for good, once a sync has brought them. Undefined for a plain store. */
+/**
+ * Takes this node's own keys of an encrypted store, once a sync has brought them. Until then, the node borrows those of
+ * its invite. Undefined for a plain store.
+ */
 type TakeKeys = (() => Promise<void>) | undefined;
 /** This node's copy of the root store, which is open. */
 type Copy = Entry & { readonly store: Store };
@@ -137,7 +140,8 @@ async function* joinStore(choices: JoinChoices, options: JoinOptions): AsyncIter
   try {
     yield* runJoin(join);
   } catch (error) {
-    // A store that has readmitted this node's person takes a new device of that person only with the phrase.
+    // A store that has readmitted this node's person takes a new device of that person only with the phrase. So the
+    // join runs again, as a recovery.
     const phrase = choices.ownPhrase;
     if (phrase === undefined || codeIn(reasonOf(error))?.code !== "phrase-needed") throw error;
     yield* runJoin({ ...join, method: methodOf(token, { ...choices, phrase }) });
@@ -155,6 +159,7 @@ async function* runJoin(join: Join): AsyncIterable<JoinStep> {
   }
 
   const warnings = [...losses, ...state.warnings];
+  // A caller that joins many stores collects these, so that it can show each text once.
   for (const loss of losses) join.onLoss?.(loss);
   yield { stage: "done", ...progressOf(state.copy, join), ...(warnings.length > 0 && { warnings }) };
 }
@@ -172,7 +177,10 @@ async function* advance(
   return await arrive(state, join);
 }
 
-/** A recovery tries the members before its own copy, because they would not know a node that has admitted itself. */
+/**
+ * A recovery tries the members before its own copy, because they would not know a node that has admitted itself. It
+ * uses the copy only if it gets neither an acceptance nor a final refusal.
+ */
 async function ask(join: Join): Promise<In<"accepted" | "alone">> {
   const { method, catalog } = join;
   try {
@@ -197,6 +205,7 @@ async function enrolInCopy({ copy, recovery, error }: In<"alone">, join: Join): 
   const isRecovered = await recoverFromCopy(store, recovery.phrase, { ...join.newcomer, clock: join.clock });
   if (!isRecovered) throw error;
 
+  // No sync follows, so the keys are taken at once, from the log of the copy.
   const takeKeys = expectKeys(store, join);
   await takeKeys?.();
   const warning = reason`no member has answered, so this node has enrolled in its own copy; the others hear of that when it reaches one: if it knows no address, ${advice("make-link", "make a link")} on a member, and recover again with it`;
@@ -213,6 +222,7 @@ async function createCopy({ acceptance }: In<"accepted">, join: Join): Promise<I
   await join.encryption.keepers.follow(token);
 
   const copy = await openCopy(acceptance, join);
+  // The contact's answer shows how far its clock is ahead. `assertNotHeldBack` needs that difference.
   if (inviterAheadMs !== undefined) join.clocks.checkOf(copy.store)?.note(contact, inviterAheadMs);
   return { kind: "syncing", copy, contact, takeKeys: expectKeys(copy.store, join) };
 }
@@ -220,16 +230,20 @@ async function createCopy({ acceptance }: In<"accepted">, join: Join): Promise<I
 async function* firstSync(state: In<"syncing">, join: Join): AsyncGenerator<JoinStep, In<"synced">> {
   const { copy, contact, takeKeys } = state;
   const { store } = copy;
-  // A link alone admits nobody.
+  // A link alone admits nobody, so it skips this stage. The one intention is the genesis.
   if (join.method.kind !== "link") yield { stage: "admitted", entry: copy, intentionCount: 1 };
 
+  // Members may have refused this node before, so its next dial must not wait for the usual delay.
   join.connector.retryNow(store);
-  // A removed keeper still serves a recovery, and the session ends as soon as the log shows that removal.
+  // A removed keeper still serves a recovery, and the session ends as soon as the log shows that removal. The sync then
+  // reports a failure, which the join ignores.
   const isFormerKeeper = (): boolean => store.isOpen && join.encryption.keepers.isFormer(store, contact);
   const syncing = syncWithPeer(store, contact, join).then((outcome) =>
     outcome.kind === "synced" || isFormerKeeper() ? undefined : outcome.error,
   );
-  // A newcomer's key is at the end of the log. So the state waits for the sync, or it would read all writes twice.
+  // In an encrypted store, a newcomer's key for the writes is at the end of the log. Without it, the state would read
+  // all writes once in vain. So `reproject` starts the state again, and lets it apply only system ops until the sync
+  // has ended.
   if (takeKeys && !store.roster.wasAdmitted(join.self)) await store.reproject({ after: syncing });
 
   const error = yield* withProgress(syncing, copy, join);
@@ -257,10 +271,12 @@ async function fetchLostWrites({ copy, contact }: In<"returning">, join: Join): 
   const { catalog, membership, rebuilds, returns, signal } = join;
   const { store } = copy;
   await returns.fetchFrom(store, contact, signal);
+  // A damaged child is restored from the genesis that its parent lists, so this must follow the fetch.
   await rebuilds.restoreBelow(catalog.entryOf(store) ?? copy);
 
   const fetch = async (peer: PubKey): Promise<void> => {
     const outcome = await syncWithPeer(store, peer, join);
+    // An unreachable member does not fail the join. `caveats` warns if it may have more.
     if (outcome.kind === "failed") return;
     await Promise.all(catalog.below(store).map((child) => syncWithPeer(child, peer, join)));
     await returns.fetchFrom(store, peer, signal);
@@ -279,6 +295,8 @@ async function arrive({ copy, warnings }: In<"arriving">, join: Join): Promise<I
   let removedDevices: Reason[] = [];
   if (recovery?.makesRoom === true)
     removedDevices = await join.retirements.makeRoom([store], { phrase: recovery.phrase, signal });
+  // `makeRoom` has removed unused devices, because a person can have only so many. This gives the keepers a moment to
+  // take those removals.
   if (removedDevices.length > 0) await join.encryption.keepers.tell(store);
 
   const unusedInvite = whyInviteAdmitsNobody(store, tokenText) ?? [];
@@ -294,6 +312,8 @@ function newcomerFor(token: InviteToken | StoreLink, { people, nodeName: name }:
 /** Opens this node's copy of the store, and creates it from the genesis if there is none. */
 async function openCopy({ genesis, contact, wasMember }: Acceptance, join: Join): Promise<Copy> {
   const { stores, catalog, membership, returns } = join;
+  // The node trusts `inviter` until the log shows the members. With `isReturning`, it does not write before its earlier
+  // writes are back, because that would fork its chain. `begin` ignores both if the copy exists.
   const origin = { inviter: contact, ...(wasMember === true && { isReturning: true }) };
   const { store, problem, ...entry } = await stores.begin(genesis, origin);
   if (store === undefined)
@@ -306,11 +326,14 @@ async function openCopy({ genesis, contact, wasMember }: Acceptance, join: Join)
   const row = { ...entry.row, leaving: undefined };
   if (entry.row.leaving !== undefined) await stores.putRow(store, row);
 
-  // An earlier attempt may have left a copy that knows no other member. This node then returns through the new contact.
+  // An earlier attempt may have left a copy that knows no other member: it has only this node's own genesis, or it
+  // waits for a contact that the log does not show as a member. This node then returns through the new contact.
   const knowsOnlyItself =
     store.history.local.summary().count === 1 && store.system.admissionOf(store.author) !== undefined;
   if (wasMember === true && (knowsOnlyItself || membership.unprovenContact(store) !== undefined))
+    // `putRow` changes the row in memory even if the disk fails, so `attach` must block writes in either case.
     await stores.putRow(store, { ...row, ...origin }).finally(() => returns.attach(store));
+  // The catalog has the latest row, unless the store was closed meanwhile.
   return { row, problem, ...catalog.entryOf(store), store };
 }
 
@@ -322,17 +345,22 @@ function expectKeys(root: Store, { encryption, nodeName: name, method }: Join): 
 
 /**
  * A node holds back writes that are dated far ahead of its clock. If its clock is behind, that includes its own
- * admission, without which it has no keys. It gets them by itself when the clock is right.
+ * admission, without which it has no keys. It gets them by itself when the clock is right. A plain store needs no keys,
+ * so its join is not refused for this.
  */
 function assertNotHeldBack(root: Store, { clocks, membership, self }: JoinPorts): void {
   const difference = clocks.checkOf(root)?.difference();
+  // `aheadMs` is negative if this node's clock is behind. Up to `FUTURE_MS_MAX`, nothing is held back.
   if (root.roster.wasAdmitted(self) || difference === undefined || difference.aheadMs > -FUTURE_MS_MAX)
     return;
   const text = `cannot finish the join, because ${clockText(difference, (peer) => membership.labelOf(root, peer))}`;
   throw new LatticeError("failed-precondition", coded("clock-wrong", { aheadMs: difference.aheadMs }, text));
 }
 
-/** The admission of a recovered device cites the heads of the link, so it does not count in a log that lacks them. */
+/**
+ * The *heads* of a link are the latest changes of the members that its maker knew. The admission of a recovered device
+ * cites them, so it does not count in a log that lacks them. A store that has closed meanwhile cannot be checked.
+ */
 function assertRecoveryIsWhole(root: Store, contact: PubKey, { method, self }: Join): void {
   const recovery = asRecovery(method);
   if (recovery === undefined || !root.isOpen) return;

@@ -3,7 +3,7 @@
  *
  * An invite often cannot let a former member in again, because an admin must decide that. When this node refuses a join
  * for that reason, it notes the request here. If the node is an admin, its findings then advise a readmission. The
- * requests are kept only in memory, one for each person.
+ * requests are kept only in memory, one for each person. One shows until it is answered, or for `ASKS_BACK_MS`.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, bytesKey, coded, reason, toHex, type Clock, type PubKey, type Reason } from "@lattice/model";
@@ -43,7 +43,8 @@ export class ReadmissionRequests {
     const open = [...requests.values()].filter((request) => this.#isOpen(root, request));
     return open.map(({ key }) => {
       const member = root.system.personName(key) || shortForm(key);
-      // The text says "somebody", because a request from a new device proves nothing.
+      // The text says "somebody", because a new device shows only a hash of its phrase's public key, which anybody can
+      // copy.
       const text = reason`somebody asks to come back as the former member ${member}: if you agree, ${advice("readmit", "readmit it", toHex(key))}`;
       return coded("member-asks-back", { member }, text);
     });

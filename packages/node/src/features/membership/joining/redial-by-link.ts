@@ -16,15 +16,19 @@ export async function redialByLink(
   // This signal never aborts. The transport itself ends a dial when it takes too long, and when it closes.
   const { signal } = new AbortController();
   const find = async (member: Named): Promise<void> => {
+    // A dial that succeeds saves its address as one that works. The aim is such an address, so no relays are tried. The
+    // scope "machine" lets a host name resolve to any address, even a local one.
     const channel = await dialler.openInvited({ ...member, nameScope: "machine" }, SYNC_PROTOCOL, {
       relays: [],
       signal,
     });
-    // The channel only shows that the member is reachable. A hello on it would replace a session that works, so the
-    // connector starts the sessions itself.
+    // The channel only shows that the member is reachable. Starting a session on it would replace one that works, so
+    // the connector starts those that are missing. With `hasNewRoute`, it also repeats a dial that is still waiting for
+    // an old address.
     channel.abort();
     connector.redial(member.peer, { hasNewRoute: true });
   };
-  // The addresses in a link may be old. The usual dials go on, and keep their errors.
+  // Errors are ignored, because the addresses in a link may be old too. The connector's own dials go on, and report
+  // theirs.
   await Promise.allSettled(members.map(find));
 }

@@ -40,7 +40,7 @@ const REFUSALS = {
     problem: "removed",
     text: "an invite for a group lets no former device back in: ask for one of your own",
   },
-  // Only release 0.4 sends this one.
+  // Only members with release 0.4 send this one. It is here so that the newcomer recognizes it.
   group: {
     code: DENIED,
     problem: "awaiting-admin",
@@ -103,6 +103,8 @@ const BETTER_ADVICE: { readonly [Each in Problem]?: Reason } = {
 
 export function refusal(name: RefusalName): LatticeError {
   const { code, text } = REFUSALS[name];
+  // The details are not sent. A keeper reads the name from them, to see whether a fault of its own may explain the
+  // refusal.
   return new LatticeError(code, text, { details: { refusal: name } });
 }
 
@@ -112,6 +114,7 @@ export function refusal(name: RefusalName): LatticeError {
  */
 export function explainRefusal(error: unknown, shown: "invite" | "phrase"): unknown {
   const { code, message: text, details } = LatticeError.from(error);
+  // A member passes on only errors with these codes. An error that has a problem already needs no other.
   const isRefusal = code.startsWith("invite-") || code === DENIED || code === "resource-exhausted";
   const hasProblem = codeIn(reasonOf(error)) !== undefined;
   if (!isRefusal || hasProblem) return error;
@@ -128,7 +131,9 @@ export function explainRefusal(error: unknown, shown: "invite" | "phrase"): unkn
   }
 
   const problem = known ?? (code === INVALID ? INVALID : "join-refused");
-  // Released apps expect one code for a withdrawn and for an unknown invite, so its data names the cause.
+  // Released apps expect the one problem `invite-invalid` for a withdrawn and for an unknown invite, so its data names
+  // the cause. An invite whose inviter was demoted counts as withdrawn. A text that the table lacks means that the
+  // member does not know what it was shown.
   const cause = known ? "withdrawn" : `unknown-${shown}`;
   return new LatticeError(code, coded(problem, problem === INVALID ? { cause } : {}, said), { details });
 }

@@ -32,7 +32,8 @@ import { newRecoveryKey } from "../people/phrase/phrase.ts";
 export type Offer = sync.Enrol & { readonly genesisId: IntentionId };
 
 /**
- * A ticket admits exactly one key: the device, or a new recovery key, which then admits the device and so outranks it.
+ * Each use of a ticket admits exactly one key: the device, or a new recovery key, which then admits the device and so
+ * outranks it. Only that recovery key also names the person, because a ticket can sign nothing but admissions.
  */
 export function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer): Offered[] {
   const { signer: device, name, phraseKey, random } = newcomer;
@@ -47,9 +48,10 @@ export function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer):
     return signChain(ticket, [step], { storeId, end });
   };
 
+  // If the ticket adds a device to an existing person, that person gets no new recovery key.
   if (!foundsPerson(ticket, seat)) return useTicket(device, admission(device, seat, { name }));
 
-  // A new person is named by its first key. Without a phrase, that is the device.
+  // The id of a new person is its first key. Without a phrase, that is the device.
   if (phraseKey === undefined)
     return useTicket(device, admission(device, { ...seat, person: device.publicKey }, { name }));
 
@@ -57,7 +59,8 @@ export function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer):
   const ownSeat = { ...seat, person: recovery.signer.publicKey };
   const use = useTicket(recovery.signer, recoveryAdmission(recovery, ownSeat, phraseKey));
 
-  // The recovery key begins a chain of its own, right after the use that admits it.
+  // The recovery key begins a chain of its own, at the genesis. Its ops count only after its admission, so the chain
+  // cites the use, and is dated one tick later.
   const { id: useId } = decodeIntention(use[0]!.body) as Intention;
   const start = { prev: offer.genesisId, prevSeq: 0, grants: [useId], timestamp: end.timestamp + 1n };
   const steps = [admission(device, ownSeat, { name }), ...naming(newcomer.personName)];
@@ -82,6 +85,8 @@ export function enrolByInvite(invite: Signer, offer: Offer, newcomer: Newcomer):
   }
   if (isNewPerson) steps.push(...naming(newcomer.personName));
 
+  // The invite gives up its role, because everybody who has seen the token has its key. Only a step down that one
+  // member writes for another needs a signature in the op.
   const nonce = random.bytes(NONCE_BYTES);
   const stepDown = { member: invite.publicKey, role: Role.UNSPECIFIED, nonce, signature: new Uint8Array(0) };
   steps.push(systemStep({ oneofKind: "stepDown", stepDown }));
@@ -119,6 +124,7 @@ function foundsPerson(invite: Signer, { person }: Seat): boolean {
   return equalBytes(person, invite.publicKey);
 }
 
+/** A *seat* is what an admitted key gets: a role, in a person, in a store. */
 function seatOf({ genesisId, person, role }: Offer): Seat {
   return { genesisHash: idHash(genesisId), person, role };
 }

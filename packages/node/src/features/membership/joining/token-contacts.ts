@@ -25,7 +25,8 @@ interface ContactPorts {
 
 /**
  * The contacts of an invite for this role: all that can admit its holder, and the first few in any case, because they
- * can relay. `membersAdmit` says that writers can admit the holder too.
+ * can relay. A keeper has no role, but can admit, because the newcomer then signs its own admission. `membersAdmit`
+ * says that writers can admit the holder too.
  */
 export function helpersOfInvite(
   root: Store,
@@ -33,7 +34,7 @@ export function helpersOfInvite(
   ports: ContactPorts,
 ): NonNullable<InviteToken["helpers"]> {
   const { roster } = root;
-  // Nobody can dial a page, and it would take the place of a node.
+  // Nobody can dial a member that runs in a web page, so it would waste a place in the token.
   const nodes = contactsOf(root, ports).filter(({ peer }) => !ports.reach.book.isPage(peer));
   return nodes
     .map((contact) => ({
@@ -71,11 +72,13 @@ export function contactsOf(root: Store, { membership, reach: { book }, lastSeen 
 }
 
 /**
- * A few addresses for nodes, and a few for pages. One that has worked comes first, then public ones before private
- * ones.
+ * A few addresses for nodes, and a few for pages. The first is a `proven` one, at which this node has reached the peer.
+ * Then come public ones before private ones.
  */
 function bestAddresses(peer: PubKey, book: Reach["book"]): string[] {
   const nearness = (address: string): number => SCOPES.indexOf(scopeOf(address));
+  // `candidates` are those that this node would dial, best first. `addresses` adds the rest, which the token's holder
+  // may be able to use. The sort is stable, and the set drops repetitions.
   const known = [...book.candidates(peer), ...book.addresses(peer)].sort((a, b) => nearness(a) - nearness(b));
   const best = [...new Set([...book.contact(peer).proven.slice(0, 1), ...known])];
 

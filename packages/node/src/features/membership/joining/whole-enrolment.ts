@@ -36,7 +36,7 @@ import { ENROLMENT_STEP_BYTES_MAX, ENROLMENT_STEPS_MAX } from "../../../limits.t
 export interface Enrolling {
   /** The invite or the recovery key that signs the enrolment. */
   readonly key: PubKey;
-  /** The person of that key. An invite that founds a new person is its own. */
+  /** The person of that key. If the key is an invite that founds a new person, this is the key itself. */
   readonly person: Uint8Array;
   /** The newcomer's device. */
   readonly peer: PubKey;
@@ -55,7 +55,7 @@ interface Step {
  *   d  admits the newcomer's device  s  the invite steps down
  *
  * A capital is the *use* of a ticket: an admission that the admitted key has signed too. A ticket is an invite from
- * level 4 on.
+ * level 4 on. An invite for a device adds no recovery key and no name, because its person exists already.
  */
 const SHAPES = {
   ticket: /^(D|Rdn?)$/,
@@ -81,12 +81,13 @@ export function isWholeEnrolment(
 
   const shape = shapeFor(system, enrolling);
   const first = steps[0]!;
+  // A `term` is a grant of a role. This is the one that has made the key an invite, or the first one of a recovery key.
   const grant = system.inviteTermOf(key) ?? system.standingOf(key)?.terms[0];
   assert(grant !== undefined, "only a key with a grant enrols a newcomer");
-  // An op has no effect if it is dated before the grant of its author.
+  // An op has no effect if it is dated before the grant of its author. Ids sort by time.
   if (compareBytes(first.intention.id, grant.id) < 0) return false;
   // The revocation that closes an invite of level 3 keeps the enrolment, and with it all that comes earlier in the
-  // invite's chain.
+  // invite's chain. Another holder of the token could have written that, so nothing may come earlier.
   const mustBeginChain = shape === SHAPES.level3Invite || shape === SHAPES.level3DeviceInvite;
   if (mustBeginChain && first.intention.seq !== 1) return false;
 
@@ -101,7 +102,10 @@ export function isWholeEnrolment(
   return shape.test(letters.join(""));
 }
 
-/** Undefined unless the body is a small intention with a valid signature and one system op. */
+/**
+ * Undefined unless the body is a small intention with a valid signature and one system op, in the known format 1. The
+ * size has a limit because a keeper takes enrolments even beyond its quota.
+ */
 function decodeStep({ body, signature }: sync.SignedBody): Step | undefined {
   if (body.length > ENROLMENT_STEP_BYTES_MAX) return undefined;
   const intention = decodeIntention(body);
@@ -127,6 +131,8 @@ function fitsLog({ id: storeId, history }: Store, steps: readonly Step[], { nowM
     );
     // Every chain begins at the genesis, which has the sequence number 0.
     const continuesChain = prev?.seq === seq - 1 && (prev.seq === 0 || equalBytes(prev.author, author));
+    // The steps may be in two chains, so each must cite the one before it. No node can then have a later step without
+    // the earlier ones.
     const buildsOnLastStep = at === 0 || parents.includes(steps[at - 1]!.intention);
     const isForStore = equalBytes(intention.storeId, storeId);
     return isForStore && !isTooFarAhead && followsParents && continuesChain && buildsOnLastStep;
@@ -165,10 +171,12 @@ function letterOfAdmission(
   const { member, consent, role, box, secretHash } = admit;
   if (consent === undefined || !equalBytes(consent.person, person) || role !== system.roleNow(key))
     return INVALID;
+  // `isByOwn` says that a key admits another to its own person, for which it need not be an admin.
   const hasFault = faultOfAdmit(admit, role, { isByOwn: true }) !== "";
   if (hasFault || !verifyConsent(member, genesisHash, consent)) return INVALID;
 
-  // The box holds the sealed seed of a recovery key, without which no phrase could open it.
+  // A recovery key must be new to the store. It also needs a box, which holds its sealed seed, or no phrase could open
+  // it.
   if (consent.kind === KeyKind.RECOVERY)
     return box && system.admissionOf(member as PubKey) === undefined ? "r" : INVALID;
 
