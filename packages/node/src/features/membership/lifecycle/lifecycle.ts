@@ -87,13 +87,14 @@ export class Lifecycle implements NodeFeature {
   }
 
   /**
-   * Undefined if the store is in use. Destruction comes before the other reasons. Of those, the one nearest to the root
-   * counts.
+   * Undefined if the store is in use. If this store or one above it is destroyed, that is the reason. Otherwise it is
+   * the one nearest to the root, because the stores below cannot be used before that is undone.
    */
   closureOf(entry: Entry): Closure | undefined {
     const { catalog } = this.#options;
     const rootSystem = catalog.rootAbove(entry.row)?.store?.system;
-    // A root without ops that are newer than release 0.1 has neither a status nor a revocation.
+    // `hasLevelOps` says that the root has ops which release 0.1 did not know. Without them, it has neither a status
+    // nor a revocation.
     if (rootSystem?.hasLevelOps() !== true) return undefined;
 
     let found: Closure | undefined;
@@ -111,7 +112,10 @@ export class Lifecycle implements NodeFeature {
     return this.closureOf(entry)?.kind === "destroyed";
   }
 
-  /** The block with which a store that is not in use refuses calls. This works for a store that is not open, too. */
+  /**
+   * The block with which a store that is not in use refuses calls. This works for a store that is not open, too. The
+   * block's kind is `archived` for all three reasons.
+   */
   blockOf(entry: Entry): BlockOf<"archived"> | undefined {
     const closure = this.closureOf(entry);
     if (closure === undefined) return undefined;
@@ -126,7 +130,10 @@ export class Lifecycle implements NodeFeature {
     return { kind: "archived", cause, by, byName, above, ...(movedTo && { movedTo }) };
   }
 
-  /** The change may be that of a status, which also applies to the stores below. */
+  /**
+   * The node also calls this when a status has changed. That applies to the stores below too, so their blocks are set
+   * again.
+   */
   onMembersChanged(store: Store): void {
     for (const each of [store, ...this.#options.catalog.below(store)]) this.attach(each);
   }
@@ -158,6 +165,7 @@ export class Lifecycle implements NodeFeature {
 
     const { genesisHash } = entry.row;
     const present = root.system.statusOf(genesisHash)?.status ?? STATUS.active;
+    // A store that is archived already gets another op if it is given a successor, because only the op can name that.
     if (present === STATUS[status] && !successor) return;
     const setStatus = {
       genesisHash,
@@ -177,11 +185,13 @@ export class Lifecycle implements NodeFeature {
     const isDestroyed = this.isDestroyed(entry);
     if (!isDestroyed) this.#assertUnused(entry, root);
 
-    // If this node is leaving, the members may have confirmed already that they hold all that it had.
+    // If this node is leaving, the members may have confirmed already that they hold all that it had. The guard then
+    // asks for no confirmations. It asks for none for a destroyed store either.
     const isHandedOver = catalog.entryOf(root)!.row.leaving?.isHandedOver === true;
-    // The guard calls this only if no write would be lost. Otherwise it returns the risks.
+    // The guard calls this if no write would be lost, or if it is forced. Otherwise it returns the risks.
     const letGo = async (): Promise<void> => {
-      // This check comes last, so that nobody forces the deletion because of it without having seen the risks.
+      // This check comes after the guard's, so that nobody forces the deletion because of it without having seen the
+      // risks. It reads the row again, which may have changed during the wait.
       if (!force) this.#assertAnnounced(catalog.get(entry.row.id) ?? entry, root);
       await stores.remove(catalog.subtree(entry));
     };
@@ -203,7 +213,7 @@ export class Lifecycle implements NodeFeature {
 
   /**
    * A root is in use while this node is a member that is not leaving. A child is in use while the node wants it, and
-   * would fetch it again.
+   * would fetch it again. Even `force` does not skip this check.
    */
   #assertUnused(entry: Entry, root: Store): void {
     const isRoot = entry.store === root;
@@ -225,6 +235,8 @@ export class Lifecycle implements NodeFeature {
 
     const ending = root.system.statusOf(row.genesisHash);
     if (ending?.status === STATUS.destroyed) {
+      // The holders are the members and keepers, including this node. `hasUnsentWrites` says that some of its writes
+      // are not known to be with any other holder. The op that has destroyed the store may be among them.
       const hasOtherHolders = membership.holdersOf(root).length > 1;
       if (!hasOtherHolders || !holdings.hasUnsentWrites(root)) return;
       const problem = equalBytes(ending.by, root.author)
@@ -261,7 +273,10 @@ export class Lifecycle implements NodeFeature {
     });
   }
 
-  /** While a child's parent is not open, that cannot be known, so the child counts as wanted. */
+  /**
+   * Whether the parent lists this child, and its pattern matches. While the parent is not open, that cannot be known,
+   * so the child counts as wanted.
+   */
   #isWanted(row: StoreRow): boolean {
     const { catalog } = this.#options;
     const parent = catalog.parentOf(row);

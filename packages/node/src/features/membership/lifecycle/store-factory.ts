@@ -46,6 +46,8 @@ import type { Stores } from "../../../stores/stores.ts";
 import type { Upgrades } from "../../health/upgrade/upgrade.ts";
 import type { ClockWarnings } from "../../health/clocks/clock-warnings.ts";
 
+// A store type can lay out its state differently in each schema. All software that knows the type knows the first
+// layout.
 const FIRST_LAYOUT_SCHEMA = 1;
 
 export interface StoreFactoryOptions {
@@ -77,7 +79,10 @@ export interface StoreFactoryOptions {
   readonly clockWarnings: ClockWarnings;
 }
 
-/** With a `founding`, the caller has made the genesis of a root, which a recovery key has signed. */
+/**
+ * With a `founding`, the caller has made the genesis of a root, which a recovery key has signed. An account does that,
+ * because its genesis follows from its phrase.
+ */
 type Wanted = NewStore & { readonly founding?: Founding | undefined };
 
 type NewChild = NewStore & { readonly parent: Store };
@@ -98,11 +103,15 @@ export class StoreFactory {
     return await this.draft((create) => create(wanted));
   }
 
-  /** Returns the derived child with this name, and creates it unless the parent lists it. */
+  /**
+   * Returns the derived child with this name, and creates it unless the parent lists it. Only the creation needs an
+   * admin.
+   */
   async ensureChild({ name, type: typeName, parent, windowMs }: NewChild): Promise<Entry> {
     const { adoption, upgrades, clockRepair } = this.#options;
     checkStoreName(name);
     parent.gate.assert("use");
+    // If the clock of this machine has been set, the node must deal with that before it dates a write.
     await clockRepair.notice();
 
     const { genesis, type } = this.#deriveChild({ name, type: typeName, parent, windowMs });
@@ -115,12 +124,14 @@ export class StoreFactory {
       if (!isListed()) assertAccepted(parent, submitted);
     }
 
-    // Unlike a new store, this one may have earlier writes of this node. So it is adopted like a child that a peer has
-    // made.
+    // Unlike a new store, this one may have earlier writes of this node, which a new write would fork. So it is adopted
+    // like a child that a peer has made. It gets the level of its root from `followRoots`, which skips a store that may
+    // not be written yet.
     const entry = await adoption.adopt(parent, genesis);
     await upgrades.followRoots();
 
-    // A derived genesis always has the first layout of its type, so that a newer layout does not change the id.
+    // A derived genesis always has the first layout of its type, so that a newer layout does not change the id. So its
+    // creator raises the layout afterwards, unless writes are blocked, or a member lacks the newest one.
     const { store } = entry;
     const mayUpgrade = isNew && store !== undefined && !store.gate.check("system-write");
     if (mayUpgrade && !upgrades.needsFirstLayout(parent, type)) await upgrades.raiseLayout(store);
@@ -150,6 +161,7 @@ export class StoreFactory {
     const plainType = stores.type(wanted.type);
     const type = encryption?.typeOf(plainType) ?? plainType;
     parent?.gate.assert("use");
+    // If the clock of this machine has been set, the node must deal with that before it dates a write.
     await clockRepair.notice();
     if (parent !== undefined) assertAdmin(parent, "create a child store");
 
@@ -164,8 +176,10 @@ export class StoreFactory {
     // Other members must not see a draft, so a parent that they have lists it only when it is complete.
     const isListedLater = mark !== undefined && parent !== undefined && !catalog.isDraft(parent.id);
     const isListedNow = parent !== undefined && !isListedLater;
+    // This fails before the draft is built if this node could not write the listing afterwards.
     if (isListedLater) parent.gate.assert("system-write");
     if (mark !== undefined) await mark(id);
+    // The pending listing is saved, so that it is also written after a crash.
     if (isListedLater) await listings.defer(id, name);
     if (isListedNow) {
       // The parent comes first: other nodes would never find a child that it does not list.
@@ -173,6 +187,7 @@ export class StoreFactory {
       assertAccepted(parent, submitted);
     }
 
+    // The store's type is known, so the store is open when this resolves.
     const entry = await stores.begin(genesis, { inviter: undefined }).catch((error: unknown) => {
       if (!isListedNow) throw error;
       // The parent lists the child already, so the error must say that a retry would create a second one.
@@ -190,8 +205,8 @@ export class StoreFactory {
       if (name !== "") await store.submitSystem({ oneofKind: "setName", setName: { name } });
       await this.#options.name.publish(store);
     } else {
-      // A child must have the level of its root. The new one gets it at once, because it cannot have earlier writes to
-      // wait for.
+      // A child must have the level of its root. `followRoots` raises all stores, but skips those that may still lack
+      // earlier writes of this node. The new one cannot have any, so `followRoot` raises it in any case.
       await Promise.all([upgrades.followRoot(store), upgrades.followRoots()]);
     }
     return entry;
@@ -199,7 +214,8 @@ export class StoreFactory {
 
   /**
    * If this node has a recovery phrase, a new recovery key signs the genesis of a root, so that it outranks this
-   * device. `admit` then makes the device a member. Otherwise the node signs the genesis itself.
+   * device. `admit` then makes the device a member. Without a phrase, and for every child, the node signs the genesis
+   * itself.
    */
   #makeGenesis(
     type: StoreType,
@@ -229,7 +245,8 @@ export class StoreFactory {
     const { catalog, stores, account } = this.#options;
     const encryption = cipherOf(parent) && this.#options.encryption;
     // The id would let a keeper confirm a guess of the name, so it follows from a disguise. That does not work in an
-    // account: two devices can found one account while apart, each with another first key.
+    // account: two devices can found one account while apart, each with another first key, and would derive different
+    // ids.
     const idName = encryption && !account.isRoot(parent) ? encryption.disguise(parent, name) : name;
     const plainType = stores.type(typeName);
     const type = encryption?.typeOf(plainType) ?? plainType;
@@ -244,7 +261,8 @@ export class StoreFactory {
   #clockOfGenesis(parent: Store | undefined): HybridClock {
     const { clock, catalog, clocks } = this.#options;
     const aheadMs = this.#options.clockWarnings.aheadMs();
-    // A genesis can never be redated, unlike later writes, so its time must be one that other members accept.
+    // A genesis can never be redated, unlike later writes, so its time must be one that other members accept. If this
+    // machine's clock is further ahead of theirs than they allow, the genesis gets their time.
     if (aheadMs > FUTURE_MS_MAX)
       return new HybridClock({
         now: () => clock.now() - aheadMs,

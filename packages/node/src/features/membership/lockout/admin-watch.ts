@@ -4,8 +4,8 @@
  * Only admins can invite and remove members, and no server can appoint a new one. So an admin is warned while its
  * device has the only admin's key, and other members are warned when no admin has been seen for `ADMIN_ABSENT_DAYS`.
  *
- * An admin who finds nothing new signs no new receipt. So silence counts only from the first write that no admin has
- * confirmed.
+ * The signs of an admin are its sessions, writes and receipts. An admin who finds nothing new signs no new receipt, so
+ * in an idle team it would only seem absent. Silence therefore counts from the first write after the last sign.
  */
 import type { Store } from "@lattice/kernel";
 import { askAdmin } from "@lattice/kernel/internal";
@@ -56,7 +56,8 @@ export class AdminWatch implements NodeFeature {
   }
 
   /**
-   * Saves when the admins' silence began. That time comes from each author's latest write, which later writes replace.
+   * Saves when the admins' silence began, whenever a session is in sync. `#silentSinceMs` sees only each author's
+   * latest write, so without the saved time, each further write would move the start of the silence.
    */
   onSessionSame({ store: root }: SyncSession): Promise<void> | undefined {
     const { inventory } = this.#ports;
@@ -74,6 +75,7 @@ export class AdminWatch implements NodeFeature {
     const { catalog } = this.#ports;
     const entry = root.parent === undefined && root.isOpen ? catalog.entryOf(root) : undefined;
     if (entry?.row.isEncrypted !== true || !root.system.isMember(root.author)) return false;
+    // `check` returns a block if the store is archived or destroyed.
     return !root.gate.check("use") && dataChildOf(catalog, entry) !== undefined;
   }
 
@@ -84,6 +86,7 @@ export class AdminWatch implements NodeFeature {
     const hasOtherPeople = system.memberKeys().length !== system.devicesOf(author).length;
     if (!hasOtherPeople) return [];
     const adminKeys = adminsAmong(root, [...system.memberKeys(), ...system.recoveryKeys()]);
+    // Another admin's device, or a saved recovery phrase with that role, would still work.
     if (soleKeys.outlastsDevice(root, adminKeys)) return [];
 
     const remedy =
@@ -119,6 +122,8 @@ export class AdminWatch implements NodeFeature {
     for (const admin of adminsAmong(root, root.system.memberKeys()))
       for (const store of stores) {
         activeMs = Math.max(activeMs, holdings.activeMs(store, admin));
+        // This is only a shortcut. Such a recent sign rules out a warning, so the other admins and stores need not be
+        // read.
         if (clock.now() - activeMs < DAY_MS) return undefined;
       }
 

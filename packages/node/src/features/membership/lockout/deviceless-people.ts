@@ -17,6 +17,8 @@ export function devicelessPeople(root: Store, nowMs: number): Reason[] {
     // A person may have several phrases, and only the oldest gives the warning.
     const isOldest = equalBytes(system.recoveryKeyOf(recoveryKey)!, recoveryKey);
     if (!isOldest) return [];
+    // Only a recent departure is reported, so the warning ends by itself. The advice names that device, and its removal
+    // takes the whole person.
     const device = system.keysOf(recoveryKey).findLast((key) => hasJustSteppedDown(root, key, nowMs));
     if (device === undefined) return [];
 
@@ -30,6 +32,7 @@ export function devicelessPeople(root: Store, nowMs: number): Reason[] {
 function hasJustSteppedDown({ system, history }: Store, key: PubKey, nowMs: number): boolean {
   const change = system.isFormerMember(key) ? system.lastChangeOf(key) : undefined;
   if (change === undefined || system.op(change.id)?.op?.op.oneofKind !== "stepDown") return false;
+  // `wallMs` is when the op has arrived here. An op that is not in the log counts as old.
   const arrivedMs = history.local.get(change.id)?.wallMs ?? 0;
   return nowMs - arrivedMs < CUT_WARNING_MS;
 }

@@ -39,7 +39,10 @@ export class SoleKeys implements NodeFeature {
     this.#setting = `forgotten/${toHex(ports.self)}`;
   }
 
-  /** Whether the person is in the team, and would be locked out without this device. An account is not a team. */
+  /**
+   * Whether the person is in the team, and would be locked out without this device. An account is not a team. The
+   * answer is false for a root that is not open, because its members are unknown.
+   */
   isOnlyKey(root: Entry): boolean {
     const { self, account, lifecycle, departures } = this.#ports;
     const { store } = root;
@@ -66,6 +69,7 @@ export class SoleKeys implements NodeFeature {
   /** The recovery keys of a phrase that the user has not saved yet, and that would be lost with this device. */
   unsavedKeys(root: Store): readonly PubKey[] {
     const { account, people } = this.#ports;
+    // `newcomer` is what this node tells a store about itself. Its `phraseKey` is the public key of the node's phrase.
     const phraseKey = account.unsavedPhrase === undefined ? undefined : people.newcomer.phraseKey;
     return phraseKey === undefined ? [] : recoveryKeysFor(root, phraseKey);
   }
@@ -78,6 +82,7 @@ export class SoleKeys implements NodeFeature {
     return (this.#ports.inventory.setting(this.#setting) ?? "").split(" ").filter(Boolean);
   }
 
+  /** The caller asks `isOnlyKey` before it deletes a team's copy, and calls this afterwards if the answer was yes. */
   noteForgotten({ row }: Entry): Promise<void> {
     return this.#save([...this.forgotten(), idText(row.id)]);
   }
