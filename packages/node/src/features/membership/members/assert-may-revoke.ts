@@ -1,9 +1,9 @@
 /**
  * Refuses a revocation whose author does not outrank its target, and tells the user who could write it (people.md §2).
  *
- * The author, or *actor*, is this node's key, or the recovery key that the user's phrase opens. Within a person, an older
- * key outranks a younger one, and the recovery key is usually the oldest. So the remedy is often to give the phrase.
- * `roster.mayRevoke` decides; the rest of this file only chooses the words.
+ * The author, or *actor*, is this node's key, or the recovery key that the user's phrase opens. Within a person, an
+ * older key outranks a younger one, and the recovery key is usually the oldest. So the remedy is often to give the
+ * phrase. `roster.mayRevoke` decides; the rest of this file only chooses the words.
  */
 import { assertOutranks, type Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
@@ -34,6 +34,7 @@ export function assertMayRevoke(
 
   const hasGivenPhrase = !equalBytes(actor, author);
   if (hasGivenPhrase) throw outranked(`the recovery phrase does not outrank ${name}: ask an owner that does`);
+  // A change of the user's own person also targets its recovery key, which only the phrase can act for.
   if (includesBytes(usablePhrases, target))
     throw phraseNeeded("this also changes the role of your recovery key");
   if (usablePhrases.some((key) => roster.mayRevoke(key, target)))
@@ -43,7 +44,8 @@ export function assertMayRevoke(
   if (isOlderOwnKey)
     throw outranked(reason`${name} is older than this node: ${remedy(root, target, lostPhrases)}`);
 
-  // The kernel has the words for the remaining cases: another person's key, or this node itself.
+  // The kernel has the words for the remaining cases: another person's key, or this node itself. The actor is this node
+  // here, so the call always throws.
   assertOutranks(root, target);
 }
 

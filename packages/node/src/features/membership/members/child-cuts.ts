@@ -1,12 +1,13 @@
 /**
  * Writes the cuts that revocations still lack in child stores (weaver.md §7). Service.
  *
- * A revocation is an op in the root. In each child, the member's writes count until an admin writes a *cut* there, which names
- * the last ones that stay. The revoker writes those that it can. But it may not be an admin or hold every child, and children are
- * created later too. So every admin's node calls `follow` whenever a store or its sessions change.
+ * A revocation is an op in the root. In each child, the member's writes count until an admin writes a *cut* there,
+ * which names the last ones that stay. The revoker writes those that it can. But it may not be an admin or hold every
+ * child, and children are created later too. So every admin's node calls `follow` whenever a store or its sessions
+ * change.
  *
- * A cut keeps only what its author has. So most of this file decides when a copy is complete enough. A revocation's `untilMs` is
- * its time: the member's writes before it should stay, and the *late* ones should go.
+ * A cut keeps only what its author has. So most of this file decides when a copy is complete enough. A revocation's
+ * `untilMs` is its time: the member's writes before it should stay, and the *late* ones should go.
  */
 import { bytesKey, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import { writeCut, type Store } from "@lattice/kernel";
@@ -35,8 +36,8 @@ interface CheckpointSource {
 export class ChildCuts {
   readonly #options: ChildCutsOptions;
   /**
-   * The syncs of `#fetchRest`, by session and by the name of the revocation. An ended one stays, because the end of a sync
-   * calls `follow`, which must not start another.
+   * The syncs of `#fetchRest`, by session and by the name of the revocation. An ended one stays, because the end of a
+   * sync calls `follow`, which must not start another.
    */
   readonly #syncs = new WeakMap<object, Map<string, "running" | "ended">>();
 
@@ -45,8 +46,9 @@ export class ChildCuts {
   }
 
   /**
-   * Whether this copy has all writes of the member that a cut should keep, as far as this node can tell. A cut in a copy that was
-   * not fetched would erase the member's past. Waiting costs nothing as long as there is no write to cut.
+   * Whether this copy has all writes of the member that a cut should keep, as far as this node can tell. A cut in a
+   * copy that was not fetched would erase the member's past. Without a late write, there is nothing to cut yet, so
+   * waiting costs nothing.
    */
   mayCut(child: Store, { member, untilMs }: Pick<Revocation, "member" | "untilMs">): boolean {
     const { connector, holdings } = this.#options;
@@ -55,27 +57,33 @@ export class ChildCuts {
     if (hasLateWrite(child, { member, untilMs })) return true;
 
     const sessions = connector.sessions(child);
+    // A session is *live* once it has caught up. One such session is enough, and without any session, the receipts
+    // decide.
     const isCatchingUp = sessions.length > 0 && sessions.every(({ isLive }) => !isLive);
     if (isCatchingUp) return false;
     return holdings.isFetched(child) && !this.#lacksWrites(child, member);
   }
 
   /**
-   * Writes what a store lacks: in a child the cuts, and in any store the *fence*, which is a raise of the level that pauses
-   * outdated software. Never rejects; a later call tries again.
+   * Writes what a store lacks: in a child the cuts, and in any store the *fence*, which is a raise of the level that
+   * pauses outdated software. Never rejects; a later call tries again.
    *
-   * With `isDue`, it does not wait for more writes, because a checkpoint is about to make the present ones final.
+   * With `isDue`, it does not wait for more writes, because a checkpoint is about to make the present ones final. That
+   * applies only to members that have writes there.
    */
   async follow(store: Store, { isDue = false } = {}): Promise<void> {
     const { catalog, upgrades } = this.#options;
     try {
       const root = catalog.rootOf(store)?.store;
-      // A root without level ops has no revocations.
+      // *Level ops* are the system ops that release 0.1 did not know. A root without them has no revocations.
       if (root?.system.hasLevelOps() !== true || !isAdminOf(root)) return;
       const revocations = [...revocationsIn(root.system).values()];
+      // Outdated software would ignore revocations, and the rules for people. `check` returns a block if this node may
+      // not write unasked now.
       const needsFence = revocations.length > 0 || root.system.hasPeople();
       if (!needsFence || store.gate.check("automatic-write")) return;
 
+      // The cut for the root is a part of the revocation itself.
       const toCut = store !== root && isWhole(store) ? revocations : [];
       await Promise.all([
         upgrades.raiseLevel(store, upgrades.fenceOf(root)),
@@ -89,8 +97,8 @@ export class ChildCuts {
   /**
    * Whether a revocation has no cut in this child yet, so that the member's later writes still count there.
    *
-   * An owner that stays an admin needs no cut, because it loses no right in a child. It might never get one either: after a
-   * hand-over, it may be the only holder of the child, and a member cannot write its own cut.
+   * An owner that is only lowered to admin needs no cut, because it loses no right in a child. It might never get one
+   * either: after a hand-over, it may be the only holder of the child, and a member cannot write its own cut.
    */
   lacksCut(child: Store): boolean {
     return revocationsIn(this.#options.membership.of(child))
@@ -103,8 +111,8 @@ export class ChildCuts {
 
   /** Writes the cut of one revocation, or adds to it. Several cuts of one revocation add up. */
   async #complete(child: Store, revocation: Revocation, isDue: boolean): Promise<void> {
-    // A hostile admin can give a revocation the name of one against this node. This node's cut would then have no effect,
-    // and it would write that again and again.
+    // A hostile admin can give a revocation the name of one against this node. This node's cut would then have no
+    // effect, and it would write that again and again.
     const againstThisNode = this.#options.membership.of(child).standingOf(child.author)?.revocations ?? [];
     if (includesBytes(againstThisNode, revocation.name)) return;
 
@@ -115,13 +123,15 @@ export class ChildCuts {
 
   async #writeFirstCut(child: Store, revocation: Revocation, isDue: boolean): Promise<void> {
     const { name, member, by, children, untilMs } = revocation;
-    // The revoker lists the children in which it has written the cut itself, so that one is on its way. That does not hold
-    // if this node is the revoker: a crash has then lost the cut. A recovery key has no node, so its person's devices stand in.
+    // The revoker lists the children in which it has written the cut itself, so that cut is on its way. This node waits
+    // for it, unless the revoker is no longer an admin. It also does not wait if it is the revoker, because a crash has
+    // then lost the cut. A recovery key has no node, so its person's devices count as the revoker.
     const own = [child.author, ...this.#options.membership.of(child).recoveryKeysOf(child.author)];
     const isInTransit =
       !includesBytes(own, by) && child.roster.can(by, "admin") && includesBytes(children, child.id);
     if (isInTransit) return;
 
+    // The copy seems complete, but no late write proves that. So this node syncs once more before it cuts.
     const mayLackLastWrites = !isDue && this.mayCut(child, revocation) && !hasLateWrite(child, revocation);
     if (mayLackLastWrites) {
       // The call that has started the sync writes the cut.
@@ -143,7 +153,8 @@ export class ChildCuts {
       const tips = unkeptTips(child, revocation, cut);
       if (tips.length > 0) await write(tips);
     } else if (!this.#mayGoBack(child)) {
-      // A former admin could still extend its cut, unless a present one repeats it.
+      // Only former admins have written this cut. They could still extend it, unless a present one repeats it. The row
+      // adds up the tips of all cuts, but an op with more than `CUT_TIPS_MAX` would have no effect.
       await write(cut.tips.slice(0, CUT_TIPS_MAX) as IntentionId[]);
     }
   }
@@ -174,9 +185,9 @@ export class ChildCuts {
   }
 
   /**
-   * Whether the copy begins at a snapshot whose checkpoint does not count, so that the store may go back to the log before it.
-   * A thief may have invented the writes that the snapshot covers, and the cuts that it covers have lost their tips. A new cut
-   * that relies on either would erase writes when the store goes back.
+   * Whether the copy begins at a snapshot whose checkpoint does not count, so that the store may go back to the log
+   * before it. A thief may have invented the writes that the snapshot covers, and the cuts that it covers have lost
+   * their tips. A new cut that relies on either would erase writes when the store goes back.
    */
   #mayGoBack(child: Store): boolean {
     const { snapshot } = child.history;
@@ -185,7 +196,10 @@ export class ChildCuts {
     );
   }
 
-  /** Whether another member or a keeper has confirmed writes of `author` that are not here. */
+  /**
+   * Whether another member or a keeper has confirmed writes of `author` that are not here. The author's own receipt
+   * does not count, because writes that only it holds may never arrive.
+   */
   #lacksWrites(child: Store, author: PubKey): boolean {
     const { membership, receipts } = this.#options;
     const hasMore = (peer: PubKey) =>

@@ -1,9 +1,10 @@
 /**
  * Recognizes a child store whose creation a revocation has undone (weaver.md §7).
  *
- * An admin creates a child with a `ChildAdd` op in its parent. If the admin is revoked, and that op lies beyond the revocation's
- * *cut*, it is void, and the parent no longer lists the child. Nodes may still have the child, with writes that users want. So they
- * treat it as archived, and an import accepts it. The void op is the only remaining link from the parent to it.
+ * An admin creates a child with a `ChildAdd` op in its parent. If the admin is revoked, and that op lies beyond the
+ * revocation's *cut*, it is void, and the parent no longer lists the child. Nodes may still have the child, with writes
+ * that users want. So they treat it as archived, and an import accepts it. The void op is the only remaining link from
+ * the parent to it.
  */
 import { decodeIntention, equalBytes, type Hash, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
@@ -14,7 +15,10 @@ export interface CutCreation {
   readonly childAdd: weaver.ChildAdd;
 }
 
-/** `child` is a genesis hash. Undefined if the parent lists that child, or has no cut op for it. */
+/**
+ * `child` is a genesis hash. Undefined if the parent lists that child, as after an admin has added it again, or if no
+ * `ChildAdd` for it is cut.
+ */
 export function cutCreation(parent: SystemState, child: Hash): CutCreation | undefined {
   if (parent.child(child) !== undefined) return undefined;
   for (const { author, op: systemOp, void: voidReason } of parent.ops()) {

@@ -4,12 +4,13 @@
  *   handing-over → announcing → announced → confirmed → left --(30 days)--> the copy is deleted
  *   any of these → staying
  *
- * Members close their sessions with a node as soon as it has no role. So it first *hands over*: it makes sure that others hold
- * all its writes and files. Only then does it announce its departure, with a step down to no role. A reader cannot write
- * that, so it sends a signed *notice*, and a member writes it. This feature also does that for other readers.
+ * Members close their sessions with a node as soon as it has no role. So it first *hands over*: it makes sure that
+ * others hold all its writes and files. (That is not the hand-over of an owner's role.) Only then does it announce its
+ * departure, with a step down to no role. A reader cannot write that, so it sends a signed *notice*, and a member
+ * writes it. This feature also does that for other readers.
  *
- * The stage follows from the saved `Leaving`, the log and the sessions, so a departure continues after a restart. The node
- * calls `advance` whenever one of those may have changed.
+ * The stage follows from the saved `Leaving`, the log and the sessions, so a departure continues after a restart. The
+ * node calls `advance` whenever one of those may have changed.
  */
 import {
   advice,
@@ -94,6 +95,7 @@ export class Departures implements NodeFeature {
         reason`a child store has the same members as its root: leave the root, or ${advice("choose-children", "choose its children")} there`,
       );
 
+    // A repeated call only hurries the departure that is under way.
     if (this.#leaving(root) === undefined) {
       const isMember =
         catalog.entryOf(root) && root.roster.can(root.author, "read") && !this.#isShutOut(root);
@@ -103,18 +105,20 @@ export class Departures implements NodeFeature {
           reason`this node is not a member: ${advice("delete-copy", "deleting the store")} removes its copy`,
         );
       assertNotLastOwner(root);
+      // The nonce identifies this departure's step down in the log, also after a restart.
       await this.#save(root, { nonce: random.bytes(NONCE_BYTES) });
     }
 
     await withTimeout({ clock, timeoutMs: LEAVE_WAIT_MS, signal }, (over) => this.#hurry(root, over));
-    // The sync may have shown that the other owners have gone.
+    // The sync may have shown that the other owners have gone. A root that has closed meanwhile cannot be asked.
     if (root.isOpen) assertNotLastOwner(root);
   }
 
   /** Syncs with all peers now, and advances after each sync, until the signal aborts. */
   async #hurry(root: Store, signal: AbortSignal): Promise<void> {
     const { catalog, membership, connector, clock } = this.#options;
-    // Handing over files can take much longer than the caller waits, and goes on in the background.
+    // Handing over files can take much longer than the caller waits. So the signal ends only the wait for `advance`,
+    // which goes on in the background.
     const aborted = new Promise((resolve) => signal.addEventListener("abort", resolve));
     const syncAll = (stores: readonly Store[]): Promise<unknown> =>
       Promise.all(
@@ -133,8 +137,8 @@ export class Departures implements NodeFeature {
   }
 
   /**
-   * Blocks the user's writes in a root that this node leaves, and in its children. That includes a reader: it may be promoted
-   * while its notice is on the way, and nobody would take its writes afterwards.
+   * Blocks the user's writes in a root that this node leaves, and in its children. That includes a reader: it may be
+   * promoted while its notice is on the way, and nobody would take its writes afterwards.
    */
   attach(store: Store): void {
     const { catalog } = this.#options;
@@ -170,24 +174,28 @@ export class Departures implements NodeFeature {
     // A node that has a role in spite of its step down was readmitted, or the step down is void.
     if ((isAnnounced && isMember) || root.roster.isLastOwner(root.author)) return { kind: "staying" };
 
+    // `isSame` says that a session has found the same writes on both sides.
     const isInSync = connector.sessions(root).some(({ isSame }) => isSame);
     const isRefused = this.#refusedBy(root) !== undefined;
     if (leftMs !== undefined) {
-      // A node that was removed before it could announce anything has no step down that a readmission would lift. It knows
-      // that it is back because members sync with it again.
+      // A node that was removed before it could announce anything has no step down that a readmission would lift. It
+      // knows that it is back because members sync with it again.
       if (isMember && isInSync && !isRefused) return { kind: "staying" };
       return { kind: "left", isCopyDue: isHandedOver && clock.now() - leftMs >= LEFT_KEEP_MS };
     }
 
-    // A member has the step down if it refuses this node, or has the same writes. A node without a step down in its log is
-    // out if it is shut out: a member has written its notice, or has removed it.
+    // A member has the step down if it refuses this node, or has the same writes. A node without a step down in its log
+    // is out if it is shut out: a member has written its notice, or has removed it.
     const isConfirmed = isAnnounced ? isRefused || isInSync : this.#isShutOut(root);
     if (isConfirmed) return { kind: "confirmed" };
     if (!isMember) return { kind: "announced" };
     return { kind: isHandedOver ? "announcing" : "handing-over" };
   }
 
-  /** A reader cannot write its step down, so it asks the members to do that. */
+  /**
+   * Writes the step down. A reader cannot, so it sends its notice to all members that are connected, again at each call
+   * until one has written it.
+   */
   async #announce(root: Store, { nonce, isHandedOver }: Leaving): Promise<void> {
     const { connector, signer } = this.#options;
     assert(isHandedOver, "a node hands over before it announces that it leaves");
@@ -201,7 +209,10 @@ export class Departures implements NodeFeature {
         session.send({ oneofKind: "leave", leave: { nonce, signature } });
   }
 
-  /** Concurrent callers share one attempt. If that succeeds, it announces the departure too. */
+  /**
+   * Concurrent callers share one attempt. If that succeeds, it announces the departure too. Without a session, nobody
+   * could confirm anything, so none starts.
+   */
   #handOver(root: Store, leaving: Leaving): Promise<void> | undefined {
     if (this.#options.connector.sessions(root).length === 0) return undefined;
     const attempt =
@@ -218,7 +229,8 @@ export class Departures implements NodeFeature {
       if (this.#leaving(root) === leaving) await this.#save(root, { ...leaving, isHandedOver: true });
     };
 
-    // `offer` gets members to take what they lack. `release` asks them to confirm everything, and calls `letGo` if they do.
+    // `offer` gets members to take what they lack. `release` asks them to confirm everything, and calls `letGo` if they
+    // do.
     let risks = await copyGuard.offer(root);
     // The copy may have been deleted meanwhile.
     const entry = catalog.entryOf(root);
@@ -237,7 +249,10 @@ export class Departures implements NodeFeature {
     return { receive: { leave } };
   }
 
-  /** Writes the notice of a reader, which cannot write itself. If this fails, the reader sends it again. */
+  /**
+   * Writes the notice of a reader, which cannot write itself. The reader repeats its notice until it is out. So
+   * duplicates are ignored, and a failure or a skipped notice does no harm.
+   */
   async #noteLeave(root: Store, member: PubKey, { nonce, signature }: sync.Leave): Promise<void> {
     const stepDown = { member, role: Role.UNSPECIFIED, nonce, signature };
     if (root.parent !== undefined || !root.roster.can(member, "read")) return;
@@ -262,7 +277,10 @@ export class Departures implements NodeFeature {
     return root.parent === undefined ? this.warnings(root) : [];
   }
 
-  /** A node that has left needs no warning, because the user has asked for that. */
+  /**
+   * Warns while this node is leaving or removed. A node that has left needs no warning, because the user has asked for
+   * that. Replies show this for any store of the family, and `findings` only once, for the root.
+   */
   warnings(store: Store): Reason[] {
     const { catalog, clock } = this.#options;
     const state = this.stateOf(store);
@@ -317,7 +335,8 @@ export class Departures implements NodeFeature {
     const row = catalog.entryOf(store)?.row;
     if (row === undefined || store.parent !== undefined) return;
 
-    // `isLive` says that this session had caught up, so its peer had accepted this node, unless it has ended with a refusal.
+    // `isLive` says that this session had caught up, so its peer had accepted this node, unless it has ended with a
+    // refusal.
     const refuser = this.#refusedBy(store)?.peer;
     const hasPeerRefused = refuser !== undefined && equalBytes(refuser, peer);
     const isAccepted = this.#isSyncing(store) || (isLive && !hasPeerRefused);
@@ -359,11 +378,13 @@ export class Departures implements NodeFeature {
   /** Saves the progress of a departure. `undefined` ends it. */
   async #save(root: Store, leaving: Leaving | undefined): Promise<void> {
     const { catalog, stores, receipts, clock } = this.#options;
+    // The last owner gets here only because its departure is off. `warnings` explains that for a while from this time.
     const stayedMs = root.roster.isLastOwner(root.author) ? clock.now() : undefined;
     const entry = catalog.entryOf(root);
     assert(entry !== undefined && root.parent === undefined, "a node leaves only a root that it has");
     await stores.putRow(root, { ...entry.row, leaving, stayedMs });
-    // A node that has handed over withdraws its receipts, so that members no longer count on its copy.
+    // A node that has handed over withdraws its receipts, so that members no longer count on its copy. One that stays
+    // after all states them again.
     receipts.announce([root, ...catalog.below(root)]);
   }
 }

@@ -1,9 +1,9 @@
 /**
  * Makes another person, the *heir*, the only owner of a root store (people.md §5).
  *
- * Among owners, the earlier grant ranks higher. So a promotion alone would leave the heir below all present owners, and any of
- * them could remove it. A hand-over therefore also lowers every other owner key to admin. The *actor*, which signs the ops, must
- * outrank them all. It is this node or the recovery key of its person, and it steps down last.
+ * Among owners, the earlier grant ranks higher. So a promotion alone would leave the heir below all present owners, and
+ * any of them could remove it. A hand-over therefore also lowers every other owner key to admin. The *actor*, which
+ * signs the ops, must outrank them all. It is this node or the recovery key of its person, and it steps down last.
  */
 import { equalBytes, LatticeError, type PubKey, type Random } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
@@ -35,7 +35,8 @@ export async function handOver(
   if (from === Role.UNSPECIFIED || isOwnPerson(root, member))
     throw new LatticeError("invalid-argument", "first place can go only to another person that is a member");
 
-  // A device that its own person has not confirmed yet cannot get a role from another person.
+  // A device that has joined with an invite is *unconfirmed* until an older key of its person vouches for it. Until
+  // then, it cannot get a role from another person.
   const heirs = presentKeys(system, member);
   const unconfirmed = heirs.find((key) => isUnconfirmed(system, key));
   if (unconfirmed !== undefined)
@@ -44,17 +45,23 @@ export async function handOver(
       `${system.memberName(unconfirmed) || "a device"} cannot become an owner yet: wait until the device that has added it has synced, or remove it`,
     );
 
+  // Invites are closed and not lowered: the revoker closes those of the targets, and `closeOwnerInvites` those of the
+  // actor.
   const isOtherOwner = (key: PubKey): boolean =>
     roster.can(key, "own") && !isInvite(system, key) && !includesBytes([actor.key, ...heirs], key);
+  // A revocation can reveal an owner key that a thief has hidden. So the revoker calls this again after it has written.
   const findTargets = () => system.allKeys().filter(isOtherOwner);
   const lowering = { actor, targets: findTargets(), findTargets, role: Role.ADMIN, isSynced };
   const granting = { actor, role: Role.OWNER };
   const promoted = heirs.filter((key) => !roster.can(key, "own"));
 
-  // Dry runs come first, so that nothing is written unless the actor may take both steps.
+  // Dry runs come first, so that nothing is written unless the actor may take both steps. The outcome is that of the
+  // dry run in either case. It names the devices whose role changes, so they are listed before the change.
   await grantRole(root, promoted, { ...granting, isDryRun: true });
   const revoked = await revoker.revoke(root, { ...lowering, isDryRun: true });
   const devices = devicesAmong(root, [...promoted, ...lowering.targets, actor.key]);
+  // This always applies. Nobody outranks the store's first key, so it can only step down, and it can date an op before
+  // that.
   const warnings = [
     "modified software can undo this with the key or the phrase that has created the store: if that is in hostile hands, copy the store",
   ];

@@ -1,9 +1,9 @@
 /**
  * Lets an admin keep the writes that a revocation has cut only because its author had not seen them (weaver.md §7).
  *
- * A revocation's *cut* names the member's last writes that count. One that the member made earlier, but had not yet sent to the
- * revoker, is *missed*, and has no effect. Cuts of one revocation add up, so this writes a further one into each store with such
- * writes. The member itself stays revoked.
+ * A revocation's *cut* names the member's last writes that count. One that the member made earlier, but had not yet
+ * sent to the revoker, is *missed*, and has no effect. Cuts of one revocation add up, so this writes a further one into
+ * each store with such writes. The member itself stays revoked.
  */
 import { assertEffect, writeCut, type Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
@@ -54,6 +54,7 @@ export async function keepWrites(root: Store, request: KeepRequest, ports: KeepP
   // Only a complete state knows which writes are cut.
   const stores = [root, ...catalog.below(root)];
   await Promise.all(stores.map(async ({ state }) => await state?.rebuilt()));
+  // Nobody may choose its own cut, so this node is left out even if it is one of several devices.
   const missedIn = (store: Store, limitMs: number | undefined): MissedWrites[] =>
     missedWrites(store, root.system, limitMs).filter(
       ({ member }) => !equalBytes(member, root.author) && includesBytes(devices, member),
@@ -62,13 +63,15 @@ export async function keepWrites(root: Store, request: KeepRequest, ports: KeepP
 
   const counts = stores.flatMap((store) => {
     const keptCount = countOf(missedIn(store, untilMs));
+    // Without a limit of time, all cut writes of the devices count as missed.
     const allCount = countOf(missedIn(store, END_OF_TIME_MS));
     const name = catalog.nameOf(catalog.entryOf(store)!);
     return allCount === 0 ? [] : { store, name, keptCount, cutCount: allCount - keptCount };
   });
   const due = counts.filter(({ keptCount }) => keptCount > 0).map(({ store }) => store);
 
-  // A root accepts a cut of its own only from the level that has tickets.
+  // A root accepts a separate `Cut` op only from level 4, `TICKET_LEVEL`, on. Raising the level pauses older software,
+  // so the result names the peers that may have it.
   const raisesLevel = due.includes(root) && root.system.levelNow() < TICKET_LEVEL;
   const affectedPeers = raisesLevel ? membership.peersOf(root) : [];
   const outdated = affectedPeers
@@ -83,6 +86,7 @@ export async function keepWrites(root: Store, request: KeepRequest, ports: KeepP
         const written = await writeCut(store, { ...cut, member });
         assertEffect(store, written);
       }
+    // The kept writes show only when the state has applied them.
     await store.state?.rebuilt();
   }
   return { stores: counts, raisesLevel, outdated };

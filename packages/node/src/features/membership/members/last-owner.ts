@@ -1,16 +1,16 @@
 /**
  * The messages for a node that cannot leave or step down, because a root store must keep an owner (weaver.md §7).
  *
- * The node checks that before it starts. But two owners can leave at the same time, each relying on the other. The step down of
- * the last one then has no effect, and that node gets a warning.
+ * The node checks that before it starts. But two owners can leave at the same time, each relying on the other. The step
+ * down of the last one then has no effect, and that node gets a warning.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
 import { teamName } from "../../../stores/store-name.ts";
 
 /**
- * Throws `failed-precondition` if the store would have no owner without this node, or with `isPerson`, without its
- * person.
+ * Throws `failed-precondition` if no other device is an owner. With `isPerson`, the whole person gives up the role, so
+ * its other devices do not count.
  */
 export function assertNotLastOwner(root: Store, { isPerson = false } = {}): void {
   if (root.roster.isLastOwner(root.author, { isPerson }))
@@ -29,6 +29,10 @@ export function stayWarning(root: Store): Reason {
   );
 }
 
+/**
+ * A person who is alone in the store has nobody to make an owner. `nextStep` is left out then, because nothing follows
+ * a destruction.
+ */
 function remedy({ system, author }: Store, nextStep = ""): Reason {
   const isOnlyPerson = system.memberKeys().length === system.devicesOf(author).length;
   return isOnlyPerson

@@ -1,9 +1,10 @@
 /**
  * Finds the writes that a revocation has cut only because its author had not seen them (weaver.md §7).
  *
- * Say Ben writes on Monday, while he is offline, and Ann removes him on Tuesday. The revocation's *cut* keeps only what Ann had, so
- * Ben's write has no effect, although it is dated before the revocation's *time*. Such a write is *missed*. Admins are warned of it,
- * and can keep it with a further cut, because the cuts of one revocation add up. This file works out those cuts too.
+ * Say Ben writes on Monday, while he is offline, and Ann removes him on Tuesday. The revocation's *cut* keeps only what
+ * Ann had, so Ben's write has no effect, although it is dated before the revocation's *time*. Such a write is *missed*.
+ * Admins are warned of it, and can keep it with a further cut, because the cuts of one revocation add up. This file
+ * works out those cuts too.
  */
 import type { Store } from "@lattice/kernel";
 import { isWithinCut, PoisonReason, tipsBefore } from "@lattice/kernel/internal";
@@ -60,12 +61,15 @@ export function recentlyMissed(store: Store, members: SystemState, nowMs: number
 
 /** Finds the cut writes that are dated before `untilMs`, which by default is the time of their revocation. */
 export function missedWrites(store: Store, members: SystemState, untilMs?: number): MissedWrites[] {
+  // A *term* is a grant of a role. A lower role that can still write is included, because a store type may ask more of
+  // some writes.
   const ended = endedTerms(members, { withLowered: true });
   const termsByMember = Map.groupBy(ended, ({ member }) => bytesKey(member));
 
   return [...termsByMember.values()].flatMap((terms) => {
     const arrivalById = new Map<string, number>();
-    // If several stages need a cut for one revocation, the last one wins.
+    // If several stages need a cut for one revocation, the last one wins. The stages of a grant come in the order of
+    // their limits, so the last cut keeps the most.
     const cutByRevocation = new Map<string, Cut>();
     for (const stage of terms.flatMap((term) => stagesOf(term, untilMs)))
       for (const cut of cutsFor(store, stage, arrivalById))
@@ -83,8 +87,10 @@ export function missedWrites(store: Store, members: SystemState, untilMs?: numbe
 }
 
 /**
- * Returns one stage for each role that revocations have left of a grant, the highest first. An admin that was lowered and later
- * removed keeps the writes in between only as a writer. So `untilMs` can extend only the last stage beyond its time.
+ * Returns one stage for each role that revocations have left of a grant, the highest first. Say an admin is lowered to
+ * writer on Monday, and removed on Tuesday. The first stage has both revocations, and ends on Monday. The second has
+ * only the removal, and ends on Tuesday. `untilMs` can shorten any stage, but extend only the last, because the writes
+ * after Monday must not count as those of an admin.
  */
 function stagesOf(ended: EndedTerm, untilMs: number | undefined): Stage[] {
   // For writes, a removal is the same as a reader's role.
@@ -107,7 +113,8 @@ function cutsFor(
   arrivalById: Map<string, number>,
 ): Cut[] {
   const { history, state, system, parent } = store;
-  // In a root, the cut is a part of the revocation. A child has its own, or none yet.
+  // In a root, the cut is a part of the revocation. A child has its own, or none yet, and then loses no write to that
+  // revocation.
   const presentCuts = revocations.flatMap(({ name }) => {
     const cut = parent
       ? system.cutOf(name)
@@ -119,8 +126,8 @@ function cutsFor(
   // A readmission covers only later writes, so no cut of this grant can keep an earlier one.
   const isBeforeReturn = (id: IntentionId): boolean => term.isReturn && compareBytes(id, term.id) < 0;
 
-  // A member has several tips if it has forked. Each branch is followed back to a write that all cuts keep, or to the genesis,
-  // whose `seq` is 0.
+  // A member has several tips if it has forked. Each branch is followed back to a write that all cuts keep, or to the
+  // genesis, whose `seq` is 0.
   const tips: IntentionId[] = [];
   for (const tip of tipsBefore(store, member, limitMs)) {
     let hasMissedWrite = false;
@@ -128,6 +135,8 @@ function cutsFor(
     while (write?.intention.seq) {
       const { id, storePrev } = write.intention;
       if (cutsAgainst(id).length === 0 || isBeforeReturn(id)) break;
+      // A write beyond these cuts may still count under another grant, or have no effect for another reason. It is then
+      // not missed.
       if (state?.poisonReason(id) === PoisonReason.cut) {
         arrivalById.set(bytesKey(id), write.wallMs);
         hasMissedWrite = true;
@@ -137,6 +146,8 @@ function cutsFor(
     if (hasMissedWrite) tips.push(tip.intention.id);
   }
 
+  // A write counts only if it lies within every cut. So each cut that leaves out one of the tips is extended to all of
+  // them.
   const tooShort = new Set(tips.flatMap(cutsAgainst));
   return Array.from(tooShort, ({ revocation }) => ({ revocation, tips }));
 }

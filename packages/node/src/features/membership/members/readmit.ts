@@ -1,12 +1,13 @@
 /**
  * Gives a former member a role again, when an admin asks for it (people.md §3, §5).
  *
- * A person is a group of keys: devices, recovery keys and invites. Usually all keys that have gone together return together, each
- * with a new grant. But a key can also be out because its admission is *cut*: it lies beyond the last op that a revocation of the
- * admitter has kept. There are two such cases:
+ * A person is a group of keys: devices, recovery keys and invites. Usually all keys that have gone together return
+ * together, each with a new grant. But a key can also be out because its admission is *cut*: it lies beyond the last op
+ * that a revocation of the admitter has kept. There are two such cases:
  *
  * - It has joined with an invite, or *ticket*, whose closing had not seen it. A further closing then keeps that use.
- * - A revoked key has added it as a device. It returns to that person, or becomes a person of its own if a stranger could be behind it.
+ * - A revoked key has added it as a device. It returns to that person, or becomes a person of its own if a stranger
+ *   could be behind it.
  */
 import {
   advice,
@@ -50,8 +51,10 @@ export async function readmit(
   const cut = cutDeviceOf(system, member);
   const consent = cut?.consent;
   const person = (consent?.person as PubKey | undefined) ?? member;
+  // `Role.UNSPECIFIED` is 0, so a person without a present key falls back to the member's last role.
   const last = roleOfPerson(root, person) || roster.lastRoleOf(member);
-  // An admin can let a former owner back in, as an admin.
+  // An admin can let a former owner back in, as an admin, so the default is capped at this node's role. If this node is
+  // not an admin, `grantRole` refuses any role.
   const defaultRole = isAdminOf(root) ? roster.capped(last) : last;
   const to = role ?? defaultRole;
 
@@ -66,6 +69,8 @@ export async function readmit(
     warnings.push(
       reason`${system.memberName(key) || "a device"} stays out, because its own person has removed it: if it is safe, ${advice("readmit", "readmit it", toHex(key))} again`,
     );
+  // `grantRole` skips an *unconfirmed* device: one that has joined with an invite, and that no key of its person has
+  // vouched for.
   for (const key of keys.filter((each) => isUnconfirmed(system, each) && isOut(each)))
     warnings.push(
       `${system.memberName(key) || "a device"} stays out, because no other device of its person had confirmed it: that person can add a new one`,
@@ -94,8 +99,8 @@ export async function readmit(
 }
 
 /**
- * If the closing of a ticket has cut the member's use of it, writes another closing that names that use. Unlike a new grant, that
- * brings the newcomer back with all its writes. Returns whether the member is back.
+ * If the closing of a ticket has cut the member's use of it, writes another closing that names that use. Unlike a new
+ * grant, that brings the newcomer back with all its writes. Returns whether the member is back.
  */
 async function keepUse(
   root: Store,
@@ -107,10 +112,13 @@ async function keepUse(
   if (use === undefined) return false;
 
   const ticket = defined(system.inviteTermOf(use.ticket), "a ticket has a grant");
+  // A use gives only the ticket's role, and only a key that outranks the ticket can close it. Otherwise the caller
+  // writes a new grant.
   const wantsOtherRole = role !== undefined && role !== ticket.role;
   if (wantsOtherRole || !mayEndGrant(system, author, use.ticket, ticket)) return false;
 
-  // A ticket with a `person` adds a device to it. If that person has closed the ticket, the closings of others do not count.
+  // A ticket with a `person` adds a device to it. If that person has closed the ticket, the closings of others do not
+  // count, so none is written.
   const wouldCount =
     ticket.person === undefined || isOwnPerson(root, use.ticket) || lacksOwnClosing(system, ticket);
   if (wouldCount) await ownActor(root).write(closingThatKeeps(root, use.ticket, { ids: [use.id], random }));
@@ -138,7 +146,9 @@ function cutDeviceOf(system: SystemState, key: PubKey): CutDevice | undefined {
   // The user of a ticket is a newcomer too if it is its own person. Otherwise no key of the person has vouched for it.
   if (system.isTicket(author)) return equalBytes(person, key) ? undefined : { consent: undefined };
 
-  // Anybody who has seen the token could have used a closed invite, or one that another device has used too.
+  // Here the author is a device, a recovery key, or an invite of level 3 for a device. If such an invite still has a
+  // grant, only its closing can have cut this use. Anybody who has seen the token could have used a closed invite, or
+  // one that another device has used too.
   const mayBeStranger = isByInvite && (hasGrant(system, author) || admissionCountOf(system, author) > 1);
   const belongsToPerson = hasGrant(system, person) && isKeyOf(system, author, person) && !mayBeStranger;
   return { consent: belongsToPerson ? consent : undefined };

@@ -1,9 +1,9 @@
 /**
- * Works out what the revocation of some keys, the *targets*, does to all others, and makes the ops for it (people.md §5).
- * It only reads the root store. `Revoker` uses a plan for the preview, and writes its steps.
+ * Works out what the revocation of some keys, the *targets*, does to all others, and makes the ops for it
+ * (people.md §5). It only reads the root store. `Revoker` uses a plan for the preview, and writes its steps.
  *
- * Each target gets a *cut*: its last writes that still count. An op beyond that loses its effect, and so does a grant of
- * a role, which the system table calls a `Term`. So a plan has more than the revocations:
+ * Each target gets a *cut*: its last writes that still count. An op beyond that loses its effect, and so does a grant
+ * of a role, which the system table calls a `Term`. So a plan has more than the revocations:
  *
  *   grants       admit again the keys that should stay, although the grant that gave them their role is cut
  *   closings     revoke the invites that the targets could use; an invite is a key too
@@ -89,8 +89,8 @@ export class RevocationPlan {
   }
 
   /**
-   * `childFieldsOf` returns what a target's revocation says about child stores: those in which the caller writes the cut,
-   * the writes that it has seen in the others, and the time at which later cuts end.
+   * `childFieldsOf` returns what a target's revocation says about child stores: those in which the caller writes the
+   * cut, the writes that it has seen in the others, and the time at which later cuts end.
    */
   steps(
     random: Random,
@@ -104,6 +104,8 @@ export class RevocationPlan {
       const revocation = { member, role, sinceMs, nonce: nonces[at]!, ...childFieldsOf(member) };
       return systemStep(revocationOp(root, { ...revocation, ...(isOfDevice && { isOfDevice }) }, tips), tips);
     });
+    // A write that is dated before its author's grant counts only as that of a writer, so a higher role would not help.
+    // With `liftsNothing`, the device's earlier revocations apply to the new grant too.
     const keepWrites = (key: PubKey): Step =>
       grantStep(root.system, key, { role: Role.WRITER, liftsNothing: true });
     return {
@@ -114,10 +116,15 @@ export class RevocationPlan {
     };
   }
 
-  /** Returns the oldest key of each person first, so that new grants in this order keep the ranks. */
+  /**
+   * Returns the keys that have their role from a target, and those that lose it because the loss spreads. Within each
+   * person the oldest key comes first, so that new grants in this order keep the ranks.
+   */
   dependents(): Dependent[] {
     const { system, roster } = this.#root;
     const oneKeyByPerson = new Map(system.allKeys().map((key) => [bytesKey(system.personOf(key)), key]));
+    // `lastingKeys` are the devices and recovery keys of a person. A key depends on the targets only if all its
+    // `sources` do.
     const present = [...oneKeyByPerson.values()]
       .flatMap((key) => lastingKeys(system, key))
       .filter((key) => roster.can(key, "read") && !this.#isTarget(key))
@@ -141,13 +148,17 @@ export class RevocationPlan {
   }
 
   /**
-   * The former devices of the people who are admitted again, if they have stepped down, or their person's first key has
-   * removed them. A new grant keeps their writes. It lifts no revocation, so it ends as the old one has, and they stay out.
+   * The former devices of the people who are admitted again. Their admission is cut too, so they would lose their
+   * writes. A new grant keeps those. It lifts no revocation, so it ends as the old one has, and they stay out. This
+   * applies only to a device that has stepped down, or that its person's first key has removed, and only if the actor
+   * is an admin, who can grant a role to another person.
    */
   keptFormerDevices(): PubKey[] {
     const { system, roster } = this.#root;
     if (this.#request.keepsAdmitted !== true || !roster.can(this.#request.actor, "admin")) return [];
 
+    // An *unconfirmed* device has joined with an invite, and no key of its person has vouched for it, so it may be a
+    // stranger's. A device that could never write has no writes to keep.
     const isKeptDevice = (key: PubKey, firstKey: PubKey): boolean => {
       if (!isDevice(system, key) || isUnconfirmed(system, key) || this.#isTarget(key)) return false;
       const { terms } = system.standingOf(key)!;
@@ -169,6 +180,7 @@ export class RevocationPlan {
   cutsAdminOp(op: { readonly id: IntentionId; readonly author: PubKey }): boolean {
     const root = this.#root;
     const standing = root.system.standingOf(op.author);
+    // Targets that stay admins keep that right beyond the cut too.
     if (standing === undefined || mayAdminister(this.#request.role)) return false;
 
     const isWithin = (tips: readonly Uint8Array[]) => isWithinCut(root, op.id, tips as IntentionId[]);
@@ -194,7 +206,10 @@ export class RevocationPlan {
     return this.#invitesToEnd().filter((key) => !this.#closesLater(key));
   }
 
-  /** This node writes the withdrawals with its own key, even if the actor is another one. */
+  /**
+   * This node writes the withdrawals with its own key, even if the actor is another one. An invite that is withdrawn
+   * already, or `revoked`, needs no second one.
+   */
   withdrawals(): weaver.SystemOp["op"][] {
     return this.#invitesToEnd()
       .filter((key) => this.#closesLater(key) && !this.#root.system.invite(keyInviteId(key))!.revoked)
@@ -205,19 +220,23 @@ export class RevocationPlan {
   #invitesToEnd(): PubKey[] {
     const { system } = this.#root;
     const { actor, targets, role, isOfDevice } = this.#request;
-    // This includes the author of a first admission that does not count: a second user of an invite may have been readmitted.
+    // This includes the author of a first admission that does not count: a second user of an invite may have been
+    // readmitted.
     const admittersOf = (key: PubKey): Uint8Array[] => {
       const first = system.admissionOf(key);
       const author = first && system.op(first)?.author;
       return [...(system.standingOf(key)?.terms.map(({ by }) => by) ?? []), ...(author ? [author] : [])];
     };
-    // A target knows the secret of the invite that it has used. If its whole person is concerned, so are all their invites.
+    // A target knows the secret of the invite that it has used. If its whole person is revoked, so are the invites that
+    // belong to that person.
     const knownKeys = new Set(
       targets
         .flatMap((key) => [key, ...admittersOf(key), ...(isOfDevice === true ? [] : system.keysOf(key))])
         .map(bytesKey),
     );
 
+    // An invite must also end if a target has made it, or if the revocation that has closed it is cut. `needsClosing`
+    // then leaves out those that stay closed, or that the actor does not outrank.
     const isConcerned = (invite: PubKey): boolean =>
       // A removed member could return under new keys with any invite for a group.
       (role === Role.UNSPECIFIED && this.#isForGroup(invite)) ||
@@ -241,6 +260,8 @@ export class RevocationPlan {
     if (isSynced || isUrgent || !mayCloseLater(this.#root, invite)) return false;
 
     const { inviter } = system.invite(keyInviteId(invite))!;
+    // A target knows the secret of its own invite, so that cannot wait. If this node is a target, it may be unable to
+    // close the invite later.
     return this.#isForGroup(invite) && !this.#isTarget(inviter) && !this.#isTarget(author);
   }
 
@@ -248,7 +269,10 @@ export class RevocationPlan {
     return (this.#root.system.invite(keyInviteId(invite))?.uses ?? 1) > 1;
   }
 
-  /** Other people are admitted again only on request. The keys that stay in the targets' own person always are. */
+  /**
+   * Other people are admitted again only on request. A key that stays in the targets' own person needs no request if a
+   * target has admitted it, and not another key that is cut.
+   */
   #grantsForKeptDependents(): Step[] {
     const { system } = this.#root;
     const { actor, targets, keepsAdmitted } = this.#request;
@@ -258,7 +282,8 @@ export class RevocationPlan {
     return this.dependents()
       .filter((each) => each.isCut && isKept(each))
       .flatMap(({ key }) => {
-        // Only a grant that lifts no revocation lets the key's earlier writes count. So a readmission takes a second one.
+        // The actor can grant at most its own role. Only a grant that lifts no revocation lets the key's earlier writes
+        // count. So if the cut grant was a readmission, a second grant lifts the revocations that `after` names.
         const grant = { role: Math.min(system.roleNow(key), system.roleNow(actor)), liftsNothing: true };
         const after = keepsAdmitted === true ? this.#revocationsToLift(key) : undefined;
         const grants = after ? [grant, { ...grant, after }] : [grant];
@@ -281,8 +306,8 @@ export class RevocationPlan {
   }
 
   /**
-   * The grants that would give a key its present role if they counted. A readmitted key also has grants that have
-   * ended.
+   * The grants that give a key its present role, or would once the revocations that are cut have no effect. This leaves
+   * out the ended grants of a key that was readmitted.
    */
   #lastingGrants(key: PubKey): weaver.Term[] {
     const { roster } = this.#root;

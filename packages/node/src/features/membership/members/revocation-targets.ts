@@ -1,10 +1,10 @@
 /**
  * Finds the *targets* of a removal or of a lower role: the keys that each get a revocation (people.md §5).
  *
- * The user names one member, but a person has several keys, and a thief who holds one can add more and backdate them.
- * A key's `terms` are its grants of a role, oldest first. Each grant puts the key into one person, which is named by its
- * first key; without a `person`, the key is its own. So one key can be in several persons, although `personOf` shows only
- * one. A thief can use that to hide a key, which is why these functions read the grants.
+ * The user names one member, but a person has several keys, and a thief who holds one can add more and backdate them. A
+ * key's `terms` are its grants of a role, oldest first. Each grant puts the key into one person, which is named by its
+ * first key; without a `person`, the key is its own. So one key can be in several persons, although `personOf` shows
+ * only one. A thief can use that to hide a key, which is why these functions read the grants.
  */
 import type { Store } from "@lattice/kernel";
 import { bytesKey, compareBytes, equalBytes, type PubKey } from "@lattice/model";
@@ -22,8 +22,8 @@ import { includesBytes, isInvite } from "./key-checks.ts";
 /**
  * For the removal of a person: its present and former devices and recovery keys.
  *
- * A device that has left alone and returned as a person of its own still goes with its first person. So the keys that
- * it has added since then must go too.
+ * A device can leave its person, and return as a person of its own. It is still removed with its first person. So the
+ * keys that it has added since then must go too.
  */
 export function keysToRemove(system: SystemState, member: PubKey): PubKey[] {
   const person = system.personOf(member);
@@ -37,7 +37,10 @@ export function keysToRemove(system: SystemState, member: PubKey): PubKey[] {
   return [...new Map(all.map((key) => [bytesKey(key), key])).values()];
 }
 
-/** The devices and recovery keys that still have more than `role` in a person, even if they show in another one. */
+/**
+ * For a lower role: the devices and recovery keys that still have more than `role` in a person, even if `personOf`
+ * shows them in another one.
+ */
 export function keysAbove(system: SystemState, person: PubKey, role: Role): PubKey[] {
   const isAbove = (key: PubKey): boolean =>
     system
@@ -47,8 +50,8 @@ export function keysAbove(system: SystemState, person: PubKey, role: Role): PubK
 }
 
 /**
- * For the removal of a device: the device itself, and then all keys that it has added to its person, directly or not.
- * A thief could have backdated those, so it does not matter when they were added. A `kept` key stays, with its offspring.
+ * For the removal of a device: the device itself, and then all keys that it has added to its person, directly or not. A
+ * thief could have backdated those, so it does not matter when they were added. A `kept` key stays, with its offspring.
  */
 export function deviceAndOffspring(system: SystemState, device: PubKey, kept: readonly PubKey[]): PubKey[] {
   const peopleOf = (key: PubKey): string[] =>
@@ -83,16 +86,19 @@ export function deviceAndOffspring(system: SystemState, device: PubKey, kept: re
 /**
  * Finds the keys that `authors` have admitted to themselves before the store was raised to the level that has people
  * (people.md §6). Such an admission has no effect. But anybody who was ever an admin can backdate a raise, and the keys
- * would then become devices.
+ * would then become devices. So a removal revokes them in advance.
  */
 export function plantedKeys({ system, genesisHash }: Store, authors: readonly PubKey[]): PubKey[] {
   const peopleRaise = system.raises().find(({ schema }) => schema >= LEVEL_BASE + PEOPLE_LEVEL);
   const planted: PubKey[] = [];
   for (const { id, author, op } of system.ops()) {
+    // The ops come in the order of their ids, which sort by time. Those after the raise are ordinary admissions.
     if (peopleRaise !== undefined && compareBytes(id, peopleRaise.id) > 0) break;
     if (op.op.oneofKind !== "admit" || !includesBytes(authors, author)) continue;
 
     const { consent } = op.op.admit;
+    // `ops` yields views of the storage's buffers, so the key is copied. If it has a role, it is a member in its own
+    // right.
     const member = op.op.admit.member.slice() as PubKey;
     if (system.roleNow(member) !== Role.UNSPECIFIED || includesBytes(planted, member)) continue;
     // Only a key that has signed its consent can become a part of a person.

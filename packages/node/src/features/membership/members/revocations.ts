@@ -1,12 +1,13 @@
 /**
  * Reads the revocations of devices from a root's system table, for all features that must react to one (weaver.md §7).
  *
- * A revocation removes a member or lowers its role. It has a *cut*, which names the member's last writes that its author has seen.
- * It also has a *time*, which says what its author has meant: the writes before it stay, and the later ones go. That is the time
- * that the user has given, or else the moment of the revocation. If cut and time differ, a node warns.
+ * A revocation removes a member or lowers its role. It has a *cut*, which names the member's last writes that its
+ * author has seen. It also has a *time*, which says what its author has meant: the writes before it stay, and the later
+ * ones go. That is the time that the user has given, or else the moment of the revocation. If cut and time differ, a
+ * node warns.
  *
- * The table calls a grant of a role a `Term`, and lists under it the revocations that end it. A revocation's *name* identifies it
- * in child stores too. A step down is listed in the same way, but has no cut.
+ * The table calls a grant of a role a `Term`, and lists under it the revocations that end it. A revocation's *name*
+ * identifies it in child stores too. A step down is listed in the same way, but has no cut.
  */
 import type { Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
@@ -44,14 +45,15 @@ const cache = new WeakMap<readonly PubKey[], ReadonlyMap<string, Revocation>>();
 /** Returns them by the `bytesKey` of their names. The map is the same object until the system table changes. */
 export function revocationsIn(members: SystemState): ReadonlyMap<string, Revocation> {
   const version = members.memberKeys();
-  // A store without level ops has no revocations, so its rows need not be decoded.
+  // *Level ops* are the system ops that release 0.1 did not know. A store without them has no revocations, so its rows
+  // need not be decoded.
   if (!cache.has(version)) cache.set(version, members.hasLevelOps() ? readAll(members) : new Map());
   return cache.get(version)!;
 }
 
 /**
- * Lists the grants under which a device may no longer write. With `withLowered`, it also lists those that leave a lower role that
- * can still write, because the rules of a store type may ask for more.
+ * Lists the grants under which a device may no longer write. With `withLowered`, it also lists those that leave a lower
+ * role that can still write, because the rules of a store type may ask for more.
  */
 export function endedTerms(members: SystemState, { withLowered = false } = {}): EndedTerm[] {
   const all = revocationsIn(members);
@@ -71,8 +73,9 @@ export function endedTerms(members: SystemState, { withLowered = false } = {}): 
 }
 
 /**
- * Finds the revocations because of which the first admission of a key does not count. They are against its admitter, or against
- * a key further up the line of admitters. An invite is a key too, but its revocation is among them only if the inviter is out.
+ * Finds the revocations because of which the first admission of a key does not count. They are against its admitter, or
+ * against a key further up the line of admitters. An invite is a key too, and a revocation *closes* every invite in the
+ * end. Such a closing removes nobody, so it is among them only if the inviter is out.
  */
 export function admissionCuts(root: Store, key: PubKey): weaver.Revocation[] {
   const { system } = root;
@@ -96,7 +99,10 @@ export function admissionCuts(root: Store, key: PubKey): weaver.Revocation[] {
   return above && compareBytes(above, id) < 0 ? admissionCuts(root, admitter) : [];
 }
 
-/** Whether the author of an op in the root had seen another one. That is assumed if the search would take too long. */
+/**
+ * Whether the author of an op in the root had seen another one. If the search would take too long, it returns
+ * undefined, and the answer is yes.
+ */
 export function hadSeen({ history }: Store, op: Uint8Array, earlier: Uint8Array): boolean {
   // Ids sort by time, and an op is later than all that its author has seen.
   if (compareBytes(op, earlier) < 0) return false;
@@ -116,14 +122,17 @@ function readAll(members: SystemState): Map<string, Revocation> {
     for (const { name, cut, ...revocation } of terms.flatMap(({ revocations }) => revocations)) {
       const id = revocation.id as IntentionId;
       const by = revocation.by as PubKey;
+      // A step down has no cut, and is left out.
       const op = cut && members.op(id)?.op?.op;
       if (op?.oneofKind !== "revoke") continue;
 
-      // A reader can add and remove its own devices as often as it likes. That must not make admins write to every child.
+      // A reader can add and remove its own devices as often as it likes. That must not make admins write a cut to
+      // every child, so the removal of a single device that could never write is left out.
       const { children, seen, role, sinceMs, atMs } = op.revoke;
       if (op.revoke.isOfDevice && !terms.some((term) => mayWrite(term.role))) continue;
 
-      // The op has 0 or nothing for a time that it does not state. A stated time cannot be later than the op itself.
+      // `sinceMs` is the user's time, and `atMs` the revoker's clock. The op has 0 or nothing for one that it does not
+      // state. The time is at most that of the op itself, plus 1 so that the writes in the same millisecond stay.
       const statedMs = Number(sinceMs || atMs) || Infinity;
       const untilMs = Math.min(statedMs, timeOf(id) + 1);
       found.set(bytesKey(name), { id, name, member, by, role, untilMs, children, seen });

@@ -1,12 +1,13 @@
 /**
- * Deals with keys that a revocation would have left out, had an admin not given them a role at the same time (people.md §5).
+ * Deals with keys that a revocation would have left out, had an admin not given them a role at the same time
+ * (people.md §5).
  *
- * Say a thief adds a device X with Ben's stolen laptop. Ben removes the laptop as of the theft, which *cuts* the admission of X:
- * it no longer counts. Meanwhile Ann, who has not heard of that, promotes Ben. That grants a role to all his devices, so X is a
- * member after all. Ann's grant is *blind*.
+ * Say a thief adds a device X with Ben's stolen laptop. Ben removes the laptop as of the theft, which *cuts* the
+ * admission of X: it no longer counts. Meanwhile Ann, who has not heard of that, promotes Ben. That grants a role to
+ * all his devices, so X is a member after all. Ann's grant is *blind*.
  *
- * Ann did not mean X, so nodes revoke such a device unasked. If a blind grant has kept a whole person in, the admin has named
- * that person. It stays, and `CutFindings` asks the admins.
+ * Ann did not mean X, so nodes revoke such a device unasked. If a blind grant has kept a whole person in, the admin has
+ * named that person. It stays, and `CutFindings` asks the admins.
  */
 import { writeRevocation, type Store } from "@lattice/kernel";
 import { bytesKey, equalBytes, type PubKey, type Random } from "@lattice/model";
@@ -19,9 +20,15 @@ export interface BlindGrant {
   readonly key: PubKey;
   /** The grant that keeps the key in. */
   readonly term: weaver.Term;
-  /** Whether the key was added to a person that is a member without it. */
+  /**
+   * Whether the key was added to a person whose own admission counts. Otherwise the blind grant has kept a whole person
+   * in.
+   */
   readonly isOfDevice: boolean;
-  /** Before this time, its writes may be honest. */
+  /**
+   * Before this time, its writes may be honest. It is the time of the revocation, or the date of the blind grant if
+   * that is earlier.
+   */
   readonly untilMs: number;
 }
 
@@ -37,11 +44,15 @@ export function blindGrants(root: Store): readonly BlindGrant[] {
   return grants;
 }
 
-/** Every node that may revoke such a device does, so that none waits for another. */
+/**
+ * Revokes the devices that only a blind grant keeps in. Every node that outranks one does, so that none waits for
+ * another.
+ */
 export async function revokeBlindDevices(root: Store, random: Random): Promise<void> {
   const isDue = ({ key, isOfDevice }: BlindGrant): boolean =>
     isOfDevice && root.roster.mayRevoke(root.author, key);
   const due = blindGrants(root).filter(isDue);
+  // `check` returns a block if this node may not write unasked now. A later call tries again.
   if (due.length === 0 || root.gate.check("automatic-write")) return;
 
   // This writes no cuts in child stores. Admins' nodes add those, as for any revocation that lists no children.
@@ -55,11 +66,13 @@ export async function revokeBlindDevices(root: Store, random: Random): Promise<v
 
 function blindGrantOf(root: Store, key: PubKey): BlindGrant | undefined {
   const { system } = root;
-  // A readmission, or *return*, is meant for this very key, so it is never blind.
+  // `term` is the first grant that still gives the key a role. A readmission, or *return*, is meant for this very key,
+  // so it is never blind. An invite is not a member, and is closed by other rules.
   const term = system.standingOf(key)!.terms.find((each) => remainingRole(each) !== Role.UNSPECIFIED);
   if (term === undefined || term.isReturn || isInvite(system, key)) return undefined;
 
-  // The grant is deliberate if its author knew of the revocation, or if the revoker knew of the grant and let it be.
+  // The grant is deliberate if the revoker has written it, if its author knew of the revocation, or if the revoker knew
+  // of the grant and let it be.
   const cuts = admissionCuts(root, key);
   const isDeliberate = ({ id, by }: weaver.Revocation): boolean =>
     equalBytes(by, term.by) || hadSeen(root, term.id, id) || hadSeen(root, id, term.id);
@@ -67,6 +80,7 @@ function blindGrantOf(root: Store, key: PubKey): BlindGrant | undefined {
 
   const person = system.personOf(key);
   const isOfDevice = !equalBytes(person, key) && admissionCuts(root, person).length === 0;
+  // `revocationsIn` has only the revocations of devices. Any other, such as that of a recovery key, sets no limit.
   const cutTimes = cuts.map(({ name }) => revocationsIn(system).get(bytesKey(name))?.untilMs ?? Infinity);
   return { key, term, isOfDevice, untilMs: Math.min(timeOf(term.id), ...cutTimes) };
 }

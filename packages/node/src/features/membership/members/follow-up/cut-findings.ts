@@ -1,10 +1,11 @@
 /**
  * Tells the user about the side effects of revocations, after they have happened (weaver.md §7).
  *
- * A revocation names a *cut*: the member's last writes that count. All its other writes lose their effect, including honest ones
- * that the revoker had not seen, and the admissions and removals among them. No rule can tell those from a thief's, so a person
- * must decide. Admins hear of members that are out or in by accident, and of writes that they could keep. A member that still
- * has a role, or has one again, hears of its own writes that are cut. Most of these findings end after seven days.
+ * A revocation names a *cut*: the member's last writes that count. All its other writes lose their effect, including
+ * honest ones that the revoker had not seen, and the admissions and removals among them. No rule can tell those from a
+ * thief's, so a person must decide. Admins hear of members that are out or in by accident, and of writes that they
+ * could keep. A member that still has a role, or has one again, hears of its own writes that are cut. Most of these
+ * findings end after seven days. `findings` are shown in the status of a store, and `warnings` with each reply.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -61,6 +62,7 @@ export class CutFindings implements NodeFeature {
 
   findings(store: Store): Reason[] {
     const missed = this.#missedWritesOf(store);
+    // Only a root has members, and its lines about this node's cut writes cover its children too.
     if (store.parent !== undefined) return missed;
     return [
       ...missed,
@@ -99,14 +101,16 @@ export class CutFindings implements NodeFeature {
   }
 
   /**
-   * Warns of members that have joined with an invite while an admin withdrew it. A withdrawal cuts nothing, so they stay. One of
-   * them could be a removed person under a new name.
+   * Warns of members that have joined with an invite while an admin withdrew it. A withdrawal cuts nothing, so they
+   * stay. One of them could be a removed person under a new name.
    */
   #unseenJoinsOf(root: Store): Reason[] {
     const { system, roster } = root;
+    // Only *tickets*, the invites from level 4 on, list their users.
     if (!system.hasTickets() || !isAdminOf(root)) return [];
 
     const joined = [...system.ops()].flatMap(({ id, author, op: { op } }) => {
+      // A member that is not an admin can withdraw only its own invites, which add its own devices.
       if (op.oneofKind !== "uninvite" || !roster.can(author, "admin")) return [];
       const users = (system.invite(op.uninvite.secretHash as Hash)?.users ?? []) as PubKey[];
       return users.flatMap((user) => {
@@ -129,8 +133,8 @@ export class CutFindings implements NodeFeature {
   }
 
   /**
-   * Warns of writes that are cut only because the revoker had not seen them. Admins hear of them, and their
-   * author's other devices.
+   * Warns of writes that are cut only because the revoker had not seen them. Admins hear of them, and so do the other
+   * devices of the writes' author. The author itself is left out, because `#cutWritesOf` tells it.
    */
   #missedWritesOf(store: Store): Reason[] {
     const members = this.#membership.of(store);
@@ -163,8 +167,9 @@ export class CutFindings implements NodeFeature {
   }
 
   /**
-   * Warns of members whose admission is cut, but that a concurrent promotion has kept in. Everybody hears of such a device until
-   * it is removed, which happens unasked. Only admins hear of a whole person, which stays unless they remove it.
+   * Warns of members whose admission is cut, but that a concurrent promotion has kept in. Everybody hears of such a
+   * device until it is removed, which happens unasked. Only admins hear of a whole person, which stays unless they
+   * remove it.
    */
   #blindGrantsOf(root: Store): Reason[] {
     const { system } = root;
@@ -186,8 +191,9 @@ export class CutFindings implements NodeFeature {
   }
 
   /**
-   * One line for each store from `top` down that has cut writes of this node. With `isBrief`, the line ends once the node has
-   * written there twice since, because the user has then gone on working.
+   * One line for each store from `top` down that has cut writes of this node. With `isBrief`, the line ends once the
+   * node has written there twice since, because the user has then gone on working. The reply to the first of those
+   * writes still shows it.
    */
   #cutWritesOf(top: Store, { isBrief }: { isBrief: boolean }): Reason[] {
     const root = this.#catalog.rootOf(top)?.store;
@@ -206,8 +212,9 @@ export class CutFindings implements NodeFeature {
   }
 
   /**
-   * Whether this node is a member that was revoked at some time, and has heard of the last change of its role
-   * lately.
+   * Whether this node is a member that was revoked at some time, and has heard of the last change of its role lately. A
+   * removed node is left out, because `Departures` warns it. *Level ops* are the system ops that release 0.1 did not
+   * know, such as revocations.
    */
   #mayHaveRecentCut({ system, roster, history, author }: Store): boolean {
     if (!system.hasLevelOps() || !roster.can(author, "read")) return false;

@@ -2,12 +2,12 @@
  * Finishes, without being asked, what changes of membership have left open (weaver.md §7).
  *
  *   completeAdmissions   gives a newcomer that a writer has let in the role of its invite
- *   revokeBlindDevices   removes a device that is a member only because a promotion has crossed a removal
+ *   revokeBlindDevices   removes a device that is a member only because of a promotion concurrent with a removal
  *   childCuts.follow     applies the revocations of a root in its child stores
  *   departures.advance   takes the next step if this node is leaving
  *
- * Each step finds out by itself whether anything is due. So this feature calls all of them at every event that may matter, and at
- * each tick, which repeats those that have failed.
+ * Each step finds out by itself whether anything is due. So this feature calls them at every event that may matter, and
+ * at each tick, which repeats those that have failed. The node logs an error of a handler.
  */
 import type { Store } from "@lattice/kernel";
 import { defined, equalBytes, type Hash, type IntentionId, type PubKey, type Random } from "@lattice/model";
@@ -42,12 +42,16 @@ export function memberFollowUp(options: MemberFollowUpOptions): NodeFeature {
     return Promise.all(steps);
   };
   return {
+    // A new child lacks the cuts of all earlier revocations, so its creator waits for this step. A new store changes
+    // nothing for the others.
     onCreated: (store) => childCuts.follow(store),
     onSystemChanged: follow,
+    // A session that is in sync may have completed a copy, so that it can be cut. One that has ended may have brought
+    // the refusal that confirms a departure.
     onSessionSame: ({ store }) => follow(store),
     onSessionEnded: ({ store }) => follow(store),
-    // Catches up on changes that arrived during the start. A store that is not in sync with a peer may be stale, so it is
-    // left out.
+    // Catches up on changes that arrived during the start. A store that is not in sync with a peer may be stale, and
+    // should neither be cut nor deleted right away. It waits for a session or the next tick.
     onStarted: () =>
       Promise.all(connector.sessions().flatMap(({ store, isSame }) => (isSame ? follow(store) : []))),
     onTick: () => Promise.all(catalog.open().map(follow)),
@@ -55,13 +59,14 @@ export function memberFollowUp(options: MemberFollowUpOptions): NodeFeature {
 }
 
 /**
- * If no admin answers, a writer can let a newcomer in with a `Redeem` op, but only as a reader. An admin's node then grants the role
- * of the invite. Never rejects; a later call tries again.
+ * If no admin answers, a writer can let a newcomer in with a `Redeem` op, but only as a reader. An admin's node then
+ * grants the role of the invite. Never rejects; a later call tries again.
  */
 async function completeAdmissions(root: Store): Promise<void> {
   try {
     const { system, roster } = root;
-    // A store without level ops has no `Redeem`.
+    // *Level ops* are the system ops that release 0.1 did not know, and `Redeem` is one. `check` returns a block if
+    // this node may not write unasked now.
     if (!system.hasLevelOps() || !isAdminOf(root) || root.gate.check("automatic-write")) return;
     const readers = roster.members().filter(({ key }) => !roster.can(key, "write"));
     const admits = readers.flatMap(({ key }) => dueAdmit(root, key) ?? []);
@@ -72,8 +77,8 @@ async function completeAdmissions(root: Store): Promise<void> {
 }
 
 /**
- * The op that makes a reader a writer, if it has redeemed an invite for that role and was never revoked. The second user of one
- * token stays a reader, and so does one whose invite has become invalid. An admin decides about them.
+ * The op that makes a reader a writer, if it has redeemed an invite for that role and was never revoked. The second
+ * user of one token stays a reader, and so does one whose invite has become invalid. An admin decides about them.
  */
 function dueAdmit({ system, roster }: Store, member: PubKey): weaver.Admit | undefined {
   const { terms, revocations } = system.standingOf(member)!;
@@ -83,9 +88,11 @@ function dueAdmit({ system, roster }: Store, member: PubKey): weaver.Admit | und
 
   const { secretHash } = op.redeem;
   const invite = system.invite(secretHash as Hash);
+  // A redeemed invite is for a reader or a writer, because only admins admit admins. A reader needs no further grant.
   if (invite?.role !== Role.WRITER || invite.revoked || !equalBytes(invite.usedBy, member)) return undefined;
 
   const wasInTime = timeOf(firstGrantId) < invite.expiresMs;
   const isValid = wasInTime && roster.can(invite.inviter as PubKey, "admin");
+  // The empty name leaves the one that the `Redeem` has given.
   return isValid ? { member, role: invite.role, secretHash, name: "" } : undefined;
 }

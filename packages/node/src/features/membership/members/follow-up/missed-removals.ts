@@ -1,9 +1,9 @@
 /**
  * Finds the removals that have lost their effect by accident, so that `CutFindings` can tell the admins.
  *
- * Say Ben removes Cara on Monday, while he is offline. On Tuesday, Ann removes Ben. Her revocation keeps only those ops of his that
- * she has seen, and *cuts* the rest. So Cara is back, although Ann has meant to keep all that Ben did before Tuesday. The same
- * goes for a role that Ben has lowered.
+ * Say Ben removes Cara on Monday, while he is offline. On Tuesday, Ann removes Ben. Her revocation keeps only those ops
+ * of his that she has seen, and *cuts* the rest. So Cara is back, although Ann has meant to keep all that Ben did
+ * before Tuesday. The same goes for a role that Ben has lowered.
  */
 import type { Store } from "@lattice/kernel";
 import { keySourceOf } from "@lattice/kernel/internal";
@@ -18,15 +18,18 @@ export interface MissedRemoval {
 }
 
 /**
- * The version changes with the system ops. It is undefined if the storage cannot tell, and the entry is then not
- * used.
+ * The search reads all system ops, so its result is cached. The version changes with those ops. It is undefined if the
+ * storage cannot tell, and the entry is then not used.
  */
 const cache = new WeakMap<Store, { version: number | undefined; missed: MissedRemoval[] }>();
 
-/** It leaves out members whose role has changed since, because an admin has then decided about them again. */
+/**
+ * Leaves out members whose role has changed since the cut removal, because an admin has then decided about them again.
+ */
 export function missedRemovals(root: Store): MissedRemoval[] {
   const { system } = root;
   const revocations = revocationsIn(system);
+  // The key source is made for encryption. Only its version of the system ops is used here.
   const version = keySourceOf(root).version();
   if (revocations.size === 0) return [];
   const cached = cache.get(root);
@@ -39,6 +42,7 @@ export function missedRemovals(root: Store): MissedRemoval[] {
     const wasMeantToStay = revocationsByMember
       .get(bytesKey(author))
       ?.every(({ untilMs }) => timeOf(id) < untilMs);
+    // `ops` yields views of the storage's buffers, so what the cache keeps is copied.
     const member = op.revoke.member.slice() as PubKey;
     const isBack = system.isMember(member) && system.roleNow(member) > op.revoke.role;
     const isUnchangedSince = isBack && compareBytes(system.lastChangeOf(member)!.id, id) < 0;

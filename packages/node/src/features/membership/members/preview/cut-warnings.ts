@@ -1,9 +1,10 @@
 /**
- * The warnings for a user who removes a member or lowers its role. `Revoker` collects them before it writes, also in a dry run.
+ * The warnings for a user who removes a member or lowers its role. `Revoker` collects them before it writes, also in a
+ * dry run.
  *
- * A revocation names a *cut*: the last writes of its targets that still count. All others lose their effect, whether they are later
- * than the time that the user has chosen, or have not reached this node. Each function describes one consequence of that, and
- * returns an empty list if it does not apply.
+ * A revocation names a *cut*: the last writes of its targets that still count. All others lose their effect, whether
+ * they are later than the time that the user has chosen, or have not reached this node. Each function describes one
+ * consequence of that, and returns an empty list if it does not apply.
  */
 import type { Store } from "@lattice/kernel";
 import { checkpointIn, listNames } from "@lattice/kernel/internal";
@@ -64,8 +65,9 @@ function wouldEvict(names: readonly string[], isForced: boolean): Reason {
 }
 
 /**
- * Counts the writes that this node has, and that lie beyond the cut. Without a `member`, it says nothing of the targets' own writes.
- * Only a dry run includes those that a checkpoint has made final, because a real removal reports what has become of them.
+ * Counts the writes that this node has, and that lie beyond the cut. The caller passes no `member` if the user knows of
+ * the targets' own writes already, and they then get no warning. Writes that a checkpoint has made final are counted
+ * only in a dry run. A real removal tries to undo that checkpoint, and reports the result itself.
  */
 export function cutWrites(
   root: Store,
@@ -77,7 +79,8 @@ export function cutWrites(
     0,
   );
 
-  // A former member whose admission is cut loses all its writes. In each store, the highest sequence number is their count.
+  // A former member whose admission is cut loses all its writes. In each store, the highest sequence number is their
+  // count.
   const ofDeparted = cut.departed.flatMap((key) => {
     const tops = cut.stores.map(({ store }) =>
       Math.max(0, ...store.history.local.tips(key).map(({ seq }) => seq)),
@@ -93,6 +96,7 @@ function wouldCut(
   { membership }: PreviewPorts,
 ): Reason[] {
   if (count === 0 || member === undefined) return [];
+  // A present device goes by its own label. A recovery key or a former device goes by its person, if that has a name.
   const name = root.system.isMember(member)
     ? membership.labelOf(root, member)
     : root.system.personName(member) || membership.labelOf(root, member);
@@ -106,8 +110,8 @@ function wouldCut(
 }
 
 /**
- * An invite is closed by a revocation too. Without a sync, its cut leaves out the people who have just joined with
- * it.
+ * The warning for a node that closes an open invite without having synced. An invite is a key, which a revocation
+ * closes. Its cut leaves out the people who have just joined with it.
  */
 export function unseenJoins(root: Store): Reason {
   const text =
@@ -124,6 +128,7 @@ export function cutErasures(
   plan: RevocationPlan,
   { catalog, membership }: PreviewPorts,
 ): Reason[] {
+  // A child may have several erasures, but gets one line.
   const lineByChild = new Map<string, Reason>();
   for (const { id, author, op } of root.system.ops()) {
     const checkpoint = checkpointIn(op);
@@ -140,7 +145,10 @@ export function cutErasures(
   return [...lineByChild.values()];
 }
 
-/** Names the members and keepers that may have confirmed writes of the targets that this node lacks. */
+/**
+ * Names the members and keepers that may hold writes of the targets which this node lacks, and which the cut would
+ * therefore drop. `isSynced` says that the sync before the revocation has succeeded.
+ */
 export function unseenWrites(
   root: Store,
   { targets, isSynced }: Pick<RevocationRequest, "targets" | "isSynced">,
@@ -149,8 +157,8 @@ export function unseenWrites(
   const { system, roster, author } = root;
   const keepers = membership.keepersOf(root);
   const isLive = (peer: PubKey): boolean => connector.session(root, peer)?.isLive === true;
-  // A session outlasts its network for a while. So if the sync has failed although all keepers seem connected, no session
-  // proves anything.
+  // A session outlasts its network for a while. So if the sync has failed although all keepers seem connected, no
+  // session proves anything.
   const hasTimedOut = !isSynced && keepers.length > 0 && keepers.every(isLive);
   const isAway = (peer: PubKey): boolean => hasTimedOut || !isLive(peer);
 
@@ -158,7 +166,9 @@ export function unseenWrites(
   const isWriter = (key: PubKey): boolean => system.isMember(key) && roster.can(key, "write");
   const writers = targets.filter((key) => isWriter(key) && !equalBytes(key, author) && isAway(key));
 
-  // Web pages cannot dial each other, so the keepers have all that one has received from another.
+  // Web pages cannot dial each other, so the keepers have all that one has received from another. A peer without a
+  // known address counts as a page. After a sync with the keepers, a page therefore has nothing more, provided that all
+  // the writers are pages too.
   const isPage = (peer: PubKey): boolean =>
     reach.book.isPage(peer) || reach.book.addresses(peer).length === 0;
   const hasSyncedKeepers = isSynced && keepers.length > 0;
@@ -173,6 +183,7 @@ export function unseenWrites(
   // `peersOf` lists the keepers last. They matter most, so they are named first.
   const holders = namesOf(away.toReversed());
   const names = namesOf(writers);
+  // The advice can name only one member.
   const keep = advice("keep-writes", "keep them", shortForm(writers[0]!));
   return [
     coded(

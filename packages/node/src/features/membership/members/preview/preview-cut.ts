@@ -1,9 +1,10 @@
 /**
  * Shows what a revocation would keep and cut, for a dry run and for the reply to a real one (weaver.md §7).
  *
- * A revocation's *cut* keeps the writes of its targets that this node has, or only those dated before `sinceMs`. The others lose
- * their effect, and so do the admissions among them. An author numbers its writes in a store from 1, so the counts here are
- * differences of such sequence numbers. Those of other nodes come from *receipts*, in which each states the last writes that it holds.
+ * A revocation's *cut* keeps the writes of its targets that this node has, or only those dated before `sinceMs`. The
+ * others lose their effect, and so do the admissions among them. An author numbers its writes in a store from 1, so the
+ * counts here are differences of such sequence numbers. Those of other nodes come from *receipts*, in which each states
+ * the last writes that it holds.
  */
 import { bytesKey, equalBytes, type Clock, type PubKey } from "@lattice/model";
 import { cutTips, type Store } from "@lattice/kernel";
@@ -27,7 +28,7 @@ export interface PreviewPorts {
 /** Counts of the member's intentions in one store. If it has forked, they are those of its longest branch. */
 export interface StoreCut {
   readonly store: Store;
-  /** The store may be gone again by the time this is shown. */
+  /** The name is read now, because the store may be gone by the time this is shown. */
   readonly name: string;
   readonly keptCount: number;
   /** These writes are on this node, and lose their effect. */
@@ -70,16 +71,20 @@ export function previewCut(
   const isOfTargetPerson = (key: Uint8Array): boolean =>
     targets.some((target) => isSamePerson(system, target, key as PubKey));
 
-  // A person is shown by its devices. One who has signed out everywhere has only a recovery key, which is shown instead.
+  // A person is shown by its devices. One who has signed out everywhere has only a recovery key, which is shown
+  // instead.
   const isShown = (key: PubKey): boolean => system.isMember(key) || system.devicesOf(key).length === 0;
   const nameOf = (key: PubKey): string =>
     system.isMember(key) ? system.memberName(key) : system.personName(key);
+  // Only other people are listed, because the plan itself takes care of the keys that stay in the targets' own person.
   const admitted = plan
     .dependents()
     .filter(({ key }) => isShown(key) && !isOfTargetPerson(key))
     .map(({ key, isCut }) => ({ key, role: system.roleNow(key), name: nameOf(key), isCut }));
 
-  // A former member that has no grant left loses its earlier writes too, unless the plan gives it a new one.
+  // A former member that has no grant left loses its earlier writes too, unless the plan gives it a new one. One that
+  // has no grant, or `term`, even now has lost them already. Without `sinceMs`, the cut keeps all admissions that this
+  // node has, so nobody loses any.
   const kept = plan.keptFormerDevices();
   const losesWrites = (key: PubKey) =>
     system.standingOf(key)?.terms.length && plan.grantsLeft(key).length === 0 && !includesBytes(kept, key);
@@ -103,9 +108,10 @@ export function previewCut(
 }
 
 /**
- * Corrects a preview after the revocation, for a child in which no checkpoint is in the way of the cut any more. The writes that
- * counted as final there are cut after all. `hasGoneBack` says that the child has returned to the log before its checkpoint, so
- * that its writes must be counted again.
+ * Corrects a preview after the revocation. A checkpoint makes the writes that it covers final, so the revoker tries to
+ * undo those that are in the way of a cut. This is called for a child in which none is in the way any more. The writes
+ * that counted as final there are cut after all. `hasGoneBack` says that the child has returned to the log before its
+ * checkpoint, so that its writes must be counted again.
  */
 export function afterUndo(
   cut: CutPreview,
@@ -114,7 +120,8 @@ export function afterUndo(
 ): CutPreview {
   const { system } = cut.stores[0]!.store;
   const at = cut.stores.findIndex((each) => equalBytes(each.store.id, store.id));
-  // The preview lacks a child in which this node could not write the cut at first.
+  // The preview lacks a child in which this node could not write the cut at first. Such a child is added only if it has
+  // gone back.
   const isListed = at >= 0;
   const counts = hasGoneBack ? storeCut(store, { ...request, system }, ports) : cut.stores[at];
   if (counts === undefined) return cut;
@@ -131,7 +138,10 @@ export function afterUndo(
   };
 }
 
-/** Adds up the writes of the devices among the targets. `system` is the table of the root. */
+/**
+ * Adds up the writes of the devices among the targets, and leaves out recovery keys, which write no data. `system` is
+ * the table of the root.
+ */
 function storeCut(
   store: Store,
   { system, targets, sinceMs }: Cutting & { system: SystemState },
@@ -164,8 +174,8 @@ function countWrites(
   const seqHeldBy = (peer: PubKey): number => lastSeqIn(receipts.of(store, peer)?.tips ?? []);
   const seqHere = lastSeqIn(store.history.local.tips(member));
 
-  // The writes that a snapshot covers stay, whatever the cut says. The snapshot knows only stretches of them, its spans, so a span
-  // counts as a whole if its last write should be cut.
+  // The writes that a snapshot covers stay, whatever the cut says. The snapshot knows only stretches of them, its
+  // spans, so a span counts as a whole if its last write should be cut.
   const coverage = store.history.snapshot?.coverage;
   const seqOfCut = lastSeqIn(cutTips(store, member, sinceMs).map(({ intention }) => intention));
   const seqKept = Math.max(coverage?.topSeq(member) ?? 0, seqOfCut);
@@ -173,9 +183,11 @@ function countWrites(
     .filter(({ last }) => timeOf(last.id) >= (sinceMs ?? Infinity))
     .reduce((sum, { firstSeq, last }) => sum + last.seq - firstSeq + 1, 0);
 
+  // The other revoked devices do not count as holders, because members stop syncing with them too.
   const stayingPeers = membership.peersOf(store).filter((peer) => !includesBytes(devices, peer));
   const seqElsewhere = stayingPeers.reduce((top, peer) => Math.max(top, seqHeldBy(peer)), seqHere);
   return {
+    // `seqKept` includes the final writes, which are reported apart from those that are meant to stay.
     keptCount: Math.max(0, seqKept - finalCount),
     finalCount,
     cutCount: seqHere - seqKept,

@@ -1,8 +1,9 @@
 /**
  * Warns of the changes that a revocation with a time undoes: removals, returns, lower roles and changes of the keepers.
  *
- * If Ann removes an admin's device as of Monday, all that it has done since then is *cut*, and loses its effect. So a member that it
- * removed on Tuesday is back. After a theft that is the purpose, but Ann may have chosen too early a time.
+ * If Ann removes an admin's device as of Monday, all that it has done since then is *cut*, and loses its effect. So a
+ * member that it removed on Tuesday is back. After a theft that is the purpose, but Ann may have chosen too early a
+ * time.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
@@ -20,7 +21,8 @@ export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {
   const members = new Set<string>();
   const changes = new Set<string>();
   for (const { id, author, op, void: voidReason } of system.ops()) {
-    // An op that is void already has changed nothing.
+    // An op that is void already has changed nothing. That test does not apply to a change of the keepers, which the
+    // system table does not interpret.
     const change = voidReason ? undefined : changeOfMember(op);
     const isRelevant = change !== undefined || isKeeperOp(op);
     if (!isRelevant || !plan.cutsAdminOp({ id, author })) continue;
@@ -30,6 +32,8 @@ export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {
     }
 
     const { key, what } = change;
+    // A change of a person has an op for each key, and its devices are enough to name it. This also leaves out the
+    // revocations that close invites.
     if (!isDevice(system, key)) continue;
     if (op.op.oneofKind === "revoke" && staysOut(system, plan, { key, author })) continue;
     // A device of the author's own person goes by its own name, and any other by that of its person.
@@ -45,7 +49,10 @@ export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {
   return [coded("would-undo", { team, members: [...members].join(", ") }, text)];
 }
 
-/** A device does not return to the person of the `author` that has removed it, if its admission there is cut too. */
+/**
+ * Whether a device stays out although its removal is undone. That happens if `author` has removed a device of its own
+ * person, and the device's admission to that person is cut too.
+ */
 function staysOut(
   system: SystemState,
   plan: RevocationPlan,
@@ -57,8 +64,8 @@ function staysOut(
 }
 
 function changeOfMember({ op }: weaver.SystemOp): { key: PubKey; what: string } | undefined {
-  // An admission with `after` lifts revocations, so it is a return. Even if the user keeps that member, the writes beyond its
-  // earlier cut do not come back.
+  // An admission with `after` lifts revocations, so it is a return. Even if the user keeps that member, the writes
+  // beyond its earlier cut do not come back.
   if (op.oneofKind === "admit" && op.admit.after?.length)
     return { key: op.admit.member as PubKey, what: "the return, and perhaps the writes since then, of" };
   if (op.oneofKind !== "revoke") return undefined;
