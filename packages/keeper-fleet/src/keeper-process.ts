@@ -1,11 +1,11 @@
 /**
  * One process of a *fleet*: a keeper that runs on several machines, with its data in PostgreSQL and a bucket. Service.
  *
- * It wraps an ordinary `Keeper`, which sees only the teams that this process *owns*. That keeper gets three ports from here:
+ * It wraps an ordinary `Keeper`, which sees only the teams that this process *owns*. That keeper gets three parts:
  *  - a disk, which is a cache of the owned teams and commits their writes to PostgreSQL;
  *  - a transport, behind which a router passes the channels of other teams to their owners;
- *  - a `FleetMember`, which takes and releases teams, and holds the *lease* that shows others that this process lives.
- * This class starts and stops all that, and runs the regular tasks.
+ *  - a `FleetMember`, which takes and releases teams, and holds the *lease* that shows that this process lives.
+ * This class starts and stops all that, and runs the regular tasks. The database and the bucket are its *engines*.
  */
 import { rm } from "node:fs/promises";
 import { Keeper, type KeeperFigures, type KeeperOptions, type Restored } from "@lattice/keeper";
@@ -48,6 +48,7 @@ export class KeeperProcess {
   readonly #cancelTimerByTask = new Map<string, () => void>();
   /** The constructor of `Keeper` sets it, because the member needs parts of that keeper. */
   #member!: FleetMember;
+  /** `start` measures this before the process can take a team. */
   #freeBytes = Infinity;
   /** Set once `close` has been called. */
   #closed: Promise<void> | undefined;
@@ -59,10 +60,12 @@ export class KeeperProcess {
     this.#engines = new EngineMonitor({
       ...options,
       outages: this.#outages,
-      // The caches still have the writes that the database has lost, so no member would send them again.
+      // The caches still have the writes that the database has lost, so no member would send them again. Giving up the
+      // teams deletes those caches.
       onRestore: () => this.#member.ownedTeams.endAll("the database was restored"),
     });
 
+    // `#member` does not exist yet, so the disk and the transports look it up only when they are used.
     const diskParts = () => ({ ownedTeams: this.#member.ownedTeams, registry: this.#member.parts.registry });
     this.keeper = new Keeper({
       ...options,
@@ -87,7 +90,7 @@ export class KeeperProcess {
     return this.#freeBytes;
   }
 
-  /** The numbers of teams, accounts and bytes are those of the whole fleet. The rest is about this process. */
+  /** The numbers of teams, customers and bytes are those of the whole fleet. The rest is about this process. */
   figures(): KeeperFigures {
     return { ...this.keeper.figures(), ...this.#engines.totals };
   }
@@ -104,7 +107,10 @@ export class KeeperProcess {
     };
   }
 
-  /** The process serves clients once this has resolved. */
+  /**
+   * The process serves clients once this has resolved. If the database is down, it resolves too, and the process serves
+   * as soon as it has its lease.
+   */
   async start(): Promise<void> {
     // The caches of an earlier run may be outdated, and were never synced to disk.
     await rm(this.#options.directory, { recursive: true, force: true });
@@ -116,17 +122,21 @@ export class KeeperProcess {
 
     void this.#repeat("share the quotas", TICK_MS, () => this.#shareQuotas());
     void this.#repeat("greet the other processes", PULSE_MS, () => this.#checkPeers());
+    // This warns if PostgreSQL loses its synchronous standby, without which a dead disk takes confirmed writes along.
     void this.#repeat("check the standby", PULSE_MS, () => this.#engines.checkDurability());
     void this.#repeat("delete unused objects", COLLECTION_MS, () => this.collect());
   }
 
-  /** Deletes the unused objects whose time is up, and the leases that have long expired. */
+  /**
+   * Deletes the bucket's unused objects whose time is up, and the leases that have long expired. *Orphans* are uploads
+   * that the database does not list, and get such a time here.
+   */
   async collect(): Promise<void> {
     const { database, clock } = this.#options;
     await collectGarbage(this.#options, clock.now());
     await findOrphans(this.#options, clock.now());
     await database.query("delete from lattice.processes where expires < now() - interval '1 hour'");
-    // A process with a wrong clock may have dated a team's last maintenance in the future, which would put off the next.
+    // A process with a wrong clock may have dated a team's last maintenance in the future, and so put off the next.
     await database.query("update lattice.teams set tended_ms = 0 where tended_ms > $1", [
       clock.now() + MAINTENANCE_MS,
     ]);
@@ -147,6 +157,7 @@ export class KeeperProcess {
     const { lease, ownedTeams } = this.#member;
     for (const cancel of this.#cancelTimerByTask.values()) cancel();
 
+    // The connections end at once, so that clients dial another process while the teams close.
     const disconnecting = transport.close();
     const closingTeams = this.keeper.close();
     await withTimeout({ clock, timeoutMs: HANDOVER_MS }, (timeout) =>
@@ -157,10 +168,14 @@ export class KeeperProcess {
     const endingLease = lease.end();
     ownedTeams.endAll("the process stops");
     await endingLease;
+    // Teams that had not closed in time can commit nothing now, so they finish too.
     await Promise.all([disconnecting, closingTeams, links.close(), ownedTeams.idle()]);
   }
 
-  /** Runs `work` now, and again after each pause until the process closes. Resolves after the first run, and only logs errors. */
+  /**
+   * Runs `work` now, and again after each pause until the process closes. Resolves after the first run, and only logs
+   * errors.
+   */
   async #repeat(task: string, pauseMs: number, work: () => Promise<void>): Promise<void> {
     const { clock, log } = this.#options;
     await work().catch(errorLog(log)(task));
@@ -170,24 +185,32 @@ export class KeeperProcess {
     this.#cancelTimerByTask.set(task, cancel);
   }
 
+  /** Measures the room for caches, and releases the teams that are idle or must make room. */
   async #checkRoom(): Promise<void> {
     this.#freeBytes = await cacheRoomBytes(this.#options.directory);
     this.#member.housekeeping.releaseTeams();
   }
 
-  /** The teams of one customer share a quota, but may have different owners. So each owner saves its sizes, and reads the rest. */
+  /**
+   * The teams of one customer share a quota, but may have different owners. So each owner saves its sizes, and reads
+   * the rest.
+   */
   async #shareQuotas(): Promise<void> {
     const { housekeeping, sharedAccounts, parts } = this.#member;
     await housekeeping.reportSizes();
     await sharedAccounts.refresh();
+    // The open teams check again whether their quota is full.
     parts.teams.noteLimits();
   }
 
-  /** Finds two mistakes in a setup: a process that others cannot reach, and one that gives clients a different address. */
+  /**
+   * Finds two mistakes in a setup: a process that others cannot reach, and one that gives clients a different address.
+   */
   async #checkPeers(): Promise<void> {
     const { peers } = this.#member;
     const ownAddresses = this.#options.transport.addresses();
     const announcements = await peers.greet();
+    // A process that is stopping announces no address, which is not a mistake.
     const differing = announcements.find(
       (addresses) => addresses.length > 0 && !addresses.some((address) => ownAddresses.includes(address)),
     );
@@ -206,26 +229,30 @@ export class KeeperProcess {
     else this.#outages.noteSuccess("processes");
   }
 
-  /** Once this process has lost a team, all its work on that team fails for that one reason. So those warnings become debug lines. */
+  /**
+   * Once this process has lost a team, all its work on that team fails for that one reason. So those warnings become
+   * debug lines.
+   */
   #keeperLog(): Log {
     const { log } = this.#options;
     return (level, text, fields) => {
       if (log === undefined) return;
+      // `String` turns a missing field into an id that no team has.
       const isAboutLostTeam = this.#member.ownedTeams.get(String(fields?.["team"]))?.hasEnded === true;
       log(isAboutLostTeam && level === "warn" ? "debug" : level, text, fields);
     };
   }
 
   /**
-   * Returns the transport as one owned team sees it, or without `owned` as the keeper itself does. A team opens its channels
-   * through the router, because the client may be connected to another process.
+   * Returns the transport as one owned team sees it, or without `owned` as the keeper itself does. A team opens its
+   * channels through the router, because the client may be connected to another process.
    */
   #transportOf(owned: OwnedTeam | undefined): Transport {
     const { transport } = this.#options;
     const earlierAddresses = transport.addresses();
     return {
       self: transport.self,
-      // When the process stops, the real transport closes before the teams do.
+      // When the process stops, the real transport closes before the teams do, and then reports no addresses.
       addresses: () => (this.#closed === undefined ? transport.addresses() : earlierAddresses),
       handle: (protocol, accept) => this.#member.router.handle(protocol, accept),
       open: (peer, protocol, how) =>

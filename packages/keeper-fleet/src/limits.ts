@@ -17,28 +17,43 @@ export const RENEWAL_MS = 1_000;
 export const RENEWAL_WAIT_MS = 3_000;
 /** The interval of the pings on each connection between two processes. */
 export const PING_MS = 2_500;
-/** How long a client's channel or a call waits for an owner. It exceeds a lease, so that it outlasts a dead owner. */
+/**
+ * How long a client's channel or a call waits for an owner. It exceeds a lease, so that it outlasts a dead owner. A
+ * process that is silent for this long, but still has its lease, is reported as unreachable.
+ */
 export const OWNER_WAIT_MS: number = LEASE_MS + 5_000;
 /** The base of the doubling pauses between attempts to reach an owner or the bucket. */
 export const RETRY_MS = 50;
-/** How long a process that stops may close its teams in good order, before it releases them as they are. */
+/**
+ * How long a process that stops may close its teams in good order, before it releases them as they are. It can be
+ * short, because all confirmed writes are in PostgreSQL already.
+ */
 export const HANDOVER_MS = 300;
 /** How long the other half of a closed channel may take to end. */
 export const LINGER_MS = 10_000;
-/** How many searches for a relay may ask all other processes at once. Strangers can cause such searches. */
+/**
+ * A client's request for a relay names no team, so a process may have to ask all others. Strangers can cause such
+ * searches, so only this many run at once.
+ */
 export const RELAY_SEARCHES_MAX = 8;
 
 // Regular work
 
 /** The interval at which a process shares its quotas, reads the operator's decisions, and releases idle teams. */
 export const TICK_MS = 5_000;
-/** An open team saves its size for the other processes when that has changed by this share of the quota. */
+/**
+ * The teams of one customer share a quota, but may have different owners. An open team saves its size for those when it
+ * has changed by this share of the quota.
+ */
 export const QUOTA_TOLERANCE = 0.001;
-/** The interval at which a process raises the *pulse*, a counter in PostgreSQL and the bucket that reveals a restore. */
+/**
+ * The interval at which a process raises the *pulse*, a counter in PostgreSQL and the bucket that reveals a restore. It
+ * checks the other processes and the database's standby as often.
+ */
 export const PULSE_MS = 10_000;
 /** Each team is maintained this often, even if no member comes: a process drops, checks or compacts it as needed. */
 export const MAINTENANCE_MS: number = DAY_MS;
-/** An object stays in the bucket this long after its last use, so that a restored database finds it. */
+/** An object stays in the bucket this long after its last use, so that a database restored from a backup finds it. */
 export const RETENTION_MS: number = 7 * DAY_MS;
 /** The interval at which a process deletes the objects whose time is up. */
 export const COLLECTION_MS: number = HOUR_MS;
@@ -51,14 +66,17 @@ export const FULL_LOAD = 1;
 export const CACHE_KEEP_MS: number = HOUR_MS;
 /** A process releases closed teams at once if it is full, or if its disk has less room than this. */
 export const CACHE_ROOM_BYTES: number = 1 << 30;
-/** A cache is up to this many times as large as the team's snapshot and frames. */
+/** A cache is taken to be this many times as large as the team's snapshot and frames, to judge whether it fits. */
 export const CACHE_FACTOR = 3;
 /** How many teams a process loads at once. More would delay the commits of teams that are open. */
 export const LOADS_AT_ONCE_MAX = 8;
 
 // Snapshots
 
-/** A team gets a new snapshot when its frames are larger than both its last snapshot and this size. */
+/**
+ * A team gets a new snapshot when its frames are larger than both its last snapshot and this size. So a large team is
+ * rewritten less often, and a small one not after every few writes.
+ */
 export const FRAMES_BYTES_MIN: number = 1 << 20;
 /** The daily maintenance makes a new snapshot sooner: when the frames exceed this share of the last snapshot. */
 export const FRAMES_SHARE_MIN: number = 1 / 16;
@@ -69,10 +87,11 @@ export const SNAPSHOT_RETRY_MS = MINUTE_MS;
 
 // PostgreSQL and the bucket
 
-/** The connections of each process to PostgreSQL. Its lease has one more. */
+/** The connections of each process to PostgreSQL. Its lease has one more, so that other work cannot delay a renewal. */
 export const CONNECTIONS_MAX = 4;
 /** An unused connection stays open this long, because a login costs as much as many commits. */
 export const IDLE_CONNECTION_MS = 120_000;
+/** The timeout of a statement in PostgreSQL, except for those of the lease. */
 export const QUERY_WAIT_MS = 30_000;
 /** The timeout of each attempt at a request to the bucket. */
 export const BUCKET_WAIT_MS = 20_000;

@@ -1,7 +1,7 @@
 /**
- * Tracks which of the things that a process of a fleet depends on are failing: the database, the bucket, or the other
- * processes. Regular checks report each result here. The log gets one line when an outage begins and one when it ends,
- * and the health check shows the oldest outage that lasts.
+ * Tracks which of the things that a process of a *fleet*, a keeper on several machines, depends on are failing: the
+ * database, the bucket, or the other processes. Regular checks report each result here. The log gets one line when an
+ * outage begins and one when it ends, and the health check shows the oldest outage that lasts.
  */
 import { LatticeError, type Log } from "@lattice/model";
 
@@ -15,7 +15,7 @@ interface Outage {
 
 export class Outages {
   readonly #log: Log | undefined;
-  /** The oldest outage comes first. */
+  /** The oldest outage comes first, because a map keeps the position of a key that is set again. */
   readonly #outageByPart = new Map<Part, Outage>();
 
   constructor(log: Log | undefined) {

@@ -1,8 +1,9 @@
 /**
  * Writes the *snapshot* of a team: all rows of its databases, as a few objects in the bucket.
  *
- * A team's owner commits recent changes to PostgreSQL as numbered *frames*. A snapshot replaces the frames up to some
- * number, which keeps that database small and a team quick to load. An import also stores a team this way.
+ * In a *fleet*, a keeper on several machines, the one process that owns a team commits its recent changes to PostgreSQL
+ * as numbered *frames*. A snapshot replaces the frames up to some number, which keeps that database small and a team
+ * quick to load. An import also stores a team this way.
  */
 import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -14,8 +15,13 @@ import type { Head } from "./load-team.ts";
 import { TeamDatabases } from "./team-databases.ts";
 
 /**
- * Makes the uploaded parts the team's snapshot, and drops the frames and the old parts that they replace. The frames'
- * size is subtracted and not reset, because later frames may have been committed meanwhile.
+ * Makes the uploaded parts the team's snapshot, and drops the frames and the old parts that they replace. `Fence.run`
+ * joins the pieces into one statement, in which `$1` is the team, `$2` the *epoch* that proves the ownership, and `$3`
+ * the first of the `values`. Each change reads from `held`, the row that `lock` returns, so without that row nothing
+ * changes.
+ *
+ * The frames' size is subtracted and not reset, because later frames may have been committed meanwhile. `seq >= $3`
+ * fails if the database has gone back in time, and lacks frames that the snapshot includes.
  */
 const REPLACE_SNAPSHOT = {
   lock: `update lattice.teams set snapshot_seq = $3, snapshot_bytes = $4, frame_bytes = frame_bytes - $5
@@ -29,7 +35,7 @@ const REPLACE_SNAPSHOT = {
 
 interface SnapshotOptions {
   readonly bucket: Bucket;
-  /** The snapshot takes effect only if this process still owns the team. */
+  /** This process's right to change the team. The snapshot takes effect only if that still holds. */
   readonly fence: Fence;
   /** The old snapshot and the frames that the new snapshot replaces. */
   readonly head: Head;
@@ -43,6 +49,8 @@ export async function writeSnapshot(
 ): Promise<number> {
   const parts: StoredObject[] = [];
   for await (const frame of databases.dump()) {
+    // If this process has lost the team, further uploads are useless. A regular search of the bucket deletes the ones
+    // that were never listed.
     fence.signal.throwIfAborted();
     const place = { team: fence.team, folder: SNAPSHOT_FOLDER, name: String(parts.length) };
     parts.push(await upload(bucket, place, frame));

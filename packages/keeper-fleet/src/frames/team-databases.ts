@@ -2,8 +2,9 @@
  * The databases of one team as local LMDB files: its inventory, and the logs of its stores. They have the paths that a
  * keeper with one process gives them.
  *
- * A fleet keeps these databases as *frames*, which are lists of changes. `replay` turns frames into files, and `dump` does
- * the reverse. The files are a cache, scratch space for a snapshot, or an export, so nothing here syncs them to disk.
+ * A *fleet*, a keeper on several machines, keeps these databases as *frames*, which are lists of changes. `replay`
+ * turns frames into files, and `dump` does the reverse. The files are a cache, scratch space for a snapshot, or an
+ * export, so nothing here syncs them to disk. An export does that itself.
  */
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
@@ -45,10 +46,13 @@ export class TeamDatabases {
     return openLmdbStorage({
       path: file,
       tables: tablesOf(path),
+      // The frames are the durable copy, so the file needs no journal and no sync.
       durability: "lazy",
       syncsOnClose: false,
+      // Each read checks its row. Opening does not verify the whole file, because this process has made it.
       checksums: true,
       verifiedBytesMax: 0,
+      // A process has many teams open, so it closes unused files. A log's small tables stay readable in memory.
       closesIdleFile: true,
       residentTables: ["tips", "meta"],
       ...(onDamage && { onDamage }),
@@ -60,11 +64,12 @@ export class TeamDatabases {
     const [, path] = change;
     if (change[0] === "rename") {
       const [, , target] = change;
+      // A rename replaces its target, whose lock must go too.
       removeLmdbStorage(this.fileOf(target));
       renameSync(this.fileOf(path), this.fileOf(target));
       this.paths.add(target);
     }
-    // After a rename, this removes the files that lay beside the database, such as its lock.
+    // For a "remove", this deletes the database. After a rename, it deletes what lay beside that, such as its lock.
     removeLmdbStorage(this.fileOf(path));
     this.paths.delete(path);
   }
@@ -79,6 +84,7 @@ export class TeamDatabases {
 
     try {
       for await (const frame of frames) {
+        // Row changes apply to the database that the last "open" of the same frame has named.
         let current: Storage | undefined;
         for (const change of decodeFrame(frame))
           switch (change[0]) {
@@ -97,6 +103,7 @@ export class TeamDatabases {
               await closeAll();
               this.applyFileChange(change);
           }
+        // A lazy storage keeps its transactions in memory until a flush, and a whole team may not fit there.
         for (const storage of storageByPath.values()) await storage.flush();
       }
     } finally {
@@ -104,11 +111,14 @@ export class TeamDatabases {
     }
   }
 
-  /** Yields frames of about `PART_BYTES`, from which `replay` makes the same databases. All databases must be closed. */
+  /**
+   * Yields frames of about `PART_BYTES`, from which `replay` makes the same databases. All databases must be closed.
+   */
   async *dump(): AsyncIterable<Uint8Array> {
     let changes: Uint8Array[] = [];
     let bytes = 0;
     for (const path of this.paths) {
+      // A database without rows gets its "open" too, which makes `replay` create it.
       await using storage = this.open(path);
       changes.push(encodeChange(["open", path]));
       for (const table of tablesOf(path))

@@ -1,9 +1,9 @@
 /**
- * Exports a fleet: writes the teams in its *engines* (PostgreSQL and the bucket) into an empty directory, on which a keeper
- * with one process can start. The caller adds the keys.
+ * Exports a *fleet*, a keeper on several machines: writes the teams in its *engines* (PostgreSQL and the bucket) into
+ * an empty directory, on which a keeper with one process can start. The caller adds the keys.
  *
- * An export takes no team from its owner, so the fleet may run meanwhile. The result then counts as a backup, because it
- * lacks later writes.
+ * An export takes no team from its owner, so the fleet may run meanwhile. The result then counts as a backup, because
+ * it lacks later writes.
  */
 import { mkdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -24,17 +24,22 @@ import { TRANSFERS_AT_ONCE_MAX } from "../limits.ts";
 import { moveEach, type MoveOutcome, type MovePorts, type MoveReport } from "./move-each.ts";
 
 interface ExportPorts extends MovePorts {
-  /** Whether processes of the fleet run meanwhile. A keeper that starts on the result then says that it was restored. */
+  /**
+   * Whether processes of the fleet run meanwhile. A keeper that starts on the result then says that it was restored.
+   */
   readonly isBackup: boolean;
 }
 
 export async function exportDirectory(target: string, ports: ExportPorts): Promise<MoveReport> {
   const { database, clock, isBackup } = ports;
+  // This must precede the files below, because a `KeeperDirectory` that finds `BACKUP_FILE` consumes it as a restore.
   const disk = new KeeperDirectory({ directory: target, random: systemRandom });
 
-  // The database may have been restored since a process last ran. Raising the pulse finds that out.
+  // The database may have been restored since a process last ran. Raising the *pulse*, a counter that the bucket has
+  // too, finds that out.
   await advancePulse(ports, clock.now());
   const { restored } = await readOverview(database);
+  // Either file lets the next keeper tell members from when on it may lack writes. A *sealed* file has a checksum.
   if (isBackup) await writeSealed(join(target, BACKUP_FILE), { fromMs: clock.now() });
   else if (restored !== null) await writeSealed(join(target, RESTORED_FILE), restored);
 
@@ -45,6 +50,7 @@ export async function exportDirectory(target: string, ports: ExportPorts): Promi
   );
 }
 
+/** A team's *record* is all that a keeper knows of it while it is closed, such as its stores and its size. */
 async function exportTeam(
   record: TeamRecord,
   { disk, directory }: { disk: KeeperDirectory; directory: string },
@@ -59,6 +65,7 @@ async function exportTeam(
   // The record of a team that is in use may be behind its logs. `isOpen` tells the keeper not to rely on it.
   await disk.write({ ...record, isOpen: record.isOpen || isBackup });
 
+  // The error comes only now, so that the team is usable without that file. `moveEach` reports it, and goes on.
   if (lostKey !== undefined)
     throw new LatticeError(
       "corrupt",
@@ -67,12 +74,17 @@ async function exportTeam(
   return "copied";
 }
 
+/**
+ * The engines hold a team's databases as a *snapshot* and the *frames* of changes after it. The *head* names both, and
+ * `loadTeam` replays them into files.
+ */
 async function exportDatabases(directory: string, record: TeamRecord, ports: MovePorts): Promise<void> {
   const head = await readHead(ports.database, record.id);
   const databases = new TeamDatabases(directory);
   try {
     await loadTeam(ports, head, { into: databases });
   } catch (error) {
+    // A second attempt needs an empty directory, and a failed one must not leave a part of the team.
     await rm(directory, { recursive: true, force: true });
     // The team's owner may have made a new snapshot meanwhile, which deletes the frames that `head` names.
     const { snapshotSeq } = await readHead(ports.database, record.id);
@@ -85,6 +97,7 @@ async function exportDatabases(directory: string, record: TeamRecord, ports: Mov
     // A keeper takes a directory for a backup if none of its stores has a folder for its state.
     const isLog = path.startsWith("stores/");
     if (isLog) await mkdir(join(file, "../../state"), { recursive: true, mode: 0o700 });
+    // `TeamDatabases` syncs nothing, because it is made for caches.
     await syncWithParents(file, { upTo: dirname(directory) });
   }
 }
@@ -94,7 +107,9 @@ async function syncWithParents(file: string, { upTo }: { upTo: string }): Promis
   for (let path = file; path.length >= upTo.length; path = dirname(path)) await syncInBackground(path);
 }
 
-/** Writes all chunks of files that are sound. Resolves with the key of one that is damaged or missing, if there is any. */
+/**
+ * Writes all chunks of files that are sound. Resolves with the key of one that is damaged or missing, if there is any.
+ */
 async function exportFiles(
   directory: string,
   { id }: TeamRecord,

@@ -1,10 +1,13 @@
 /**
- * Imports a keeper into a fleet: copies the teams in its directory, or in a backup of it, into the *engines* (PostgreSQL and
- * the bucket). It changes nothing in the source.
+ * Imports a keeper into a *fleet*, a keeper on several machines: copies the teams in its directory, or in a backup of
+ * it, into the *engines* (PostgreSQL and the bucket). It changes nothing in the source.
  *
- * An import can be repeated, and then skips the teams and files that have not changed. So an operator can import a backup
- * while the old keeper runs, and stop that only for a short second import. Until then the column `awaits_import` keeps
- * processes from starting on incomplete data. An import never replaces a team that the fleet has written to.
+ * An import can be repeated, and then skips the teams and files that have not changed. So an operator can import a
+ * backup while the old keeper runs, and stop that only for a short second import. Until then the column `awaits_import`
+ * keeps processes from starting on incomplete data. An import never replaces a team that the fleet has written to.
+ *
+ * A team's *record* is all that a keeper knows of it while it is closed. The engines hold its databases as a
+ * *snapshot*, and the numbered *frames* of later changes. An import writes only a snapshot.
  */
 import { randomUUID } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
@@ -40,8 +43,8 @@ import { moveEach, type MoveOutcome, type MovePorts, type MoveReport } from "./m
 const REPAIR_ADVICE = "let the old keeper repair it, and import again";
 
 /**
- * No process may run on the engines, and no keeper in `source`. The result's `isBackup` says that another import must follow,
- * because the source is a backup. `isFinal` waives that, for a keeper that is lost.
+ * No process may run on the engines, and no keeper in `source`. The result's `isBackup` says that another import must
+ * follow, because the source is a backup. `isFinal` waives that, for a keeper that is lost.
  */
 export async function importDirectory(
   source: string,
@@ -57,6 +60,8 @@ export async function importDirectory(
   // Only a process of the fleet commits frames, and so raises a team's `seq`.
   const writtenTeams = await database.query("select from lattice.teams where seq > 0 limit 1");
   const isFleetInUse = writtenTeams.length > 0;
+  // The flag is set before any copying, so that it stays if this import is interrupted. A fleet that is in use has had
+  // its final import, and a later one must not keep it from starting.
   await database.query("update lattice.keeper set awaits_import = $1", [!isFleetInUse]);
 
   // Once the fleet is in use, its decisions are the later ones.
@@ -67,8 +72,10 @@ export async function importDirectory(
   );
 
   const nowMs = clock.now();
+  // This says whether the source's data has gone back in time. The fleet passes that on to members.
   const restored = readRestored(source, nowMs);
-  // A backup counts as restored now. A keeper that once started on a backup has noted an earlier time.
+  // For a backup, `readRestored` returns the time that it was given. For a keeper that once started on a backup, it
+  // returns the earlier time of that start.
   const isSourceBackup = restored?.atMs === nowMs;
   const isBackup = isSourceBackup && !isFinal && !isFleetInUse;
   if (!isFleetInUse)
@@ -76,7 +83,10 @@ export async function importDirectory(
   return { ...report, isBackup, problems: [...unusable, ...report.problems] };
 }
 
-/** Reads the operator's decisions about customers, such as limits and suspensions. */
+/**
+ * Reads the *terms*: the operator's decisions about customers, such as limits and suspensions. The file is *sealed*: it
+ * has a spare copy, so it is lost only if both are damaged.
+ */
 function readTerms(source: string): Terms[] {
   const path = join(source, TERMS_FILE);
   const { value, isDamaged } = readSealed(path);
@@ -93,13 +103,15 @@ async function importTeam(source: string, record: TeamRecord, ports: MovePorts):
   // The record of an open team may be behind its logs, so an equal record proves nothing then.
   if (!record.isOpen && isDeepStrictEqual(known, record)) return "unchanged";
 
-  // A new epoch gives this import the sole right to change the team. It gets none if the fleet has written to the team.
+  // A `Fence` changes the team only while its row has this random *epoch*. The row gets it unless the fleet has written
+  // to the team. `tended_ms` dates the last daily maintenance.
   const fence = new Fence(database, { team, epoch: randomUUID() });
   const taken = await database.query(
     `insert into lattice.teams as t (id, epoch, tended_ms) values ($1, $2, $3)
      on conflict (id) do update set epoch = $2 where t.seq = 0 returning 1`,
     [team, fence.epoch, clock.now()],
   );
+  // Without any frame, the database can still be ahead: an earlier import may have come from a later copy.
   const hasLaterRecord = (known?.activeMs ?? 0) > record.activeMs;
   if (taken.length === 0 || hasLaterRecord)
     throw new LatticeError(
@@ -112,11 +124,12 @@ async function importTeam(source: string, record: TeamRecord, ports: MovePorts):
     await assertUndamaged(source, databases);
     for (const store of namesIn(join(source, "stores")))
       await importFiles(join(source, "stores", store, "files"), new BucketBlobs(store, fence, ports));
+    // The head names the snapshot of an earlier import, if any, which the new one replaces.
     const head = await readHead(database, team);
     await writeSnapshot(databases, { bucket, fence, head, nowMs: clock.now() });
   });
 
-  // The bars say who was removed from the team.
+  // The *bars* say who was removed from the team. An unreadable file counts as empty, as it does for the old keeper.
   const bars = readSealed(join(source, BARS_FILE)).value?.["items"] ?? [];
   await putJson(bucket, barsKeyOf(team), bars);
   // The record comes last, so that the next import repeats a team that was interrupted.
@@ -124,7 +137,10 @@ async function importTeam(source: string, record: TeamRecord, ports: MovePorts):
   return "copied";
 }
 
-/** The import reads copies, because opening a database changes it, and a backup shares its files with its earlier generations. */
+/**
+ * The import reads copies, because opening a database changes it, and a backup shares its files with its earlier
+ * generations.
+ */
 async function copyDatabases(source: string, copies: TeamDatabases): Promise<void> {
   const logPaths = namesIn(join(source, "stores")).flatMap((store) =>
     namesIn(join(source, "stores", store, "intentions"))
@@ -141,6 +157,7 @@ async function copyDatabases(source: string, copies: TeamDatabases): Promise<voi
 }
 
 async function assertUndamaged(source: string, copies: TeamDatabases): Promise<void> {
+  // The copies have only the databases. `importFiles` checks the chunks of files, and the source shows what is missing.
   const damage = await findDamage(copies.directory, { withFiles: false });
   // The operator needs the path of the original, and not that of the copy.
   const damageLines = damage.map(({ text }) => text.replace(copies.directory, source));
@@ -160,6 +177,7 @@ async function importFiles(folder: string, blobs: BucketBlobs): Promise<void> {
       throw new LatticeError("corrupt", `${join(folder, name)} is damaged: ${REPAIR_ADVICE}`);
     await blobs.write(name, bytes);
   });
+  // The old keeper may have deleted chunks since an earlier import.
   for (const name of imported.keys()) if (!names.has(name)) await blobs.remove(name);
 
   // The notes beside the folder say which files the store should have, and who else holds them.

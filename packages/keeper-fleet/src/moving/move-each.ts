@@ -1,8 +1,9 @@
 /**
- * The loop that an import and an export share. Both *move* a keeper's teams, one at a time, between the directory of a keeper
- * with one process and the engines of a fleet: PostgreSQL and a bucket.
+ * The loop that an import and an export share. Both *move* a keeper's teams, one at a time, between the directory of a
+ * keeper with one process and the engines of a fleet: PostgreSQL and a bucket.
  *
- * A problem of one team is reported, and does not stop the others. A failure of an engine or a disk ends the whole move.
+ * A problem of one team is reported, and does not stop the others. A failure of an engine or a disk ends the whole
+ * move.
  */
 import type { TeamProblem, TeamRecord } from "@lattice/keeper";
 import { LatticeError, type Clock, type ErrorCode } from "@lattice/model";
@@ -17,7 +18,7 @@ export interface MovePorts extends Engines {
 }
 
 export interface MoveReport {
-  /** How many teams have arrived whole. Each person's account counts as one. */
+  /** How many teams have arrived whole. A keeper holds a person's account like a team, so that counts too. */
   readonly teamCount: number;
   /** How many of them an earlier import had copied already. */
   readonly unchangedCount: number;
@@ -45,7 +46,8 @@ export async function moveEach(
       if (outcome === "unchanged") unchangedCount += 1;
     } catch (error) {
       const { code, message, cause } = LatticeError.from(error);
-      // `Fence` wraps an error of the database in one that says that the team has moved. The operator needs the original.
+      // If a statement that changes a team fails, its error is wrapped in one that says that another process takes the
+      // team. That would mislead the operator, so this throws the original.
       if (!TEAM_ERROR_CODES.includes(code)) throw cause instanceof LatticeError ? cause : error;
       problems.push({ team: record.id, text: message });
     }

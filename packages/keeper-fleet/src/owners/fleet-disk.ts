@@ -1,9 +1,12 @@
 /**
- * The `KeeperDisk` of a process in a fleet. The ordinary keeper code uses it like a directory of teams.
+ * The `KeeperDisk` of a process in a *fleet*, a keeper on several machines. The ordinary keeper code uses it like a
+ * directory of teams.
  *
- * It has only the teams that this process owns now, and passes each call to that team's `OwnedTeam`: to its local `cache`,
- * or to `stored`, which is what PostgreSQL and the bucket hold. A process can lose a team at any moment, and calls that
- * need the team then throw `unavailable`.
+ * It has only the teams that this process owns now, and passes each call to that team's `OwnedTeam`: to its local
+ * `cache`, or to `stored`, which is what PostgreSQL and the bucket hold. A process can lose a team at any moment, which
+ * ends the team's `fence`. Calls that need the team then throw `unavailable`.
+ *
+ * A team's *record* is all that the keeper knows of it while it is closed. Its *bars* say who was removed from it.
  */
 import type { KeeperDisk } from "@lattice/keeper";
 import type { Registry } from "@lattice/keeper/internal";
@@ -11,17 +14,22 @@ import { LatticeError } from "@lattice/model";
 import type { OwnedTeam } from "./owned-team.ts";
 import type { OwnedTeams } from "./owned-teams.ts";
 
-/** `parts` is a function because the keeper needs its disk before those parts exist. It is called only afterwards. */
+/**
+ * `parts` is a function because the keeper needs its disk before those parts exist. It is called only afterwards.
+ * `state` is read at each use, because its values change.
+ */
 export function fleetDisk(
   parts: () => { readonly ownedTeams: OwnedTeams; readonly registry: Registry },
   state: Pick<KeeperDisk, "freeBytes" | "restored">,
 ): KeeperDisk {
   const find = (id: string): OwnedTeam | undefined => parts().ownedTeams.get(id);
+  // A team that is being added is owned before it has a record, and does not count as being on the disk until then.
   const hasRecord = (id: string): boolean => find(id)?.savedRecord !== undefined;
   const heldOrThrow = (id: string): OwnedTeam => {
     const owned = find(id);
     if (owned === undefined)
       throw new LatticeError("unavailable", "the team moves to another process: try again");
+    // `find` also returns a team that is lost, until that is cleaned up.
     owned.fence.signal.throwIfAborted();
     return owned;
   };
@@ -32,14 +40,18 @@ export function fleetDisk(
     has: hasRecord,
     async write(record) {
       const owned = heldOrThrow(record.id);
+      // The database enforces the customer's number of teams, because two processes may each see room for one more.
       const { teamCountMax } = parts().registry.accountOf(record.grant).grant;
       await owned.save(record, teamCountMax);
     },
     load: async (id) => await heldOrThrow(id).cache.load(),
+    // This ignores the keeper's callback for damage. Damage in a cache ends the fence, and the team is loaded again.
     open: (id) => heldOrThrow(id).cache.open(),
     barsOf: (id) => heldOrThrow(id).cache.bars,
+    // The keeper also runs a deletion here if the fleet has no such team, and there is nothing to do then.
     remove: async (id) => await find(id)?.stored.delete(),
-    // A plain check reads PostgreSQL and the bucket. A repair reads the cache, and applies what the last check has found.
+    // A plain check reads all that PostgreSQL and the bucket have of the team, which is nothing without a record. A
+    // repair checks the cache, and applies what the last plain check has found.
     async check(id, { repairs }) {
       if (repairs) return await heldOrThrow(id).cache.repair();
       return hasRecord(id) ? await heldOrThrow(id).stored.check() : [];

@@ -1,11 +1,15 @@
 /**
- * The regular work of one process of a fleet on teams. Service.
+ * The regular work on teams of one process of a *fleet*: a keeper on several machines, with its data in PostgreSQL and
+ * a bucket. The process calls `reportSizes` and `releaseTeams` every few seconds, and its keeper reads `dueTeams` every
+ * hour. Service.
  *
- * One process at a time *owns* a team, and keeps a local cache of it even while the team is closed. This class saves the
- * sizes of the owned teams, and releases those that are no longer worth holding. It also takes teams that nobody owns for
- * their daily maintenance, because no process would otherwise check or drop a team whose members stay away.
+ * One process at a time *owns* a team, and keeps a local cache of it even while the team is closed. This class saves
+ * the sizes of the owned teams, and releases those that are no longer worth holding. It also takes teams that nobody
+ * owns for their daily maintenance, because no process would otherwise check or drop a team whose members stay away.
  *
- * A process releases a team by ending its `fence`, which is its right to change that team.
+ * A process releases a team by ending its `fence`, which is its right to change that team. Its *lease* shows others
+ * that it lives. The keeper's part `teams` opens and closes teams, and `registry` has the current *record* of
+ * each: its customer, size and stores. An owned team's `savedRecord` is the one in PostgreSQL.
  */
 import type { ProcessParts } from "@lattice/keeper/internal";
 import type { Clock, Log } from "@lattice/model";
@@ -41,12 +45,16 @@ export class Housekeeping {
     this.#options = options;
   }
 
-  /** Saves the records of open teams whose size has changed noticeably, because other processes count it against the same quota. */
+  /**
+   * Saves the records of open teams whose size has changed noticeably, because other processes count it against the
+   * same quota.
+   */
   async reportSizes(): Promise<void> {
     const { registry, teams, ownedTeams } = this.#options;
     for (const { fence, savedRecord } of ownedTeams.allHeld()) {
       const record = registry.get(fence.team);
-      // Waiting for a busy team would delay all others.
+      // A team that is being added lacks a record. A busy team is skipped, because its save would wait for its other
+      // work, and so delay the remaining teams.
       if (record === undefined || savedRecord === undefined || teams.isBusy(record.id)) continue;
 
       const toleranceBytes = registry.accountOf(record.grant).grant.quotaBytes * QUOTA_TOLERANCE;
@@ -54,10 +62,13 @@ export class Housekeeping {
     }
   }
 
-  /** Releases the teams that are idle or have lost their cache, and all teams if only other processes can serve them. */
+  /**
+   * Releases the teams that are idle or have lost their cache, and all teams if only other processes can serve them.
+   */
   releaseTeams(): void {
     const { teams, ownedTeams, lease, load, outages } = this.#options;
     const cannotServe = teams.diskRoomBytes <= 0 || outages.failureCountOf("bucket") > BUCKET_FAILURES_MAX;
+    // A process that cannot serve reports a full load, so one with less is healthy and has room.
     if (cannotServe && lease.others.some((other) => other.load < FULL_LOAD)) {
       ownedTeams.endAll("this process lacks its disk or the bucket");
       return;
@@ -66,14 +77,16 @@ export class Housekeeping {
     const needsRoom = load() >= FULL_LOAD || teams.diskRoomBytes < CACHE_ROOM_BYTES;
     const keepMs = needsRoom ? 0 : CACHE_KEEP_MS;
     for (const owned of ownedTeams.allHeld()) {
+      // An argument marks the end as a fault. Such a team goes even while it is in use.
       if (owned.cache.isGone) owned.fence.end("its cache was deleted");
       else if (this.#mayRelease(owned, keepMs)) owned.fence.end();
     }
   }
 
   /**
-   * Yields the ids of the teams to maintain: first all that this process owns, and then, one at a time, those that it takes
-   * because nobody has maintained them for a day. No team is released as idle while the caller works on it. Never throws.
+   * Yields the ids of the teams to maintain. It first yields all that this process owns. It then takes, one at a time,
+   * those whose daily round is due, whether they are its own or have no owner. A pin keeps each from being released as
+   * idle while the caller works on it. Never throws.
    */
   async *dueTeams(): AsyncIterable<string> {
     const { ownedTeams, teams, log } = this.#options;
@@ -87,10 +100,13 @@ export class Housekeeping {
       if (owned === undefined) return;
 
       using _ = owned.pin();
-      // A record that says "open" may be outdated, since its owner may have died. Only an opening shows what is due for deletion.
+      // A record that says "open" may be outdated, since its owner may have died. Only an opening, which `reach` does,
+      // shows whether the team or some of its files are due for deletion.
       if (owned.savedRecord?.isOpen === true)
         await teams.reach(owned.fence.team).catch(errorLog(log)("open a team"));
       yield owned.fence.team;
+      // This merges the team's recent writes in PostgreSQL into its snapshot in the bucket, and never rejects. Once a
+      // day is enough, so the first loop does not do it.
       await owned.stored.compact();
     }
   }
@@ -101,7 +117,8 @@ export class Housekeeping {
     const isInUse = isPinned || teams.open.has(id) || teams.isBusy(id);
     if (isInUse) return false;
 
-    // A team without a record has nothing worth caching. That happens if a request to add it has failed.
+    // A team without a record has nothing worth caching. That happens if a request to add it has failed. `usedMs` is
+    // the time at which a client last came.
     return registry.get(id) === undefined || clock.now() - usedMs >= keepMs;
   }
 
@@ -109,7 +126,8 @@ export class Housekeeping {
   async #takeDueTeam(): Promise<OwnedTeam | undefined> {
     const { database, ownedTeams, load, lease, clock } = this.#options;
     while (lease.id !== undefined && load() < FULL_LOAD) {
-      // Setting the time claims the team, so that no other process picks it too. Teams with another living owner are skipped.
+      // `tended_ms` dates a team's daily round. Setting it claims the team, so that no other process picks it too.
+      // Teams with another living owner are skipped. Only leases use the database's clock, `now()`.
       const [due] = await database.query<{ id: string }>(
         `update lattice.teams set tended_ms = $2 where id = (
            select id from lattice.teams t
@@ -121,6 +139,7 @@ export class Housekeeping {
       );
       if (due === undefined) return undefined;
 
+      // If another process has taken the team meanwhile, that one maintains it as its own.
       const owned = await ownedTeams.take(due.id);
       if (owned !== undefined) return owned;
     }

@@ -1,13 +1,16 @@
 /**
- * The *lease* of one process of a fleet: a row in PostgreSQL that the process renews every second. While the row has not
- * expired, no other process takes this one's teams. Each renewal also returns the other processes. Driver.
+ * The *lease* of one process of a fleet, which is a keeper on several machines. It is a row in PostgreSQL that the
+ * process renews every second. While the row has not expired, no other process takes this one's teams. Each renewal
+ * also returns the other processes. Driver.
  *
  *   wanted ── a renewal ──► held ── no renewal for `LEASE_MS` ──► wanted, under a new id
  *   either of them ── `end` ──► ended
  *
  * The lease lapses here before it expires in the database, because here its time begins before the renewal is sent. The
- * process then gives up all teams. That only keeps it from serving old data for long: writes are protected by each team's
- * fence, which needs no clock.
+ * process then gives up all teams. That only keeps it from serving old data for long: each write checks in the database
+ * that the process still owns its team, and needs no clock.
+ *
+ * Its statements are marked `isLease`, which gives them their own connection, so that other work cannot delay them.
  */
 import { randomUUID } from "node:crypto";
 import { steadyNow, type Clock } from "@lattice/model";
@@ -30,6 +33,7 @@ interface LeaseOptions extends Pick<Process, "address"> {
   readonly database: Database;
   readonly clock: Clock;
   readonly load: () => number;
+  /** Called when the lease goes from `held` back to `wanted`. The process must then give up its teams. */
   readonly onLapse: () => void;
   /** Called each time the database has answered a renewal. */
   readonly onRenewed: () => void;
@@ -77,7 +81,8 @@ export class Lease {
     if (this.#state.name === "held") this.#state.cancelLapse();
     this.#state = { name: "ended" };
 
-    // If this fails, the row expires by itself.
+    // A lease that is only `wanted` may have a row too, from a renewal that was answered late or not at all. If this
+    // fails, the row expires by itself.
     await this.#options.database
       .query("delete from lattice.processes where id = $1", [this.#id], { isLease: true })
       .catch(() => undefined);
@@ -97,6 +102,7 @@ export class Lease {
     );
 
     const leftMs = sentMs + LEASE_MS - steadyNow(clock);
+    // An answer counts only if it is about the present id, and has come before the time that it grants is over.
     const hasLapsedMeanwhile = id !== this.#id;
     if (hasLapsedMeanwhile || this.#state.name === "ended" || leftMs <= 0) return;
 
@@ -104,7 +110,10 @@ export class Lease {
     this.#state = { name: "held", cancelLapse: clock.after(leftMs, () => this.#lapse()) };
   }
 
-  /** The rows of the teams still name the old id as their owner. With a new id, later renewals do not claim them again. */
+  /**
+   * The rows of the teams still name the old id as their owner. A renewal under that id would keep other processes from
+   * the teams that this one has given up, so it takes a new id.
+   */
   #lapse(): void {
     this.#id = randomUUID();
     this.#state = { name: "wanted" };

@@ -1,6 +1,7 @@
 /**
- * All that one process of a fleet has of a team while it owns that team: the right to change it, its local cache, and the
- * channels of its clients. The ordinary keeper may open and close the team many times meanwhile.
+ * A *fleet* is a keeper on several machines, in which one process at a time *owns* each team. This class is all that a
+ * process has of a team while it owns that team: the right to change it, its local cache, and the channels of its
+ * clients. The ordinary keeper may open and close the team many times meanwhile.
  *
  * The ownership ends with its `Fence`, after a fault or because the team is released. All channels are then aborted, so
  * that clients dial again and reach the next owner. If this process takes the team again, it makes a new `OwnedTeam`.
@@ -49,12 +50,15 @@ export class OwnedTeam {
     return this.fence.signal.aborted;
   }
 
-  /** The team's record as the database has it. A team that is being added has none. */
+  /** The team's *record* as the database has it: its customer, size and stores. A team that is being added has none. */
   get savedRecord(): TeamRecord | undefined {
     return this.#savedRecord;
   }
 
-  /** When a client last came. It is `-Infinity` if none has, so a team that was only taken for maintenance is soon released. */
+  /**
+   * When a client last came. It is `-Infinity` if none has, so a team that was only taken for maintenance is soon
+   * released.
+   */
   get usedMs(): number {
     return this.#usedMs;
   }
@@ -85,17 +89,24 @@ export class OwnedTeam {
     this.#savedRecord = record;
   }
 
-  /** Ties a channel to this ownership, so that it is aborted at the end. Without `entrance`, the client is connected to this process. */
+  /**
+   * Ties a channel to this ownership, so that it is aborted at the end. Without `entrance`, the client is connected to
+   * this process.
+   */
   adopt(channel: Channel, entrance: ProcessAddress | undefined): void {
     if (this.hasEnded) {
       channel.abort();
       return;
     }
+    // Nothing reports the end of a channel here, so each new one clears out those that have closed.
     this.#channels = this.#channels.filter((each) => !each.channel.closed);
     this.#channels.push({ channel, peer: toHex(channel.peer), entrance });
   }
 
-  /** Returns the process that forwards this client's newest open channel. Undefined if that channel is direct, or if there is none. */
+  /**
+   * Returns the process through which the team can reach this client: the one that forwards its newest open channel,
+   * since the client may have reconnected. Undefined if that channel is direct, or if there is none.
+   */
   entranceOf(peer: string): ProcessAddress | undefined {
     return this.#channels.findLast((each) => each.peer === peer && !each.channel.closed)?.entrance;
   }

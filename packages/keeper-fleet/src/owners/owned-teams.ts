@@ -1,13 +1,16 @@
 /**
- * Takes and releases teams for one process of a fleet, in which one process at a time *owns* each team. Service.
+ * Takes and releases teams for one process of a *fleet*: a keeper on several machines, in which one process at a time
+ * *owns* each team. Service.
  *
- * A team is free if its row in PostgreSQL names no owner whose lease still runs. To take it, a process writes its own id and
- * a new random *epoch* into that row. The `Fence` for that epoch is then the only way to change the team.
+ * A team is free if its row in PostgreSQL names no owner with a running *lease*, the row that a living process renews.
+ * To take it, a process writes its own id and a new random *epoch* into that row. The `Fence` for that epoch is then
+ * the only way to change the team.
  *
  *   not here ── `take` ──► held ── the fence ends ──► ended ── `#cleanUp` ──► not here
  *
- * Taking and cleaning up take turns for each team. So the keeper's registry has a team only from `take` until its clean-up,
- * and this process takes the team again only afterwards.
+ * Taking and cleaning up take turns for each team. So the keeper's registry has a team only from `take` until its
+ * clean-up, and this process takes the team again only afterwards. The registry holds each team's *record*, whose
+ * *grant* names the customer that pays for it. The code calls a customer an `account`.
  */
 import { randomUUID } from "node:crypto";
 import type { TeamRecord } from "@lattice/keeper";
@@ -72,8 +75,11 @@ export class OwnedTeams {
     return [...this.#teamById.values()].filter(({ hasEnded }) => !hasEnded);
   }
 
-  /** Finds a team by its id, or by the genesis hash of any of its stores. Both are in hex, and may come from a stranger. */
+  /**
+   * Finds a team by its id, or by the genesis hash of any of its stores. Both are in hex, and may come from a stranger.
+   */
   async locate(by: "team" | "store", hash: string): Promise<Location | undefined> {
+    // A text of another length names nothing, and is not sent to the database.
     if (hash.length !== HASH_HEX_DIGITS) return undefined;
     const condition = by === "team" ? "t.id = $1" : "stores @> array[$1]";
     const [location] = await this.#options.database.query<Location>(LOCATE + condition, [hash]);
@@ -81,8 +87,9 @@ export class OwnedTeams {
   }
 
   /**
-   * Takes a team, unless this process holds it already. Resolves with undefined if another process owns it, if this one has
-   * no lease or is stopping, or if there is no such team. With `creates`, an unknown team gets a row.
+   * Takes a team, unless this process holds it already. Resolves with undefined if another process owns it, if this one
+   * has no lease or is stopping, if the team has ended here and is not cleaned up yet, or if there is no such team.
+   * With `creates`, an unknown team gets a row.
    */
   take(id: string, { creates = false } = {}): Promise<OwnedTeam | undefined> {
     return this.#turns.take(id, async () =>
@@ -102,13 +109,15 @@ export class OwnedTeams {
 
   async #take(id: string, creates: boolean): Promise<OwnedTeam | undefined> {
     const { database, lease, accounts, teams, clock } = this.#options;
+    // A lease that lapses gets a new id, so comparing with this one at the end shows any lapse in between.
     const ownId = lease.id;
     const seen = await this.locate("team", id);
     if (ownId === undefined || teams.signal.aborted) return undefined;
     const mayTake = seen === undefined ? creates : isFreeFor(ownId, seen);
     if (!mayTake) return undefined;
 
-    // The condition on the old epoch lets only one of several processes win.
+    // The condition on the old epoch lets only one of several processes win. If no row was seen, `$4` is null and
+    // matches no epoch. `tended_ms` dates a new team's daily maintenance.
     const fence = new Fence(database, { team: id, epoch: randomUUID() });
     const taken = await database.query(
       `insert into lattice.teams as t (id, epoch, owner, tended_ms) values ($1, $2, $3, $5)
@@ -119,8 +128,10 @@ export class OwnedTeams {
 
     // The record is read again, because the former owner could change it until the epoch changed.
     const record = await recordOf(database, id);
+    // The team must not open before this process knows the customer's limits and the operator's decisions.
     if (record !== undefined) await accounts.learn([record.grant.account]);
 
+    // After a lapse, the row names an id whose lease runs out, so it needs no release.
     const hasLeaseLapsed = lease.id !== ownId;
     return hasLeaseLapsed ? undefined : await this.#hold(fence, record);
   }
@@ -132,6 +143,7 @@ export class OwnedTeams {
     this.#teamById.set(id, owned);
     this.counts.takenCount += 1;
     log?.("info", "team taken", { team: id });
+    // `#cleanUp` logs its errors, so nothing is left to catch here.
     fence.signal.addEventListener("abort", () => void this.#turns.take(id, () => this.#cleanUp(owned)));
 
     if (record !== undefined) {
@@ -147,10 +159,12 @@ export class OwnedTeams {
     const { team: id, fault } = owned.fence;
     const hasLease = lease.id !== undefined;
     if (fault !== undefined) this.counts.lostCount += 1;
-    // A lapse of the lease has its own warning, which is enough for all teams.
+    // A fault deletes the cache, so the team's next client makes some process load it again. A lapse of the lease has
+    // its own warning, which is enough for all teams.
     if (fault === undefined || !hasLease) log?.("info", "team released", { team: id });
     else log?.("warn", "a team is loaded again", { team: id, text: LatticeError.from(fault).message });
 
+    // The keeper closes the team and removes it from its registry, after any work that it still does on the team.
     await teams.inTurn(id, () => teams.forget(id));
     // Without a lease, the team is free for others as soon as that lease's row is gone or has expired.
     if (hasLease) await this.#release(owned).catch(errorLog(log)("release a team"));
@@ -169,8 +183,9 @@ export class OwnedTeams {
       nextEpoch,
     ]);
 
-    // A team that never got a record was not added after all, so its row and objects go. Only now is it certain that no
-    // record still arrives.
+    // A team that never got a record was not added after all, so its row and objects go. `delete_ms = 0` makes those
+    // due at once. The statement looks for a record itself, because a save that seemed to fail may have taken effect.
+    // With the new epoch, no other can follow.
     if (owned.savedRecord === undefined)
       await database.query(
         `with gone as (

@@ -1,9 +1,10 @@
 /**
- * Lets the processes of a fleet enforce one quota for each customer, which the code calls an `account`. Service.
+ * Lets the processes of a *fleet*, a keeper on several machines, enforce one quota for each customer, which the code
+ * calls an `account`. Service.
  *
- * The `Registry` of a process has only the teams that this process owns, but a customer's teams may have several owners.
- * So this class reads from PostgreSQL what the customer's other teams use, together with its *grant* (the limits in its
- * latest token) and its *terms* (the operator's decisions), and gives all that to the registry.
+ * The `Registry` of a process has only the teams that this process owns, but a customer's teams may have several
+ * owners. So this class reads from PostgreSQL what the customer's other teams use, together with its *grant* (the
+ * limits in its latest token) and its *terms* (the operator's decisions), and gives all that to the registry.
  */
 import type { AccountFigures, Grant, Terms } from "@lattice/keeper";
 import { Customers, Registry, type ProcessParts } from "@lattice/keeper/internal";
@@ -40,8 +41,8 @@ export class SharedAccounts {
   }
 
   /**
-   * Resolves when the registry has these accounts as they were at this call or later. One read runs at a time, so that no old
-   * answer replaces a new one. All calls during a read share the next one.
+   * Resolves when the registry has these accounts as they were at this call or later. One read runs at a time, so that
+   * no old answer replaces a new one. All calls during a read share the next one.
    */
   learn(accounts: readonly string[]): Promise<void> {
     if (this.#queuedAccounts === undefined) {
@@ -51,6 +52,7 @@ export class SharedAccounts {
         return this.#read([...queued]);
       };
       this.#queuedAccounts = queued;
+      // A read that fails rejects its own callers, and must not stop the next one.
       this.#lastRead = this.#lastRead.then(read, read);
     }
 
@@ -58,7 +60,10 @@ export class SharedAccounts {
     return this.#lastRead;
   }
 
-  /** Reads the accounts of all owned teams again, and forgets the other accounts after `CACHE_KEEP_MS`. */
+  /**
+   * Reads the accounts of all owned teams again. It forgets the others only `CACHE_KEEP_MS` after their last read,
+   * because a team that is being added or taken needs its account before the registry has that team.
+   */
   async refresh(): Promise<void> {
     const { registry, clock } = this.#options;
     const ownAccounts = (): string[] => registry.teams().map(({ grant }) => grant.account);
@@ -74,9 +79,13 @@ export class SharedAccounts {
     }
   }
 
-  /** Returns the limits and the use across the whole fleet: of the account with this name, or by default of all that have a team. */
+  /**
+   * Returns the limits and the use across the whole fleet: of the account with this name, or by default of all that
+   * have a team.
+   */
   async figures(name?: string): Promise<AccountFigures[]> {
     const { database, registry } = this.#options;
+    // The condition on `record_count` leaves out the customers without a team, so each row has a grant.
     const rows = await database.query<CustomerRow & { grant: Grant }>(
       `select latest_grant as grant, terms, team_count as "teamCount", bytes as "usedBytes" from lattice.customers
        where record_count > 0 and ($1::text is null or account = $1) order by account`,
@@ -86,7 +95,8 @@ export class SharedAccounts {
     // A temporary registry applies the terms by the usual rules. It owns no team, so all use counts as "elsewhere".
     const wholeFleet = new Registry(new Customers(rows.flatMap(({ terms }) => terms ?? [])));
     for (const row of rows) {
-      // The limits of the allow list are options of the process, so only its own registry has them.
+      // Nodes on the keeper's *allow list* need no token. Their limits are options of the process, so only its own
+      // registry has them.
       const { grant } = registry.accountOf(row.grant);
       wholeFleet.noteElsewhere({ ...row, grant });
     }
@@ -95,7 +105,8 @@ export class SharedAccounts {
 
   async #read(accounts: readonly string[]): Promise<void> {
     const { database, registry, lease, clock } = this.#options;
-    // The teams of this process are subtracted, because the registry counts them itself, with their current sizes.
+    // The teams of this process are subtracted, because the registry counts them itself, with their current sizes. A
+    // team's row names its owner by the id of that process's lease.
     const rows = await database.query<CustomerRow>(
       `select latest_grant as grant, terms,
          c.team_count - coalesce(own.team_count, 0) as "teamCount", c.bytes - coalesce(own.bytes, 0) as "usedBytes"

@@ -1,10 +1,14 @@
 /**
- * Brings a task to the process that *owns* its team. In a fleet, any process may get a client's channel or an operator's
- * command, but only the team's one owner can serve it. Service.
+ * Brings a task to the process that *owns* its team. In a *fleet*, a keeper on several machines, any process may get a
+ * client's channel or an operator's command, but only the team's one owner can serve it. Service.
  *
- * The task runs `here` if this process owns the team, and `there` if another does. If nobody does, this process takes the
- * team, or passes it to the emptiest process if it is full itself. A team can move at any moment, and a dead owner keeps its
- * teams until its *lease* expires. So attempts are repeated for a little longer than a lease lasts.
+ * The task runs `here` if this process owns the team, and `there` if another does. If nobody does, this process takes
+ * the team, or passes it to the emptiest process if it is full itself. A team can move at any moment, and a dead owner
+ * keeps its teams until its *lease* (a row that it has stopped renewing) expires. So attempts are
+ * repeated for a little longer than a lease lasts.
+ *
+ * An ownership ends with its `fence`, which has a `fault` unless the team was released in good order. A team's *record*
+ * is what the keeper knows of it while it is closed, including who may open it.
  */
 import {
   mayOpen,
@@ -32,7 +36,10 @@ interface OwnersOptions extends ProcessParts {
   readonly load: () => number;
 }
 
-/** The outcome of one attempt. It is undefined if the team has moved or its owner is silent, so that the task is tried again. */
+/**
+ * The outcome of one attempt. It is undefined if the team has moved or its owner is silent, so that the task is tried
+ * again.
+ */
 type Outcome<Result> = { readonly result: Result } | undefined;
 
 /** Names a team by its id, or by the genesis hash of any of its stores. */
@@ -40,8 +47,8 @@ export interface TeamTarget {
   readonly by: "team" | "store";
   readonly hash: string;
   /**
-   * What the client has shown, such as its key or the id of an invite. If none of that may open the team, the team counts as
-   * unknown. Otherwise strangers could make processes load teams. Default: no such check.
+   * What the client has shown, such as its key or the id of an invite. If none of that may open the team, the team
+   * counts as unknown. Otherwise strangers could make processes load teams. Default: no such check.
    */
   readonly passes?: readonly Uint8Array[] | undefined;
 }
@@ -59,7 +66,10 @@ interface TeamTask<Result> extends TeamTarget {
 
 interface Attempt<Result> {
   readonly outcome: Outcome<Result>;
-  /** When the lease of the process that was asked expires, by the steady clock. Absent if this process has tried it itself. */
+  /**
+   * When the lease of the process that was asked expires, by the steady clock. Absent if this process has tried it
+   * itself.
+   */
   readonly leaseEndMs?: number;
 }
 
@@ -70,11 +80,14 @@ export class Owners {
     this.#options = options;
   }
 
-  /** Runs one of the keeper's calls, such as adding or deleting a team, on the team's owner. It may run more than once. */
+  /**
+   * Runs one of the keeper's calls, such as adding or deleting a team, on the team's owner. It may run more than once.
+   */
   call<Name extends CallName>(name: Name, request: CallRequest<Name>): Promise<CallResult<Name>> {
     return this.run({
       by: "team",
       hash: request.id,
+      // A call with a `peer` is made for that client, whose key must be able to open the team.
       passes: "peer" in request ? [fromHex(request.peer)!] : undefined,
       creates: name === "add",
       here: (owned) => this.callHere(name, request, owned),
@@ -90,26 +103,34 @@ export class Owners {
   ): Promise<Outcome<CallResult<Name>>> {
     const { calls, teams, accounts, clock } = this.#options;
     const isAddition = name === "add";
+    // The pin keeps the team from being released as idle during the call.
     using _ = owned?.pin();
     // An addition is judged by the customer's limits, which this process may not know yet.
     if (isAddition) await accounts.learn([(request as CallRequest<"add">).grant.account]);
     if (owned?.hasEnded === true) return undefined;
+    // An addition counts as a client's visit, so the team stays here for its first sessions. Other calls do not.
     if (isAddition) owned?.noteUse(clock.now());
 
     const [settled] = await Promise.allSettled([calls[name](request)]);
-    // The call may have queued a save of the record. An empty turn of the team waits for that.
+    // The call may have queued a save of the record. Work on a team takes turns, so an empty turn waits for that,
+    // whether the call has succeeded or not.
     await teams.inTurn(request.id, async () => {});
 
     // After a fault, even a success may not be durable.
     if (owned?.fence.fault !== undefined) return undefined;
     if (settled.status === "fulfilled") return { result: settled.value };
-    // The ownership can also end without a fault: adding a team again that is still on trial drops it first.
+    // The ownership can also end without a fault, and the call is then repeated too. That happens if a team is added
+    // again while it is *on trial*, which means that its log does not name this keeper yet: the call drops it first.
     const hasFailedForEnd = settled.reason === owned?.fence.signal.reason;
     if (hasFailedForEnd) return undefined;
     throw LatticeError.from(settled.reason);
   }
 
-  /** While the owner is dead, this waits for the end of its lease. A client that was turned away would back off for longer. */
+  /**
+   * Repeats the task until it has an outcome. Throws `unavailable` if the time is up, or if this process has no lease
+   * or stops. While the owner is dead, it waits for the end of that lease, because a client that was turned away would
+   * back off for longer.
+   */
   async run<Result>(task: TeamTask<Result>): Promise<Result> {
     const { clock, lease, teams } = this.#options;
     const deadlineMs = steadyNow(clock) + OWNER_WAIT_MS;
@@ -128,6 +149,7 @@ export class Owners {
 
   async #attempt<Result>(task: TeamTask<Result>): Promise<Attempt<Result>> {
     const { ownedTeams, peers, lease, load, clock } = this.#options;
+    // A team that is here needs no check of the passes, because the keeper makes the same check before it opens one.
     const held = this.#findHeld(task);
     if (held !== undefined) return { outcome: await task.here(held) };
 
@@ -136,8 +158,11 @@ export class Owners {
 
     const id = location?.id ?? task.hash;
     const owner = location?.owner;
+    // If all processes are full, this one takes the team anyway. It also takes a team whose row names it as the owner
+    // although it does not hold that, as after a release that has failed.
     const server = owner ?? (load() >= FULL_LOAD ? peers.roomiest : undefined);
     if (server !== undefined && server.id !== lease.id) {
+      // Without an owner, there is no lease to wait for.
       const leaseEndMs = steadyNow(clock) + (owner?.leftMs ?? 0);
       return { outcome: await task.there(server, id), leaseEndMs };
     }
@@ -156,6 +181,7 @@ export class Owners {
 
 /** Whether the team exists, and the client has shown something that may open it. */
 function isKnownTo({ passes }: TeamTarget, location: Location | undefined): boolean {
+  // A team without a record is still being added.
   if (location === undefined || location.record === null) return false;
   return passes === undefined || mayOpen(location.record, passes);
 }

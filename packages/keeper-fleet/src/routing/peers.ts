@@ -1,9 +1,10 @@
 /**
- * Sends requests from one process of a fleet to the others. Each request opens its own *link*, a channel between two
- * processes. Service.
+ * Sends requests from one process of a *fleet*, a keeper on several machines, to the others. Each request opens its own
+ * *link*, a channel between two processes. Service.
  *
- * A process that does not answer causes no error here, because it has probably died, and its *lease* will soon expire. This
- * class only remembers since when each is silent. One that stays silent although it renews its lease is `unreachable`.
+ * A process that does not answer causes no error here, because it has probably died, and its *lease* will soon expire.
+ * That is the row in the database that each living process renews. This class only remembers since when each is silent.
+ * One that stays silent although it renews its lease is `unreachable`.
  */
 import { LatticeError, steadyNow, type Clock } from "@lattice/model";
 import type { Channel } from "@lattice/net";
@@ -27,7 +28,10 @@ export class Peers {
     this.#options = options;
   }
 
-  /** A process that has been silent for longer than a lease lasts, and still has one. So it lives, but cannot be contacted. */
+  /**
+   * A process that has been silent for longer than a lease lasts, and still has one. So it lives, but cannot be
+   * contacted.
+   */
   get unreachable(): Process | undefined {
     const { lease, clock } = this.#options;
     return lease.others.find(({ id }) => {
@@ -36,18 +40,19 @@ export class Peers {
     });
   }
 
-  /** The least loaded of the other processes that have room and are not silent. */
+  /** The least loaded of the other processes that have room and are not silent. `others` is sorted by load. */
   get roomiest(): Process | undefined {
     const { others } = this.#options.lease;
     return others.find(({ id, load }) => load < FULL_LOAD && !this.#silentSinceMsById.has(id));
   }
 
   /**
-   * Sends a request that needs only an answer. Resolves with undefined if the process is silent, or does not own the team.
-   * If it answers with an error, this throws that.
+   * Sends a request that needs only an answer. Resolves with undefined if the process is silent, or does not own the
+   * team. If it answers with an error, this throws that.
    */
   async ask<Result>(to: ProcessAddress, request: Request): Promise<{ result: Result } | undefined> {
     const answered = await this.open<Result>(to, request);
+    // The caller need not wait until the link has closed, and closing never rejects.
     void answered?.rest.close();
     return answered;
   }
@@ -76,16 +81,19 @@ export class Peers {
   }
 
   /**
-   * Contacts all other processes, and tells them that the operator has changed these accounts. Resolves with one list for
-   * each that has answered: the addresses that it announces to clients.
+   * Contacts all other processes, and tells them that the operator has changed these accounts. Resolves with one list
+   * for each that has answered: the addresses that it announces to clients. An *account* here is a customer. Without
+   * any, this is the regular check of whether all processes are reachable and announce the same.
    */
   async greet(accounts: readonly string[] = []): Promise<string[][]> {
     const { others } = this.#options.lease;
+    // This method runs regularly, so it also forgets the processes that have died.
     for (const id of this.#silentSinceMsById.keys()) {
       const hasLease = others.some((other) => other.id === id);
       if (!hasLease) this.#silentSinceMsById.delete(id);
     }
 
+    // A process that fails here needs no retry, because each also reads its accounts again every few seconds.
     const answers = await Promise.allSettled(
       others.map((other) => this.ask<string[]>(other, { kind: "hello", accounts })),
     );
@@ -100,6 +108,7 @@ export class Peers {
     const { links, lease } = this.#options;
     const link = await links.open(to.address);
     const from = { id: lease.id ?? NO_PROCESS_ID, address: links.address };
+    // Another process may have that address by now. It then sees from `to` that it is not meant, and aborts the link.
     await sendJson(link, { ...request, from, to: to.id });
 
     const received = await readJson<Answer<Result>>(link);

@@ -1,11 +1,15 @@
 /**
- * Connects each channel of a client with the process of the fleet that *owns* the channel's team. Service.
+ * Connects each channel of a client with the process that *owns* the channel's team, in a *fleet*: a keeper on several
+ * machines, behind a proxy that spreads the connections. Service.
  *
  *   client ══ connection ══ entrance ── link ── owner
  *
- * The *entrance* is whichever process has the client's connection. It reads the first frame of each channel to learn the
- * team, and then either delivers the channel to its own keeper or forwards it over a *link*. So the keeper of each process
- * gets only the channels of its own teams, and those that it must refuse.
+ * The *entrance* is whichever process has the client's connection. It reads the first frame of each channel to learn
+ * the team, and then either delivers the channel to its own keeper or forwards it over a *link*. So the keeper of each
+ * process gets only the channels of its own teams, and those that it must refuse.
+ *
+ * A process's *lease* shows that it lives, and lists the `others` that do. An owned team's `fence` is the right to
+ * change it, and aborts its signal when the process loses or releases the team.
  */
 import { peekFirst, relayRequestIn, wantedBy, type ProcessParts } from "@lattice/keeper/internal";
 import { fromHex, LatticeError, raceSignal, toHex, type Clock, type PubKey } from "@lattice/model";
@@ -63,14 +67,14 @@ export class Router {
   }
 
   /**
-   * Gives a channel to the keeper of this process. `owned` is its team, if that is known. `entrance` is the process that has
-   * forwarded the channel, if any.
+   * Gives a channel to the keeper of this process. `owned` is its team, if that is known. `entrance` is the process
+   * that has forwarded the channel, if any.
    */
   deliver(channel: Channel, owned?: OwnedTeam, entrance?: ProcessAddress): void {
     if (owned !== undefined) {
       owned.adopt(channel, entrance);
       owned.noteUse(this.#options.clock.now());
-      // In that case, `adopt` has aborted the channel.
+      // If the ownership has just ended, `adopt` has aborted the channel, and the client dials again.
       if (owned.hasEnded) return;
     }
     acceptChannel(this.#handlerByProtocol.get(channel.protocol)!, channel);
@@ -95,6 +99,9 @@ export class Router {
     owned.fence.signal.throwIfAborted();
 
     const entrance = owned.entranceOf(client.peer);
+    // The transport obeys the caller's signal itself. A request to the entrance takes none, so this ends the wait on
+    // that signal, or without one when the ownership ends. In each case, `adopt` aborts a channel that opens after the
+    // ownership has ended.
     const opening =
       entrance === undefined
         ? transport.open(fromHex(client.peer) as PubKey, client.protocol, options)
@@ -107,7 +114,10 @@ export class Router {
     return channel;
   }
 
-  /** Returns the id of this process's open team that would relay for `peer`. `first` is the frame with the peer's request. */
+  /**
+   * Returns the id of this process's open team that would relay for `peer`. `first` is the frame with the peer's
+   * request.
+   */
   relayingTeam(peer: PubKey, first: Uint8Array): string | undefined {
     const request = relayRequestIn(first);
     for (const [id, team] of this.#options.teams.open) if (team.relays(peer, request)) return id;
@@ -118,7 +128,7 @@ export class Router {
     const { transport, lease, owners, clock } = this.#options;
     // A process without a lease can serve nothing. When the client connects again, the proxy may choose one that works.
     if (lease.id === undefined) return await transport.disconnect(incoming.peer);
-    // Any process can judge a request to add a team. Its keeper then calls the owner itself.
+    // This protocol asks to add a team, which any process can judge. Its keeper then calls the owner itself.
     if (incoming.protocol === KEEP_PROTOCOL) return this.deliver(incoming);
 
     const { first, channel } = await peekFirst(incoming, clock);
@@ -136,7 +146,7 @@ export class Router {
     });
   }
 
-  /** Resolves with undefined if the first frame leads to no team. */
+  /** Resolves with undefined if the first frame leads to no team. The keeper then gives its usual refusal. */
   async #targetOf(channel: Channel, first: Uint8Array): Promise<TeamTarget | undefined> {
     if (channel.protocol === RELAY_PROTOCOL) {
       const id =
@@ -146,12 +156,16 @@ export class Router {
 
     const wanted = wantedBy(channel, first);
     if (wanted === undefined) return undefined;
+    // The client must show something that the team knows, or strangers could make processes load teams. `passes`
+    // are its key, an invite's id or a recovery tag. `witnesses` are the authors of the ops in its appeal, which count
+    // too, because the keeper may have forgotten that member's own key.
     return { by: "store", hash: wanted.genesisHash, passes: [...wanted.passes, ...wanted.witnesses] };
   }
 
   /**
-   * A request for a relay names no team, so other processes must be asked for one. The owners of the client's other channels
-   * come first. A client that has just joined or started has no such channel, so all the rest follow, within a limit.
+   * A request for a relay names no team, so other processes must be asked for one. The owners of the client's other
+   * channels come first. A client that has just joined or started has no such channel, so all the rest follow, within a
+   * limit.
    */
   async #findRelay(peer: string, first: Uint8Array): Promise<string | undefined> {
     const { lease } = this.#options;
@@ -183,7 +197,10 @@ export class Router {
     return Promise.any(processes.map(ask)).catch(() => undefined);
   }
 
-  /** Asks another process to serve the channel, and starts forwarding it. Resolves with undefined if that process does not take it. */
+  /**
+   * Asks another process to serve the channel, and starts forwarding it. Resolves with undefined if that process does
+   * not take it.
+   */
   async #offer(channel: Channel, owner: Process, team: string): Promise<{ result: void } | undefined> {
     const client = { peer: toHex(channel.peer), protocol: channel.protocol, route: channel.route };
     const accepted = await this.#options.peers.open(owner, { kind: "serve", team, client });
@@ -207,6 +224,7 @@ export function asClient(link: Channel, { peer, protocol, route }: Client): Chan
     peer: fromHex(peer) as PubKey,
     protocol,
     route,
+    // The link has the channel's direction: the entrance opens it for a client's channel, and the owner for its own.
     outbound: link.outbound,
   });
 }

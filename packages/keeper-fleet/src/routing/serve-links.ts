@@ -1,9 +1,12 @@
 /**
- * Answers the requests that other processes of the fleet send to this one.
+ * Answers the requests that other processes of the *fleet*, a keeper on several machines, send to this one.
  *
  * Each request comes on its own *link*, a channel that only the keeper's processes can open, so its content is trusted.
- * One process at a time *owns* a team, but any process may have a client's connection. So most requests either bring work
- * to this process as an owner, or ask it to reach a client that is connected here.
+ * One process at a time *owns* a team, but any process may have a client's connection. So most requests either bring
+ * work to this process as an owner, or ask it to reach a client that is connected here.
+ *
+ * The part `ownedTeams` takes teams for this process, `teams` opens them, and `owners` runs *calls* on them, such
+ * as adding or deleting one. `accounts` are customers. The `lease` shows that this process lives, and gives it its id.
  */
 import type { ProcessParts } from "@lattice/keeper/internal";
 import { fromHex, LatticeError, type PubKey } from "@lattice/model";
@@ -44,7 +47,8 @@ export function serveLinks(parts: Parts): void {
 
 async function serve(link: Channel, parts: Parts): Promise<void> {
   const received = await readJson<Envelope>(link);
-  // The request may be meant for an earlier process at this address, or for one on another machine that gave the same address.
+  // The request may be meant for an earlier process at this address, or for one on another machine that gave the same
+  // address. A process without a lease has no id, and so answers nothing.
   if (received === undefined || received.value.to !== parts.lease.id) return link.abort();
 
   const { continueWith, ...answer }: Reply = await replyTo(received.value, parts).catch(errorAnswer);
@@ -68,6 +72,7 @@ async function replyTo(request: Envelope, parts: Parts): Promise<Reply> {
     case "hello":
       return await answerHello(request, parts);
     default:
+      // A newer release has sent this kind. The text is worded for that process, which shows it.
       throw new LatticeError("unimplemented", "a process of the keeper is older than this one: update it");
   }
 }
@@ -90,11 +95,16 @@ async function openToClient(
   { client, from }: RequestOf<"open">,
   { transport, router }: Parts,
 ): Promise<Reply> {
+  // A keeper's teams use only direct connections that exist: they never dial, and never go through a relay. The request
+  // carries no options, so this repeats that rule.
   const channel = await transport.open(fromHex(client.peer) as PubKey, client.protocol, { isDirect: true });
   return { result: channel.route, continueWith: (rest) => router.forward(channel, rest, from) };
 }
 
-/** A hello names the customers whose limits the operator has just changed. A regular one names none. */
+/**
+ * A hello names the customers whose limits the operator has just changed. Every few seconds, each process also sends an
+ * empty one, to check that this process is reachable and announces the same addresses to clients.
+ */
 async function answerHello({ accounts: changed }: RequestOf<"hello">, parts: Parts): Promise<Reply> {
   if (changed.length > 0) {
     await parts.accounts.learn(changed);
@@ -103,6 +113,7 @@ async function answerHello({ accounts: changed }: RequestOf<"hello">, parts: Par
   return { result: parts.transport.addresses() };
 }
 
+/** `take` would still return a team that a stopping process holds, although its keeper no longer serves it. */
 function isStopping({ teams }: Parts): boolean {
   return teams.signal.aborted;
 }

@@ -1,6 +1,6 @@
 /**
- * Joins two channels, so that each gets the frames of the other. In a fleet, the process that has a client's connection
- * uses this to forward a channel to the process that owns the client's team.
+ * Joins two channels, so that each gets the frames of the other. In a keeper on several machines, the process that has
+ * a client's connection uses this to forward a channel to the process that owns the client's team.
  *
  * Each direction ends by itself, because one side may close and still read what the other sends.
  */
@@ -18,12 +18,14 @@ async function pass({ from, to }: { from: Channel; to: Channel }, clock: Clock):
   try {
     for await (const frame of from.frames) await to.send(frame);
   } catch {
-    // `to` has broken. Its last frames may still be on their way to `from`, so that is aborted only later.
+    // Only `send` throws, because the frames of a broken channel just end. So `to` has broken. Its last frames may
+    // still be on their way to `from`, which is therefore aborted only later.
     clock.after(LINGER_MS, () => from.abort());
     return;
   }
 
   await to.close();
-  // If `from` can take no more frames either, `to` has nobody to talk to. `hangUp` aborts it unless it ends soon.
+  // `closed` means that a channel takes no more frames. If that holds for `from`, then `to` has nobody to talk to, and
+  // `hangUp` aborts it unless it ends soon.
   if (from.closed) await hangUp(to, clock);
 }

@@ -1,9 +1,9 @@
 /**
- * A `Channel` on one stream of HTTP/2. The processes of a fleet use such *links* for their requests to each other, and to
- * forward the channels of clients.
+ * A `Channel` on one stream of HTTP/2. The processes of a keeper on several machines use such *links* for their
+ * requests to each other, and to forward the channels of clients.
  *
- * Both directions have bounded queues: `send` waits while the stream's buffer is full, and the stream is paused while too
- * many received frames are unread. So a slow client slows down its sender, and fills no memory.
+ * Both directions have bounded queues: `send` waits while the stream's buffer is full, and the stream is paused while
+ * too many received frames are unread. So a slow client slows down its sender, and fills no memory.
  */
 import type { Http2Stream } from "node:http2";
 import { LatticeError, type PubKey } from "@lattice/model";
@@ -18,11 +18,15 @@ import {
 } from "@lattice/net";
 import { LINGER_MS } from "../limits.ts";
 
-/** How often a link that this side has closed checks whether it is still needed. */
+/**
+ * How often a link that this side has closed checks whether it is still needed. The code that forwards a channel
+ * usually ends it sooner, after `LINGER_MS`.
+ */
 const LINGER_CHECK_MS = 3 * LINGER_MS;
 
 export class StreamLink implements Channel {
   readonly peer: PubKey;
+  /** A `Channel` must name a protocol. Links have only one, so nothing depends on this name. */
   readonly protocol = "link";
   readonly outbound: boolean;
   readonly frames: FrameInbox;
@@ -42,11 +46,14 @@ export class StreamLink implements Channel {
 
     stream.on("data", (chunk: Buffer) => this.#receive(chunk));
     for (const event of ["drain", "finish", "close"]) stream.on(event, () => this.#room.changed());
-    // The frames of a channel end without an error, also if it breaks.
+    // The frames of a channel end without an error, also if it breaks. So the error itself is dropped.
     for (const event of ["end", "error", "close"]) stream.on(event, () => this.frames.end());
+    // The other side has reset the stream while this one could still write. Node may keep such a stream until all its
+    // data is read, and a waiting `send` would then not fail.
     stream.on("aborted", () => stream.destroy());
   }
 
+  /** Whether this side can no longer send. Frames may still arrive. */
   get closed(): boolean {
     return this.#stream.writableEnded || this.#stream.destroyed;
   }
@@ -58,10 +65,12 @@ export class StreamLink implements Channel {
     stream.write(bytes);
 
     while (stream.writableLength >= SEND_QUEUE_BYTES_MAX && !stream.destroyed) await this.#room.wait();
+    // A stream is also destroyed after a normal end, but it has then written everything.
     const hasLostData = stream.destroyed && !stream.writableFinished;
     if (hasLostData) throw new LatticeError("closed", "the connection was lost");
   }
 
+  /** Ends only this direction. Resolves when all is written, or when the stream has broken. */
   async close(): Promise<void> {
     const stream = this.#stream;
     if (!this.closed) this.#endAndLinger();
@@ -83,13 +92,14 @@ export class StreamLink implements Channel {
     decoder.push(chunk);
     for (let frame = decoder.next(); frame !== undefined; frame = decoder.next()) this.frames.push(frame);
 
+    // After an invalid frame, such as one that is too long, the rest of the stream cannot be decoded.
     if (decoder.violation === undefined) this.#pauseOrResume();
     else this.abort();
   }
 
   /**
-   * Closes this side. The client behind the link may never read the rest, or never close its own side. So the link is aborted
-   * after a while, unless all is sent and this process still reads from it.
+   * Closes this side. The client behind the link may never read the rest, or never close its own side. So the link is
+   * aborted after a while, unless all is sent and this process still reads from it.
    */
   #endAndLinger(): void {
     const abortUnlessNeeded = (): void => {

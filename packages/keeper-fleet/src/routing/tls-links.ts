@@ -1,9 +1,9 @@
 /**
  * The real `Links`: the channels between the processes of a fleet, which is a keeper on several machines.
  *
- * Each link is a stream of HTTP/2, so all links from one process to another share a connection. That runs over TLS 1.3 with
- * a pre-shared key, which is derived from the keeper's private key. So both sides prove that they belong to the same
- * keeper, and the operator needs no certificates.
+ * Each link is a stream of HTTP/2, so all links from one process to another share a connection. That runs over TLS 1.3
+ * with a pre-shared key, which is derived from the keeper's private key. So both sides prove that they belong to the
+ * same keeper, and the operator needs no certificates.
  */
 import { hkdfSync } from "node:crypto";
 import { once } from "node:events";
@@ -26,7 +26,10 @@ import { StreamLink } from "./stream-link.ts";
 /** OpenSSL uses a pre-shared key only with a cipher that hashes with SHA-256. */
 const TLS = { minVersion: "TLSv1.3", ciphers: "TLS_AES_128_GCM_SHA256" } as const;
 const PSK_BYTES = 32;
-/** One session carries the channels of thousands of clients, so Node's default limits against hostile peers would be too low. */
+/**
+ * One session carries the channels of thousands of clients, so Node's default limits against hostile peers would be too
+ * low. `maxSessionMemory` is in megabytes.
+ */
 const HTTP2 = {
   maxSessionMemory: 4_096,
   peerMaxConcurrentStreams: 1 << 20,
@@ -35,9 +38,11 @@ const HTTP2 = {
   maxSessionInvalidFrames: 1 << 30,
   settings: { initialWindowSize: 256 << 10 },
 } as const;
-/** All streams of a session share this window of flow control. */
+/**
+ * All streams of a session share this window of flow control. The default of 64 KiB is less than that of one stream.
+ */
 const SESSION_WINDOW_BYTES = 16 << 20;
-/** A URL omits this port. */
+/** A URL omits this port, so an empty `port` means this one. */
 const HTTPS_PORT = 443;
 
 /** Listens for the other processes. `seed` is the keeper's private key. Port 0 means any free one. */
@@ -64,6 +69,7 @@ class TlsLinks {
   readonly #sessionByAddress = new Map<string, ClientHttp2Session>();
   /** The sockets in both directions, which `close` destroys. */
   readonly #sockets = new Set<Socket>();
+  /** The server listens before the process can answer, so links are aborted until `handle` is called. */
   #accept = (link: Channel): void => link.abort();
 
   constructor(seed: Uint8Array) {
@@ -73,6 +79,7 @@ class TlsLinks {
     this.#server = createSecureServer({
       ...TLS,
       ...HTTP2,
+      // After `LEASE_MS` of silence, a process counts as dead, here and for the pings below.
       handshakeTimeout: LEASE_MS,
       pskCallback: () => this.#psk,
     });
@@ -100,6 +107,7 @@ class TlsLinks {
 
   /** Does not wait for the connection. If that fails, the link ends. */
   async open(address: string): Promise<Channel> {
+    // After `close`, nothing would end a new connection.
     if (!this.#server.listening) throw new LatticeError("closed", "the keeper has stopped");
     const known = this.#sessionByAddress.get(address);
     const isUsable = known !== undefined && !known.closed && !known.destroyed;
@@ -108,6 +116,7 @@ class TlsLinks {
   }
 
   async close(): Promise<void> {
+    // This only stops listening. The connections would stay open, so they are destroyed.
     this.#server.close();
     for (const socket of this.#sockets) socket.destroy();
   }
@@ -149,9 +158,12 @@ function connectWithKey(psk: Buffer, { hostname, port }: URL): Socket {
     host: hostname.replace(/^\[|\]$/g, ""),
     port: Number(port || HTTPS_PORT),
     ALPNProtocols: ["h2"],
+    // This is the default, but an environment variable can turn that off, and the check below with it.
     rejectUnauthorized: true,
+    // TLS needs a name for the key. The server has only one key, and ignores the name.
     pskCallback: () => ({ psk, identity: "keeper" }),
-    // A server can ignore the key and show a certificate instead. Even a valid one does not prove that it is this keeper.
+    // A server can ignore the key and show a certificate instead. Even a valid one does not prove that it is this
+    // keeper. `raw` is undefined only if there is no certificate.
     checkServerIdentity: (_, { raw }) => (raw === undefined ? undefined : new Error("it is not this keeper")),
   });
 }
@@ -163,6 +175,7 @@ function superviseSession(session: Http2Session): void {
   const ping = (): void => {
     unansweredCount += 1;
     if (unansweredCount * PING_MS >= LEASE_MS) session.destroy();
+    // A ping on a destroyed session would throw.
     if (session.destroyed) return;
     session.ping((error) => {
       if (error === null) unansweredCount = 0;
@@ -170,6 +183,7 @@ function superviseSession(session: Http2Session): void {
   };
   const timer = setInterval(ping, PING_MS).unref();
 
+  // The window can be set only on a connected session, and the peer's first settings show that it is one.
   session.once("remoteSettings", () => {
     if (!session.destroyed) session.setLocalWindowSize(SESSION_WINDOW_BYTES);
   });
