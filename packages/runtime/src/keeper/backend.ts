@@ -1,9 +1,11 @@
 /**
- * The interface between `openKeeper` and the *backend* in which a keeper has its teams. There are two: `directoryBackend` for
- * one process with its own directory, and `fleetBackend` for several processes that share PostgreSQL and a bucket.
+ * The interface between `openKeeper` and the *backend* in which a keeper has its teams. There are two:
+ * `directoryBackend` for one process with its own directory, and `fleetBackend` for several processes that share
+ * PostgreSQL and a bucket.
  *
- * A backend starts in two steps. Its function first checks the options and the directory, before any key is made, so that a
- * wrong setup gets no new identity. It returns a `StartBackend`, which runs once the keys and the transport exist.
+ * A backend starts in two steps. Its function first checks the options and the directory, before any key is made, so
+ * that a wrong setup gets no new identity. It returns a `StartBackend`, which runs once the keys and the transport
+ * exist.
  */
 import type { Metric } from "@lattice/http/metrics";
 import type { BackupReport, Keeper, KeeperFigures, KeeperOptions } from "@lattice/keeper";
@@ -27,16 +29,21 @@ export type StartBackend = (options: Omit<KeeperOptions, "disk">, keys: KeeperKe
 /** A keeper that runs, with all that differs between the backends. */
 export interface Backend {
   readonly keeper: Keeper;
-  /** In a fleet, the totals are those of all processes, unlike those of `keeper.figures()`. */
+  /** The counts for the metrics. In a fleet, the totals are those of all processes, unlike in `keeper.figures()`. */
   figures(): KeeperFigures;
   /** The free space on the local disk. */
   freeBytes(): number;
   /** Makes a backup now. Rejects if the keeper has no directory for backups. */
   backUp(): Promise<BackupReport>;
-  /** Whether the process should get connections, and which server fails. Default: it is ready, and nothing fails. */
+  /**
+   * Whether a proxy should send connections to this process. `outage` describes a failure of the database, the bucket
+   * or another process. Default: it is ready, and nothing fails.
+   */
   health?(): { readonly isReady: boolean; readonly outage: string | undefined };
   /** The metrics that only this backend has. */
   metrics?(): Metric[];
-  /** Called when the whole start has succeeded. */
+  /**
+   * `openKeeper` calls this when the whole start has succeeded, so that the backend keeps the files that it has made.
+   */
   noteStarted?(): void;
 }

@@ -1,8 +1,9 @@
 /**
- * The default backend of `openKeeper`: one process, with all teams in its own directory, and optionally a backup in another.
+ * The default backend of `openKeeper`: one process, with all teams in its own directory, and optionally a backup in
+ * another.
  *
- * The outer function checks the directory before the keeper's keys exist. The function that it returns starts the keeper.
- * All that is added to `opened` is closed in reverse order.
+ * The outer function checks the directory before the keeper's keys exist. The function that it returns starts the
+ * keeper. All that is added to `opened` is closed in reverse order, when the keeper stops or if its start fails.
  */
 import { Keeper, KeeperDirectory } from "@lattice/keeper";
 import type { BackendOptions, StartBackend } from "./backend.ts";
@@ -13,10 +14,13 @@ export function directoryBackend(
   backupDirectory: string | undefined,
   { directory, opened }: BackendOptions,
 ): StartBackend {
+  // A *fleet* is a keeper of several processes. Its teams are in a database, so here they would all seem lost.
   assertNotOfFleet(directory);
 
   return async (options, keys) => {
     const { random, log } = options;
+    // This is undefined without a `backupDirectory`. The backup's disk may *hang*, and the keeper then goes on without
+    // it.
     const backup = await WatchedBackup.open({ directory, backupDirectory, keys, log });
     opened.add(() => backup?.close());
 
@@ -29,10 +33,13 @@ export function directoryBackend(
       figures: () => keeper.figures(),
       freeBytes: () => disk.freeBytes(),
       backUp: () => keeper.backUp(),
+      // `openKeeper` calls this when all steps of the start have succeeded.
       noteStarted() {
-        // When a hung backup works again, a sweep copies the teams that it has missed.
+        // When a hung backup works again, a *sweep* copies the teams that it has missed. That is the keeper's hourly
+        // maintenance, and never rejects.
         backup?.noteStarted({ onRecovery: () => void keeper.sweep() });
-        // This runs before the keeper closes, which would otherwise wait long for a hung backup.
+        // This closer shortens the wait for a hung backup, so it must run before `keeper.close`. It only has to be
+        // added after that one: the exact place does not matter.
         opened.add(() => backup?.noteStopping());
       },
     };

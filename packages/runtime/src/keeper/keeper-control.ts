@@ -1,9 +1,10 @@
 /**
- * Lets the operator's commands, such as suspending a customer, reach a keeper that runs in another process. `serveControl` is
- * the keeper's end, and `reachKeeper` the command's.
+ * Lets the operator's commands, such as suspending a customer, reach a keeper that runs in another process.
+ * `serveControl` is the keeper's end, and `reachKeeper` the command's.
  *
- * They talk HTTP over a socket in the keeper's directory. A call is a POST to `/<operation>` with its arguments as a JSON
- * array, and gets an `Answer`. There is no password: only the keeper's user may use the socket.
+ * They talk HTTP over a socket in the keeper's directory. A call is a POST to `/<operation>` with its arguments as a
+ * JSON array, and gets an `Answer`, always with status 200. There is no password: only the keeper's user may use the
+ * socket.
  */
 import { once } from "node:events";
 import { rmSync } from "node:fs";
@@ -29,7 +30,7 @@ interface Answer {
 export async function serveControl(directory: string, operations: KeeperOperations): Promise<() => void> {
   const path = socketPathIn(directory);
   const server = createServer((incoming, response) => {
-    void runOperation(incoming, operations).then((answer) => response.end(JSON.stringify(answer)));
+    void answerCall(incoming, operations).then((answer) => response.end(JSON.stringify(answer)));
   });
   const listen = async (address: string): Promise<void> => {
     await once(server.listen(address), "listening");
@@ -39,9 +40,10 @@ export async function serveControl(directory: string, operations: KeeperOperatio
     rmSync(path, { force: true });
   };
 
-  // A keeper that has crashed leaves its socket behind.
+  // A keeper that has crashed leaves its socket behind. The lock proves that no other keeper uses it.
   rmSync(path, { force: true });
-  // This avoids `claimSocket`, which needs a free block of the disk. An operator needs these commands most when that is full.
+  // A node uses `claimSocket`, which binds in a new private folder, and so needs a free block of the disk. An operator
+  // needs these commands most when the disk is full. So this binds in place, and makes the socket private afterwards.
   await system.createSocket(path, listen).catch((error: unknown) => {
     close();
     throw error;
@@ -52,10 +54,11 @@ export async function serveControl(directory: string, operations: KeeperOperatio
 }
 
 /** Never rejects. */
-async function runOperation(incoming: IncomingMessage, operations: KeeperOperations): Promise<Answer> {
+async function answerCall(incoming: IncomingMessage, operations: KeeperOperations): Promise<Answer> {
   try {
     const name = incoming.url!.slice("/".length);
     const args = (await json(incoming)) as unknown[];
+    // Inherited names, such as `constructor`, must not be callable.
     if (!Object.hasOwn(operations, name))
       throw new LatticeError("unimplemented", "the keeper is older than this command: restart it");
     const result = await (operations[name as OperationName] as (...given: unknown[]) => unknown)(...args);
@@ -92,6 +95,7 @@ async function callKeeper(
   args: readonly unknown[],
 ): Promise<unknown> {
   const outgoing = request({
+    // On Windows, the file only names a pipe.
     socketPath: system.socketAddress(socketPathIn(directory)),
     method: "POST",
     path: `/${name}`,
@@ -114,6 +118,7 @@ async function callKeeper(
   throw new LatticeError(isErrorCode(code) ? code : "internal", message);
 }
 
+/** Any failure except a lack of rights counts as a keeper that does not run, also one that stops during the call. */
 function explainNoAnswer(directory: string, cause: unknown): LatticeError {
   const name = systemErrorName(cause);
   if (name === "EACCES" || name === "EPERM")

@@ -1,9 +1,9 @@
 /**
- * The files at the top of a keeper's directory: their names, the lock, and the file with the keeper's address. The teams below
- * are the business of `KeeperDirectory`.
+ * The files at the top of a keeper's directory: their names, the lock, and the file with the keeper's address. The
+ * teams below are the business of `KeeperDirectory`.
  *
- * A token, with which an admin adds the keeper to a team, includes that address. The keeper writes the file at each start, so
- * that other programs can make tokens without asking it.
+ * A token, with which an admin adds the keeper to a team, includes that address. The keeper writes the file at each
+ * start, so that other programs can make tokens without asking it.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -20,11 +20,11 @@ export const ADDRESS_FILE = "keeper.json";
 export const KEYS_FILE = "keys.json";
 
 /**
- * Creates the directory if necessary, and locks it. Unless the caller calls `keep`, releasing the lock removes the keys and the
- * address that were created meanwhile, so that a failed start leaves nothing behind.
+ * Creates the directory if necessary, and locks it. Unless the caller calls `keep`, releasing the lock removes the two
+ * key files and the address if they were created meanwhile. That cleans up after a failed start.
  */
 export function lockKeeperDirectory(directory: string): ClaimedDirectory {
-  // A keeper has such a database only within each team.
+  // A node has `meta.db` at the top of its directory. A keeper has one only within each team.
   const belongsToNode = existsSync(join(directory, "meta.db"));
   if (belongsToNode)
     throw new LatticeError(
@@ -40,7 +40,10 @@ export function writeAddress(directory: string, address: KeeperAddress): Promise
   return replaceFile(join(directory, ADDRESS_FILE), encodeAddress(address));
 }
 
-/** Writes the file again unless it has this address. Returns one line for the operator if it had to, and otherwise none. */
+/**
+ * Writes the file again unless it has this address. Returns one line for the operator if it had to, and otherwise none.
+ * Verifying a running keeper calls this, because only that knows its address.
+ */
 export async function repairAddress(directory: string, address: KeeperAddress): Promise<string[]> {
   const path = join(directory, ADDRESS_FILE);
   if (existsSync(path) && readFileSync(path, "utf8") === encodeAddress(address)) return [];
@@ -70,6 +73,6 @@ function encodeAddress({ identity, addresses }: KeeperAddress): string {
 
 function decodeAddress(text: string): KeeperAddress {
   const stored = JSON.parse(text) as { identity: string; addresses: string[] };
-  // Spreading the addresses throws if the file has none.
+  // The spread is a check: it throws if the field is missing, and `readAddress` then reports damage.
   return { identity: fromHex(stored.identity) as PubKey, addresses: [...stored.addresses] };
 }

@@ -1,9 +1,10 @@
 /**
- * Loads, repairs and backs up the two private keys of a keeper: its identity, by which its teams know it, and the key that
- * signs its tokens. A lost identity cannot be replaced. The operator may replace the other key, to void all tokens.
+ * Loads, repairs and backs up the two private keys of a keeper: its identity, by which its teams know it, and the key
+ * that signs its tokens. A lost identity cannot be replaced. The operator may replace the other key, to void all
+ * tokens.
  *
- * Each key is a file of plain random bytes, so a damaged one looks like another valid key. Therefore `keys.json` has a *sealed*
- * copy of both: one with a checksum and a spare. That copy shows damage, and repairs it.
+ * Each key is a file of plain random bytes, so a damaged one looks like another valid key. Therefore `keys.json` has a
+ * *sealed* copy of both: one with a checksum and a spare. That copy shows damage, and repairs it.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -24,12 +25,16 @@ export interface KeeperKeys {
 /** The content of `KEYS_FILE`: each key in hex, by the name of its file. */
 type SealedKeys = Readonly<Record<string, string | undefined>>;
 
-/** Creates the keys in a new directory, and adds to `warnings`. Throws rather than let a keeper start with another identity. */
+/**
+ * Returns the keys, and creates those of a new directory. It adds a warning for each repair. Throws rather than let a
+ * keeper start with another identity.
+ */
 export function loadKeys(directory: string, warnings: Reason[]): KeeperKeys {
   warnings.push(...repairKeys(directory));
   const seed = loadIdentitySeed(join(directory, KEEPER_IDENTITY_FILE));
   const tokenSeed = loadIdentitySeed(join(directory, TOKEN_KEY_FILE));
 
+  // The sealed copy is brought up to date only later, by `sealKeys`, so it still has the key of the last start.
   const formerTokenKey = readSealedKeys(directory)?.[TOKEN_KEY_FILE];
   if (formerTokenKey !== undefined && formerTokenKey !== toHex(tokenSeed))
     warnings.push(
@@ -42,6 +47,7 @@ export function loadKeys(directory: string, warnings: Reason[]): KeeperKeys {
 export function repairKeys(directory: string): string[] {
   const sealed = readSealedKeys(directory);
   const identityPath = join(directory, KEEPER_IDENTITY_FILE);
+  // With a sealed copy, the loop below restores the identity. Without one, it can only be checked.
   if (sealed === undefined && !identityFits(directory, readIdentitySeed(identityPath)))
     throw new LatticeError(
       "failed-precondition",
@@ -68,19 +74,20 @@ export function repairKeys(directory: string): string[] {
 }
 
 /**
- * Returns the key for tokens, from the sealed copy if its own file is damaged. Undefined if there is none. It changes no file,
- * so the keeper may run meanwhile.
+ * Returns the key for tokens, from the sealed copy if its own file is damaged. Undefined if there is none. It changes
+ * no file, so the keeper may run meanwhile.
  */
 export function readTokenSeed(directory: string): Uint8Array | undefined {
   const path = join(directory, TOKEN_KEY_FILE);
   const sealedHex = readSealedKeys(directory)?.[TOKEN_KEY_FILE];
+  // A missing file was deleted on purpose, so the sealed copy must not replace it.
   if (sealedHex === undefined || !existsSync(path)) return readIdentitySeed(path);
 
   const sealedSeed = fromHex(sealedHex)!;
   return isAnotherKey(readFileSync(path), sealedSeed) ? readIdentitySeed(path) : sealedSeed;
 }
 
-/** Writes the sealed copy, unless it is sound and has these keys. */
+/** Writes the sealed copy, unless it is sound and has these keys. So an ordinary start needs no free space for it. */
 export async function sealKeys(directory: string, { seed, tokenSeed }: KeeperKeys): Promise<void> {
   const path = join(directory, KEYS_FILE);
   const keys = { [KEEPER_IDENTITY_FILE]: toHex(seed), [TOKEN_KEY_FILE]: toHex(tokenSeed) };
@@ -89,10 +96,11 @@ export async function sealKeys(directory: string, { seed, tokenSeed }: KeeperKey
 }
 
 /**
- * Copies the keys into another directory: a backup, or the target of an import or an export. Throws if that belongs to another
- * keeper, whose teams this one would replace.
+ * Copies the keys into another directory: a backup, or the target of an import or an export. Throws if that belongs to
+ * another keeper, whose teams this one would replace.
  */
 export async function backUpKeys(directory: string, keys: KeeperKeys): Promise<void> {
+  // `loadKeys` would create an identity in a directory that has none.
   const hasIdentity = existsSync(join(directory, KEEPER_IDENTITY_FILE));
   if (hasIdentity && !equalBytes(loadKeys(directory, []).seed, keys.seed))
     throw new LatticeError(
@@ -100,7 +108,8 @@ export async function backUpKeys(directory: string, keys: KeeperKeys): Promise<v
       `${directory} has the backup of another keeper: choose another directory`,
     );
 
-  // The backup's earlier generations get the keys too, so that no restore brings back a key for tokens that has leaked.
+  // `backupsIn` lists the directory itself and its *generations*, the dated copies from earlier days. Those get the
+  // keys too, so that no restore brings back a key for tokens that has leaked.
   for (const backup of backupsIn(directory)) {
     writeIfDifferent(join(backup, KEEPER_IDENTITY_FILE), keys.seed);
     writeIfDifferent(join(backup, TOKEN_KEY_FILE), keys.tokenSeed);
@@ -117,15 +126,18 @@ function readSealedKeys(directory: string): SealedKeys | undefined {
 }
 
 /**
- * Tells a new key from a damaged copy of `seed`. A new one differs in nearly all bytes, and those have many values. Damage
- * leaves much of a key as it was, fills it with few values, or changes its length.
+ * Tells a new key from a damaged copy of `seed`. A new one differs in nearly all bytes, and those have many values.
+ * Damage leaves much of a key as it was, fills it with few values, or changes its length.
  */
 function isAnotherKey(found: Uint8Array, seed: Uint8Array): boolean {
   const differingValues = new Set(found.filter((byte, at) => byte !== seed[at]));
   return found.length === seed.length && differingValues.size > seed.length / 2;
 }
 
-/** Judges an identity without the sealed copy. It must match the keeper's address, and may be missing only in a new directory. */
+/**
+ * Judges an identity without the sealed copy. It must match the keeper's address, and may be missing only in a new
+ * directory.
+ */
 function identityFits(directory: string, seed: Uint8Array | undefined): boolean {
   if (seed === undefined) {
     const hasKeeperRun = [ADDRESS_FILE, "teams"].some((name) => existsSync(join(directory, name)));
@@ -135,7 +147,7 @@ function identityFits(directory: string, seed: Uint8Array | undefined): boolean 
   try {
     return equalBytes(readAddress(directory).identity, signerFromSeed(seed).publicKey);
   } catch {
-    // There is no address to compare with, as in a backup.
+    // There is no readable address to compare with, as in a backup. Nothing then speaks against the key.
     return true;
   }
 }

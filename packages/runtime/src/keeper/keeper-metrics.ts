@@ -1,5 +1,6 @@
 /**
- * The HTTP server through which a keeper is monitored. It has no authentication, so its answers name no team and no customer.
+ * The HTTP server through which a keeper is monitored. It has no authentication, so its answers name no team and no
+ * customer.
  *
  *   /ready    whether a proxy should send connections to this process
  *   /health   whether the operator must act, and why
@@ -45,6 +46,7 @@ export async function serveKeeperMetrics(
   const server = createServer(({ url = "" }, response) => {
     const [path] = url.split("?");
     const { status, text } = answerFor(path!, { backend, load, processMetrics });
+    // That type is plain text, so it suits the other answers too.
     response.writeHead(status, { "content-type": METRICS_TYPE }).end(text);
   });
   const close = (): void => {
@@ -77,7 +79,10 @@ function answerFor(path: string, sources: Sources): Answer {
   }
 }
 
-/** A keeper with one process is always ready. One of several processes needs its lease, which it renews in their database. */
+/**
+ * A keeper with one process is always ready. One of several processes needs its *lease*, a row that it renews in their
+ * database. Other problems only show in `health`, because the process can still serve or forward clients.
+ */
 function readiness({ backend }: Sources): Answer {
   const { isReady = true, outage } = backend.health?.() ?? {};
   return isReady ? OK : unavailable(outage ?? "it has no lease");

@@ -1,9 +1,9 @@
 /**
- * What an operator can ask of a running keeper. `openKeeper` returns these operations, and also serves them on a socket for
- * the operator's commands. So all arguments and results are plain JSON.
+ * What an operator can ask of a running keeper. `openKeeper` returns these operations, and also serves them on a socket
+ * for the operator's commands. So all arguments and results are plain JSON.
  *
- * An *account* here is a customer: the teams that share a quota. The operator gives a customer *tokens*, with which admins add
- * the keeper to their teams. A token's *grant* names the account and its limits.
+ * An *account* here is a customer: the teams that share a quota. The operator gives a customer *tokens*, with which
+ * admins add the keeper to their teams. A token's *grant* names the account and its limits.
  */
 import {
   decodeGrant,
@@ -26,16 +26,19 @@ export interface KeeperOperations {
   /** Lists the accounts that have a team, with their limits and their use. */
   accounts(): Promise<AccountFigures[]>;
   teams(): Promise<KeptTeam[]>;
-  /** Overrides the limits of an account, until it uses a token that is made later. */
+  /** Overrides the limits of an account. A token that is made after this call sets them again, once it is used. */
   setLimits(account: string, limits: Partial<Limits>): Promise<void>;
   /** Stops an account's writes, newcomers and new teams. Its members can still read, remove somebody and recover. */
   suspend(account: string): Promise<void>;
   resume(account: string): Promise<void>;
   /** Deletes an account's teams, also from the backup, and voids its tokens. Resolves with the ids of the teams. */
   deleteAccount(account: string): Promise<string[]>;
-  /** Deletes one team. The start of its id is enough. Only a later token adds that team again. */
+  /**
+   * Deletes one team. The start of its id is enough. Only a token that is made afterwards can add that team again.
+   * Resolves with the full id.
+   */
   deleteTeam(account: string, id: string): Promise<string[]>;
-  /** Voids one token, or all that an account has so far. Their teams stay. Resolves with the account. */
+  /** Voids one token, or all that an account has so far. Their teams stay. Resolves with the name of the account. */
   revoke(tokenOrAccount: string): Promise<string>;
   /** Reads all files, and begins the repair of damaged teams. Resolves with an empty list if all are whole. */
   verify(): Promise<TeamProblem[]>;
@@ -72,11 +75,13 @@ export function operationsOf(
       return revoked.account;
     },
     async verify() {
+      // `keeper.verify` reads only the teams. The first two steps check the keeper's own files, and repair them.
       const addressLines = await repairAddress(directory, address);
       const ownProblems = await verifyOwnFiles(directory);
       const teamProblems = await keeper.verify();
       return [...addressLines.map(problemOfKeeper), ...ownProblems, ...teamProblems];
     },
+    // This asks the backend and not the keeper, because one with a database must refuse with its own advice.
     backUp: () => backend.backUp(),
   };
 }
@@ -89,7 +94,7 @@ function grantOrAccountIn(text: string, { identity }: KeeperAddress): Grant | { 
     return { account: text };
   }
 
-  // A keeper's bare address has the form of a token too.
+  // A keeper's bare address has the form of a token too, but has no grant to revoke.
   const hasGrant = token.grant.length > 0;
   if (!equalBytes(token.identity, identity) || !hasGrant)
     throw new LatticeError("invalid-argument", "this keeper has not made that token");

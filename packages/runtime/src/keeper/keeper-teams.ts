@@ -1,8 +1,9 @@
 /**
- * Lists the teams of a keeper for its operator. The keeper has a *record* of each team, with all that it must know while the
- * team is closed. A `KeptTeam` is the public part of that record.
+ * Lists the teams of a keeper for its operator. The keeper has a *record* of each team, with all that it must know
+ * while the team is closed. A `KeptTeam` is the public part of that record.
  *
- * `keeperTeams` reads the records from a directory, and needs no running keeper. A running one answers with the same type.
+ * `keeperTeams` reads the records from a directory, and needs no running keeper. A running one answers with the same
+ * type.
  */
 import { readRecords, type TeamRecord } from "@lattice/keeper";
 import { assertNotOfFleet } from "./fleet/fleet-options.ts";
@@ -19,19 +20,23 @@ export interface KeptTeam {
   /** When it was last open. */
   readonly activeMs: number;
   readonly isOpen: boolean;
-  /** When it removed the keeper or was destroyed, or, for a guest, since when no team pays for it. It is dropped 30 days later. */
+  /**
+   * Since when the keeper no longer needs it: it has removed the keeper or was destroyed, or it is a guest for which no
+   * team pays. It is dropped 30 days later.
+   */
   readonly releasedMs: number | undefined;
   /** Set if it is a *guest*: the account of a person, which the keeper holds for one of this customer's teams. */
   readonly isGuest?: true;
 }
 
 /**
- * Lists the teams in a keeper's directory, with a warning for each whose record is unusable. The keeper may run meanwhile.
- * For a keeper with a database, use `reachKeeper`.
+ * Lists the teams in a keeper's directory, with a warning for each whose record is unusable. The keeper may run
+ * meanwhile. For a keeper with a database, use `reachKeeper`.
  */
 export function keeperTeams(dataDirectory: string): { teams: KeptTeam[]; warnings: string[] } {
   // This throws if no keeper has run there, so that a wrong path does not look like a keeper without teams.
   readAddress(dataDirectory);
+  // A keeper with a database has its teams there, so its directory would look empty too.
   assertNotOfFleet(dataDirectory);
 
   const warnings: string[] = [];
@@ -49,6 +54,7 @@ export function keptTeamOf(record: TeamRecord): KeptTeam {
     bytes: record.bytes,
     activeMs: record.activeMs,
     isOpen: record.isOpen,
+    // `hostlessMs` is the time at which a guest lost the last team that paid for it.
     releasedMs: record.releasedMs ?? record.hostlessMs,
     ...(record.isGuest && { isGuest: true }),
   };

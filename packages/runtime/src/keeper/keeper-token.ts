@@ -2,8 +2,8 @@
  * Makes the *tokens* with which admins add a keeper to their teams, and checks the limits that an operator gives.
  *
  * A token has the keeper's address and a signed *grant*, which names an *account* and its limits. An account here is a
- * customer: all teams that are added with its tokens share one quota. Making a token only reads files of the keeper, and
- * registers nothing, so a service that signs people up can do it on another machine.
+ * customer: all teams that are added with its tokens share one quota. Making a token only reads files of the keeper,
+ * and registers nothing, so a service that signs people up can do it on another machine.
  */
 import { makeToken } from "@lattice/keeper";
 import { checkOptions, LatticeError, signerFromSeed } from "@lattice/model";
@@ -18,7 +18,7 @@ const DEFAULT_LIFE_MS = 30 * DAY_MS;
 const LIFE_MS_MAX = 2 ** 52;
 /** A grant has 32 bits for this number. */
 const TEAM_COUNT_MAX = 2 ** 32 - 1;
-/** Matches 1 to 64 characters, none of which is a control character. */
+/** Matches 1 to 64 characters without a control character, so that a name fits into one line of a list or a log. */
 const ACCOUNT_NAME = /^[^\p{Cc}]{1,64}$/u;
 
 export interface KeeperTokenOptions {
@@ -49,6 +49,7 @@ export function keeperToken(options: KeeperTokenOptions): string {
   assertCount("the lifetime of a token", expiresInMs, LIFE_MS_MAX);
 
   const address = readAddress(dataDirectory);
+  // Unlike the keeper's start, this never creates a key, because the keeper would refuse the tokens of a new one.
   const seed = readTokenSeed(dataDirectory);
   if (seed === undefined)
     throw new LatticeError(
@@ -61,7 +62,10 @@ export function keeperToken(options: KeeperTokenOptions): string {
   return makeToken(address, { grant, tokenKey: signerFromSeed(seed) });
 }
 
-/** Returns a text that says only where a keeper is, for a recovery. It grants nothing. */
+/**
+ * Returns a token without a grant, which says only where a keeper is. A person who has lost all devices needs that to
+ * recover.
+ */
 export function keeperAddress(dataDirectory: string): string {
   return makeToken(readAddress(dataDirectory));
 }

@@ -1,8 +1,9 @@
 /**
  * Opens the transport on which a keeper listens: for nodes, and on further ports for pages in browsers.
  *
- * A node whose port is taken moves to a free one, and dials its peers from there. A keeper never dials, and its teams know only
- * the addresses in its tokens. So here a taken port is an error.
+ * A node whose port is taken moves to a free one, and dials its peers from there. A keeper never dials, and its teams
+ * know only the addresses in its tokens. So here a taken port is an error. The transport has no option for that, so
+ * this file looks afterwards where it listens, and closes it again if that is wrong.
  */
 import { KEEPER_PORT } from "@lattice/keeper";
 import { advice, adviceIn, LatticeError, reason, type Reason } from "@lattice/model";
@@ -20,6 +21,7 @@ import { WITHOUT_QUIC } from "../network/port-warnings.ts";
 const CONNECTIONS_COUNT_MAX = 5_000;
 /** This port lets the system choose a free one. */
 const ANY_PORT = 0;
+/** IPv6 is optional, because a machine may lack it. */
 const ALL_INTERFACES = [{ host: "0.0.0.0" }, { host: "::", isOptional: true }];
 /** Matches an address whose host is `localhost` or a name below it. */
 const LOCALHOST = /(^|[/.])localhost($|[:/])/i;
@@ -33,6 +35,7 @@ interface KeeperTransportOptions extends Pick<NetworkOptions, "listen" | "announ
   readonly warnings: Reason[];
 }
 
+/** The port of each carrier that pages can use. */
 interface PagePorts {
   readonly websocket: number;
   readonly webtransport: number;
@@ -47,6 +50,7 @@ export async function openKeeperTransport(
   const { announce = [], browsers = true, trustProxy, onRefusal, warnings } = options;
   const hosts: NonNullable<NetworkOptions["listen"]> = options.listen ?? ALL_INTERFACES;
   const addresses = hosts.map((address) => ({ ...address, port: address.port ?? KEEPER_PORT }));
+  // `true` means the defaults. With `false`, these values are not passed on.
   const { port: pagePort = KEEPER_PORT + 1, carriers } = typeof browsers === "boolean" ? {} : browsers;
   const pagePorts = pagePortsFrom(pagePort);
   const onWarning = (warning: Reason): void => {
@@ -87,6 +91,7 @@ function findTakenPort(wanted: readonly ListenAddress[], { traversal }: Transpor
   const ports = new Set(wanted.map(({ port }) => port));
   // An address whose port cannot be read counts as wanted.
   const isWanted = (address: string): boolean => ports.has(parseEndpoint(address)?.port ?? wanted[0]!.port);
+  // If one address may have any port, no port is unexpected. This kind of transport always has a `traversal`.
   if (ports.has(ANY_PORT) || traversal!.listening.every(isWanted)) return undefined;
   return reason`cannot listen on port ${[...ports].join(" or ")}, which is taken or reserved: free it, or ${advice("other-port", "choose another port")}`;
 }

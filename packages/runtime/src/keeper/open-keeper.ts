@@ -1,9 +1,9 @@
 /**
  * Starts a complete *keeper*: a server that stores and syncs the encrypted stores of many teams. Service.
  *
- * `openKeeper` locks the data directory, loads the keys, opens the transport, and starts the *backend* that holds the teams:
- * that directory, or a database and a bucket that several processes share. It then serves the metrics and the operator's
- * commands. If any step fails, it closes all that it has opened, and removes the keys that it has made.
+ * `openKeeper` locks the data directory, loads the keys, opens the transport, and starts the *backend* that holds the
+ * teams: that directory, or a database and a bucket that several processes share. It then serves the metrics and the
+ * operator's commands. If any step fails, it closes all that it has opened, and removes the keys that it has made.
  */
 import { resolve } from "node:path";
 import { makeToken, type KeeperAddress, type KeeperFigures, type KeeperOptions } from "@lattice/keeper";
@@ -47,16 +47,23 @@ export interface OpenKeeperOptions extends Pick<NetworkOptions, "announce" | "re
   readonly listen?: NetworkOptions["listen"];
   /** How it listens for pages in browsers. Default: all carriers, on ports 7421 and 7422. Port 0 means any free one. */
   readonly browsers?: NetworkOptions["browsers"];
-  /** IP addresses or subnets of reverse proxies. The limits for one host then apply to the clients in `X-Forwarded-For`. */
+  /**
+   * IP addresses or subnets of reverse proxies. The limits for one host then apply to the clients in `X-Forwarded-For`.
+   */
   readonly trustProxy?: readonly string[];
   /** The keys of nodes that need no token, in hex. Each counts as an account: a customer, whose teams share a quota. */
   readonly allow?: readonly string[];
   /** The limits of each such account. Default: 1 GiB and 10 teams. */
   readonly quotaBytes?: number;
   readonly teamCountMax?: number;
-  /** This directory gets a copy of the keys, and every hour a copy of each team that has changed. Default: no backups. */
+  /**
+   * This directory gets a copy of the keys, and every hour a copy of each team that has changed. Default: no backups.
+   */
   readonly backupDirectory?: string;
-  /** Makes this one of several processes, with their teams in a database and a bucket. Default: the teams are in `dataDirectory`. */
+  /**
+   * Makes this one of several processes, with their teams in a database and a bucket. Default: the teams are in
+   * `dataDirectory`.
+   */
   readonly fleet?: FleetOptions;
   /** Serves `/metrics`, `/health` and `/ready` over HTTP. The default host is 127.0.0.1. Default: off. */
   readonly metrics?: { readonly host?: string; readonly port: number };
@@ -77,7 +84,10 @@ export interface RunningKeeper extends KeeperOperations, AsyncDisposable {
   /** Problems that did not prevent the start, one line each. */
   readonly warnings: readonly string[];
   figures(): KeeperFigures;
-  /** Does now what the keeper does every hour: drops the teams whose time is up, and checks and backs up the others. Never rejects. */
+  /**
+   * Does now what the keeper does every hour: drops the teams whose time is up, and checks and backs up the others.
+   * Never rejects.
+   */
   sweep(): Promise<void>;
   /** Can be called twice. */
   close(): Promise<void>;
@@ -96,6 +106,7 @@ interface Serving {
 /** Throws `in-use` if another process owns the directory or a port, or a one-line error if either is unusable. */
 export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKeeper> {
   checkKeeperOptions(options);
+  // This can throw too, so it comes before anything is created.
   const allowList = allowListOf(options);
 
   const opened = new OpenedParts();
@@ -105,6 +116,7 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
     // The first error is the one that explains the failure.
     await opened.close().catch(() => undefined);
     if (!(error instanceof LatticeError)) throw error;
+    // The advice in the error gets the words of the calling program, such as the flags of the command.
     throw new LatticeError(error.code, reword(reasonOf(error), options.wording ?? {}), { cause: error });
   }
 }
@@ -124,7 +136,8 @@ async function start(
   const { backend, keys, address, load } = await serveTeams(options, allowList, startup);
   const metrics = options.metrics && (await serveKeeperMetrics(backend, { ...options.metrics, load }));
   opened.add(() => metrics?.close());
-  // The address is saved only now, so that a failed start changes no address in new tokens.
+  // These files are saved only now, so that a failed start changes no address in new tokens, and leaves no copy of keys
+  // that it removes.
   await saveAddressAndKeys(address, keys, startup);
   const operations = operationsOf(backend, { address, directory });
   await serveOperator(operations, startup);
@@ -139,6 +152,7 @@ async function start(
     teams: backend.figures().teamCount,
     version: VERSION,
   });
+  // This closer is added last, so its line comes before all else that a stop logs.
   opened.add(() => log?.("info", "keeper stops"));
 
   const close = (): Promise<void> => opened.close();
@@ -166,6 +180,7 @@ async function serveTeams(
   // The backend checks the setup first, because `loadKeys` would give a directory without keys a new identity.
   const startBackend = await checkBackend(options, startup);
   const keys = loadKeys(directory, warnings);
+  // *Sealed* files have a checksum and a spare copy, from which this repairs them.
   warnings.push(...(await repairSealedFiles(directory)));
 
   const load = new KeeperLoad(options);
@@ -174,6 +189,7 @@ async function serveTeams(
     onRefusal: (refusal) => load.noteRefusal(refusal),
     warnings,
   });
+  // The keeper closes the transport itself. This closer is for a start that fails before the keeper exists.
   opened.add(() => transport.close());
   const address = { identity: transport.self, addresses: transport.addresses() };
 
@@ -196,6 +212,7 @@ async function serveTeams(
   return { backend, keys, address, load };
 }
 
+/** Lets the backend check the setup, and returns the function that starts it. */
 async function checkBackend(
   { fleet, backupDirectory }: OpenKeeperOptions,
   startup: BackendOptions,
@@ -212,7 +229,10 @@ async function checkBackend(
   return await fleetBackend(fleet, startup);
 }
 
-/** Saves the address for those who make tokens, and a checked copy of the keys. A keeper must start on a full disk too. */
+/**
+ * Saves the address for those who make tokens, and a sealed copy of the keys. A keeper must start on a full disk too,
+ * because its members can still read there.
+ */
 async function saveAddressAndKeys(
   address: KeeperAddress,
   keys: KeeperKeys,
@@ -267,7 +287,10 @@ function allowListOf(options: OpenKeeperOptions): AllowList {
   return { keys, ...checkedLimits(options) };
 }
 
-/** The keeper judges by processor time whether a team is slow, because on a busy machine everything takes long. */
+/**
+ * The keeper judges by processor time whether a team is slow, and makes such a team pause. Elapsed time would mislead
+ * it, because on a busy machine everything takes long.
+ */
 function processorMs(): number {
   const { user, system } = process.cpuUsage();
   const microseconds = user + system;

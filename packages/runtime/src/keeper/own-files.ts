@@ -1,6 +1,7 @@
 /**
- * Checks and repairs the small files of a keeper that the check of no team reads: its keys, the operator's decisions about
- * customers, and the records that list its teams. This is a part of verifying a keeper, and its start does some of it too.
+ * Checks and repairs the small files of a keeper that belong to no team's data: its keys, the operator's decisions
+ * about customers (`TERMS_FILE`), and the records that list its teams. This is a part of verifying a keeper, and its
+ * start does some of it too.
  *
  * The JSON files are *sealed*: each has a checksum, and a spare copy beside it. So one sound copy repairs the other.
  */
@@ -9,11 +10,14 @@ import { readRecords, readSealed, TERMS_FILE, writeSealed, type TeamProblem } fr
 import { KEYS_FILE } from "./keeper-files.ts";
 import { repairKeys } from "./keeper-keys.ts";
 
-/** Also reports the damage that it has repaired, because the disk may be failing. */
+/**
+ * Also reports the damage that it has repaired, because the disk may be failing. Throws if the keeper's identity is
+ * lost.
+ */
 export async function verifyOwnFiles(directory: string): Promise<TeamProblem[]> {
   const lines = [...repairKeys(directory), ...(await repairSealedFiles(directory))];
   const problems = lines.map(problemOfKeeper);
-  // Reading the records shows which of them are unusable.
+  // Only the callback matters here: it gets the records that are unusable.
   readRecords(directory, (team, why) => problems.push({ team, text: `its record is unusable: ${why}` }));
   return problems;
 }
@@ -35,7 +39,7 @@ export async function repairSealedFiles(directory: string): Promise<string[]> {
       lines.push(`${path} and its spare are damaged: restore them from the backup`);
       continue;
     }
-    // A full disk must not keep the keeper from starting, and the sound copy stays.
+    // A failed write, as on a full disk, must not keep the keeper from starting. The sound copy stays and is used.
     await writeSealed(path, value).catch(() => undefined);
     lines.push(`${path} or its spare was damaged, and is restored from the other: check the disk`);
   }

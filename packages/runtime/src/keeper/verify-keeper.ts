@@ -1,8 +1,9 @@
 /**
- * Checks all files of a keeper, or of its backup, for damage and losses. An operator runs this, for example before a restore.
+ * Checks all files of a keeper, or of its backup, for damage and losses. An operator runs this, for example before a
+ * restore.
  *
- * If a keeper runs in the directory, it is asked to do the check itself, and then also begins to repair its teams. Otherwise the
- * files are read here. That repairs only the keeper's own small files, such as its keys.
+ * If a keeper runs in the directory, it is asked to do the check itself, and then also begins to repair its teams.
+ * Otherwise the files are read here. That repairs only the keeper's own small files, such as its keys.
  */
 import { existsSync } from "node:fs";
 import { join, relative, sep } from "node:path";
@@ -34,6 +35,7 @@ export async function verifyKeeper(dataDirectory: string): Promise<TeamProblem[]
     if (!isStopped || isOfFleet(dataDirectory)) throw error;
   }
 
+  // The lock keeps a keeper from starting while its files are read and repaired.
   const lock = lockKeeperDirectory(dataDirectory);
   // Otherwise releasing the lock would remove a key that the check has restored.
   lock.keep();
@@ -49,11 +51,13 @@ async function verifyFiles(directory: string): Promise<TeamProblem[]> {
 
   const teamsFolder = join(directory, "teams");
   for (const { path, text } of await findDamage(teamsFolder, { withFiles: true })) {
+    // A team's folder has its id as its name.
     const [team] = relative(teamsFolder, path).split(sep);
     problems.push({ team: team!, text });
   }
 
-  // `verifyOwnFiles` has reported the records that are unusable.
+  // A team's *record* is what the keeper knows of it while it is closed. `verifyOwnFiles` has reported those that are
+  // unusable.
   const records = readRecords(directory, () => undefined);
   for (const { id: team } of records)
     for (const text of await findMissing(join(teamsFolder, team))) problems.push({ team, text });
@@ -68,6 +72,7 @@ async function verifyFiles(directory: string): Promise<TeamProblem[]> {
 /** A team's record shows two problems that no check of its files can find. */
 function problemNotedIn({ damagedMs, isChecked }: TeamRecord): string | undefined {
   if (damagedMs !== undefined) return "it was damaged, and waits for its members to send what is lost";
+  // Damage in old logs shows only when a keeper opens them and adds their checksums.
   if (isChecked !== true)
     return "it is from release 0.3, and has no checksums: start the keeper, and verify again";
   return undefined;

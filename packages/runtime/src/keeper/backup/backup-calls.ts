@@ -1,6 +1,6 @@
 /**
- * The messages between a keeper and the child process that does all work on its backup. The work is in a process of its own
- * because the backup's disk may hang, and that must not block the keeper.
+ * The messages between a keeper and the child process that does all work on its backup. The work is in a process of its
+ * own because the backup's disk may hang, and that must not block the keeper.
  *
  * The keeper sends a `Call`, and the child answers it with a "result" `Report`. Copying a database takes further steps,
  * because the keeper may have it open and write to it:
@@ -14,16 +14,21 @@ import { LatticeError, reasonOf, type ErrorCode, type Reason } from "@lattice/mo
 import type { copyLmdbFiles } from "@lattice/storage";
 import type { KeeperKeys } from "../keeper-keys.ts";
 
-/** The child offers the methods of a backup, and a few of its own. */
+/**
+ * The child offers the methods of a backup, and a few of its own. It lacks `isStalled`, because only the keeper can
+ * tell whether the child hangs.
+ */
 export interface BackupCalls extends Omit<BackupFolder, "isStalled" | "check"> {
-  /** Locks the backup in `to` for the keeper in `from`, and gives it the keys. It must succeed before any other call. */
+  /**
+   * Locks the backup in `to` for the keeper in `from`, and gives it the keys. It must succeed before any other call.
+   */
   open(from: string, to: string, keys: KeeperKeys): Promise<void>;
   /** Unlocks the backup. Without `isKept`, it also removes the keys that `open` has added, as after a failed start. */
   release(isKept: boolean): Promise<void>;
   /** This is `BackupFolder.check` without its signal, which cannot be sent to another process. */
   check(id: string): Promise<string[]>;
   copyFiles: typeof copyLmdbFiles;
-  /** `to` names the hold. */
+  /** Ends the child's wait after a "hold" with the same `to`. Without a `failure`, the copy is complete. */
   endHold(to: string, failure: Failure | undefined): Promise<void>;
 }
 
@@ -43,7 +48,7 @@ export type Report =
   | { readonly kind: "hold"; readonly from: string; readonly to: string }
   | { readonly kind: "result"; readonly id: number; readonly value?: unknown; readonly failure?: Failure };
 
-/** An error as it is sent: the arguments of `new LatticeError`. */
+/** An error as it is sent: the arguments of `new LatticeError`. The error itself would lose its code on the way. */
 export type Failure = readonly [code: ErrorCode, reason: Reason];
 
 export function failureOf(error: unknown): Failure {

@@ -1,9 +1,10 @@
 /**
- * The keeper's side of the child process that does all work on its backup: starts that process, sends it calls, and watches it.
+ * The keeper's side of the child process that does all work on its backup: starts that process, sends it calls, and
+ * watches it.
  *
- * A call on a hung disk or network mount blocks its thread and cannot be cancelled, but a process can be killed. The child
- * reports progress while it works. If it has calls and stays silent, its disk first counts as *slow*, and then as *hung*,
- * which ends it. One instance stands for one process. `WatchedBackup` starts the next.
+ * A call on a hung disk or network mount blocks its thread and cannot be cancelled, but a process can be killed. The
+ * child reports progress while it works. If it has calls and stays silent, its disk first counts as *slow*, and then as
+ * *hung*, which ends it. One instance stands for one process. `WatchedBackup` starts the next.
  */
 import { fork, type ChildProcess } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -15,7 +16,9 @@ import { failureOf, type BackupCalls, type CallName, type Report } from "./backu
 
 /** Silence is counted in ticks instead of time, so that a pause of the keeper itself does not count. */
 const TICK_MS = 250;
+/** After this much silence, callers of `finishesSoon` stop waiting. */
 const SLOW_MS = 2_000;
+/** After this much silence, the child is killed. */
 const HUNG_MS = 10_000;
 /** The additional silence that is allowed before the child's first report, while it loads its code. */
 const LOAD_MS = 60_000;
@@ -41,14 +44,15 @@ export class BackupProcess {
   readonly exited: Promise<unknown>;
 
   /**
-   * `onFault` is called once if the child hangs or ends by itself. It gets words that continue "the backup …", and returns the
-   * error for all calls.
+   * `onFault` is called once if the child hangs or ends by itself. It gets words that continue "the backup …", and
+   * returns the error for all calls.
    */
   constructor(onFault: (why: string) => LatticeError) {
     // The flags of a program that embeds a keeper, such as its loaders, are not meant for this process.
     const { NODE_OPTIONS: _options, ...env } = process.env;
     this.#onFault = onFault;
     this.#child = fork(programPath(), {
+      // The condition makes imports of our packages lead to their sources. An empty list inherits no flags.
       execArgv: isSource ? ["--conditions=@lattice/source"] : [],
       env,
       // Calls include bytes and `undefined`, which JSON would not keep.
@@ -58,7 +62,9 @@ export class BackupProcess {
     this.#child.on("message", (report: Report) => this.#receive(report));
 
     this.#timer = setInterval(() => this.#tick(), TICK_MS);
+    // A process that could not be started reports only an error, and no exit.
     this.exited = new Promise((resolve) => this.#child.on("exit", resolve).on("error", resolve));
+    // This does nothing if the child was killed on purpose.
     void this.exited.then(() => this.fail("has lost its process"));
   }
 
@@ -72,12 +78,15 @@ export class BackupProcess {
     if (this.#endError === undefined) this.#pendingById.set(id, result);
     else result.reject(this.#endError);
 
-    // If sending fails, the end of the process rejects the call.
+    // If sending fails, the end of the process rejects the call. Without a callback, Node would emit an error.
     if (this.#child.connected) this.#child.send({ id, name, args }, () => undefined);
     return result.promise as ReturnType<BackupCalls[Name]>;
   }
 
-  /** Resolves with true when `work` has succeeded, or with false as soon as the disk is slow. The work then goes on. */
+  /**
+   * Resolves with true when `work` has succeeded, or with false as soon as the disk is slow. The work then goes on.
+   * Rejects if the work fails before that.
+   */
   async finishesSoon(work: Promise<unknown>): Promise<boolean> {
     const slow = Promise.withResolvers<boolean>();
     const onSlow = (): void => slow.resolve(false);
@@ -98,8 +107,8 @@ export class BackupProcess {
   }
 
   /**
-   * Kills the child, and rejects its calls. The backup survives that as it survives a crash, and no further step of an abandoned
-   * call can follow.
+   * Kills the child, and rejects its calls. The backup survives that as it survives a crash, and no further step of an
+   * abandoned call can follow.
    */
   kill(error: LatticeError): void {
     this.#endError ??= error;
@@ -114,6 +123,7 @@ export class BackupProcess {
   }
 
   #tick(): void {
+    // A child without calls has nothing to report.
     if (this.#pendingById.size === 0) return;
     this.#silentMs += TICK_MS;
     if (this.#silentMs >= SLOW_MS) for (const onSlow of this.#slowListeners) onSlow();
@@ -126,6 +136,7 @@ export class BackupProcess {
       case "progress":
         break;
       case "hold":
+        // A report can still arrive after the child was killed.
         if (this.#endError === undefined) void this.#holdAndCopy(report);
         break;
       case "result":
@@ -134,6 +145,7 @@ export class BackupProcess {
   }
 
   #settle({ id, value, failure }: Extract<Report, { kind: "result" }>): void {
+    // The call is no longer there if `kill` has rejected it.
     const result = this.#pendingById.get(id);
     this.#pendingById.delete(id);
     if (failure === undefined) result?.resolve(value);
@@ -141,8 +153,9 @@ export class BackupProcess {
   }
 
   /**
-   * Only the process that has a database open can keep its pages unchanged during a copy. So the keeper does that part, and the
-   * child, which has asked for the copy, writes the files.
+   * Only the process that has a database open can keep its pages unchanged during a copy. So the keeper does that part,
+   * and the child, which has asked for the copy, writes the files. Never rejects: a failure goes to the child, whose
+   * own call then fails.
    */
   async #holdAndCopy({ from, to }: { from: string; to: string }): Promise<void> {
     const copying = copyLmdbStorage(from, to, (...args) => this.call("copyFiles", ...args));
@@ -153,8 +166,8 @@ export class BackupProcess {
 }
 
 /**
- * Finds the child's script. It is beside this file in the sources, and may be one folder up in a bundle. A program's own bundler
- * may have moved this code out of its package, so that package is the last resort.
+ * Finds the child's script. It is beside this file in the sources, and may be one folder up in a bundle. A program's
+ * own bundler may have moved this code out of its package, so that package is the last resort.
  */
 function programPath(): string {
   const name = `keeper-backup.${isSource ? "ts" : "js"}`;

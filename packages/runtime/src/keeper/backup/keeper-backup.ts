@@ -1,9 +1,9 @@
 /**
- * The script of the child process that alone touches a keeper's backup. `BackupProcess` starts it, and sends it calls, which
- * mostly go to a `DirectoryBackup`.
+ * The script of the child process that alone touches a keeper's backup. `BackupProcess` starts it, and sends it calls,
+ * which mostly go to a `DirectoryBackup`.
  *
- * The backup's disk may hang. A thread would then use up the keeper's pool of threads for files, and could not be killed.
- * This process can: it reports progress while it works, and the keeper kills it when the reports stop.
+ * The backup's disk may hang. Inside the keeper, such calls would use up the pool of threads for files, and a thread
+ * cannot be killed. So this process reports progress while it works, and the keeper kills it when the reports stop.
  */
 import { createHook } from "node:async_hooks";
 import { DirectoryBackup } from "@lattice/keeper";
@@ -15,10 +15,13 @@ import { failureOf, type BackupCalls, type Call, type Failure, type Report } fro
 
 /** The least time between a report and the next report of progress. */
 const PROGRESS_MS = 200;
-/** Matches the types of Node's asynchronous resources that show work: a call on a file, or the next step of a check. */
+/**
+ * Matches the types of Node's asynchronous resources that show work: a call on a file, or the `setImmediate` between
+ * two steps of a long check.
+ */
 const WORK_RESOURCE = /^FSREQ|^Immediate$/;
 
-/** For each copy of a database that waits for the keeper: what ends that wait. */
+/** For each copy of a database that waits for the keeper, by its target path: the function that ends that wait. */
 const endHoldByTarget = new Map<string, (failure: Failure | undefined) => void>();
 /** The call `open` sets these two. */
 let lock: ClaimedDirectory | undefined;
@@ -27,12 +30,13 @@ let lastReportMs = 0;
 
 /** The calls that are not methods of `DirectoryBackup`. */
 const ownCalls: Omit<BackupCalls, keyof DirectoryBackup> = {
+  // `from` is the keeper's directory, and `to` that of the backup. A backup has the same layout, and so the same lock.
   async open(from, to, keys) {
     lock = lockKeeperDirectory(to);
     await backUpKeys(to, keys);
     backup = new DirectoryBackup(from, to, copyThroughKeeper);
   },
-  /** Without `isKept`, the keeper has failed to start, and the lock removes what `open` has created. */
+  /** Without `isKept`, the keeper has failed to start, and the lock removes the key files that `open` has created. */
   async release(isKept) {
     if (isKept) lock?.keep();
     lock?.release();
@@ -41,7 +45,8 @@ const ownCalls: Omit<BackupCalls, keyof DirectoryBackup> = {
   endHold: async (to, failure) => endHoldByTarget.get(to)?.(failure),
 };
 
-// A timer would go on while a call on the disk hangs. But only work that advances keeps starting new calls.
+// A timer would go on reporting while a call on the disk hangs. This hook sees each new asynchronous call, and only
+// work that advances keeps starting those.
 createHook({
   init(_, type) {
     if (WORK_RESOURCE.test(type) && performance.now() - lastReportMs >= PROGRESS_MS)
@@ -50,7 +55,7 @@ createHook({
 }).enable();
 
 process.on("message", (call: Call) => void answer(call));
-// The keeper is gone. A normal exit would wait for the calls that hang.
+// If the keeper is gone, this process kills itself. A normal exit would wait for the calls that hang.
 process.on("disconnect", () => process.kill(process.pid, "SIGKILL"));
 // A terminal and systemd signal all processes at once, but the keeper needs this one until it has stopped.
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => undefined);

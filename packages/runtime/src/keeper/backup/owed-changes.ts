@@ -1,16 +1,20 @@
 /**
- * The urgent changes that a keeper still *owes* its backup, because the backup's disk was slow or hung when they happened.
+ * The urgent changes that a keeper still *owes* its backup, because the backup's disk was slow or hung when they
+ * happened.
  *
- * Most data can wait for the next hourly backup. But a restore must not bring back a deleted team or a removed member, nor
- * undo a decision of the operator. So `WatchedBackup` notes each such change here until the backup has it. The list is a
- * file in the keeper's own directory, and outlasts a restart.
+ * Most data can wait for the next hourly backup. But a restore must not bring back a deleted team or a removed member,
+ * nor undo a decision of the operator. So `WatchedBackup` notes each such change here until the backup has it. The list
+ * is a file in the keeper's own directory, and outlasts a restart.
  */
 import { join } from "node:path";
 import { readSealed, writeSealed } from "@lattice/keeper";
 
 /** A call on the backup, in the form in which it is saved. */
 export type Change =
-  /** Copies a small file of the keeper, such as its list of removed members, into the backup and its earlier generations. */
+  /**
+   * Copies a small file of the keeper, such as its list of removed members, into the backup and its *generations*, the
+   * dated copies from earlier days.
+   */
   | readonly [call: "spread", fileName: string]
   /** Deletes a team from all of them. */
   | readonly [call: "remove", teamId: string];
@@ -18,12 +22,16 @@ export type Change =
 export class OwedChanges {
   readonly #path: string;
   readonly #changeByKey = new Map<string, Change>();
-  /** The keys of the changes that the file has, as one text. */
+  /**
+   * The keys of the changes that the file has, as one text. Most changes reach the backup before the next save, which
+   * then finds the list as it was, and writes nothing.
+   */
   #savedKeys: string;
   #lastSave: Promise<void> = Promise.resolve();
 
   constructor(directory: string) {
     this.#path = join(directory, "owed-to-backup.json");
+    // A *sealed* file has a checksum and a spare copy. If neither is readable, the list starts empty.
     const saved = (readSealed(this.#path).value?.["items"] ?? []) as Change[];
     for (const change of saved) this.add(change);
     this.#savedKeys = keysOf(this.all());
@@ -46,7 +54,8 @@ export class OwedChanges {
 
   /** Writes the file if the list has changed. Saves take turns, and never reject. */
   save(): Promise<void> {
-    // A full disk must not stop a removal. The changes stay in memory, and the next call tries again.
+    // A failed write, as on a full disk, must not stop a removal. The changes stay in memory, and the next call tries
+    // again.
     this.#lastSave = this.#lastSave.then(() => this.#write()).catch(() => undefined);
     return this.#lastSave;
   }

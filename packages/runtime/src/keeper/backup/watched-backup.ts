@@ -2,8 +2,8 @@
  * The backup of a keeper, on a disk or mount that may hang. The keeper must go on serving then. Service.
  *
  * A child process does all work on that disk, and is killed if it makes no progress. This class passes calls to it, and
- * starts the next process after a pause. Calls fail at once unless the backup is `working`, except for urgent changes such
- * as removals. Those are *owed*: they are saved, and follow when the backup works again.
+ * starts the next process after a pause. Calls fail at once unless the backup is `working`, except for urgent changes
+ * such as removals. Those are *owed*: they are saved, and follow when the backup works again.
  *
  *   opening ──► working   the first process has opened the backup
  *   opening ──► stalled   that process is slow, or has ended
@@ -20,12 +20,13 @@ import { BackupProcess } from "./backup-process.ts";
 import { OwedChanges, type Change } from "./owed-changes.ts";
 
 /**
- * The pause before a new process doubles each time. An opening that succeeds does not reset it. Only a new *generation*
- * does, which is a dated copy of all teams.
+ * The pause before a new process doubles each time. An opening that succeeds does not reset it, because a disk may open
+ * and then hang at each copy. Only a new *generation* does, which is a dated copy of all teams.
  */
 const PAUSE_MS_MIN = 1_000;
 const PAUSE_MS_MAX = 300_000;
 
+/** `BackupProcess` gives the same words for a hang, so a slow start that becomes one is logged only once. */
 const NO_ANSWER = "does not answer";
 
 interface WatchedBackupOptions {
@@ -67,8 +68,8 @@ export class WatchedBackup implements BackupFolder {
   }
 
   /**
-   * Resolves with undefined if there is no `backupDirectory`, and throws if that is unusable. It does not wait for a slow disk
-   * to find that out: the backup then begins as `stalled`.
+   * Resolves with undefined if there is no `backupDirectory`, and throws if that is unusable. It does not wait for a
+   * slow disk to find that out: the backup then begins as `stalled`.
    */
   static async open(options: WatchedBackupOptions): Promise<WatchedBackup | undefined> {
     if (options.backupDirectory === undefined) return undefined;
@@ -81,6 +82,7 @@ export class WatchedBackup implements BackupFolder {
     });
 
     if (!isOpen) backup.#stall(NO_ANSWER);
+    // An opening that was slow can still fail, and nobody waits for it then.
     backup.#endProcessIfFails(opening);
     return backup;
   }
@@ -90,7 +92,10 @@ export class WatchedBackup implements BackupFolder {
     return this.#state.name !== "working";
   }
 
-  /** The keeper has started. From now on, `onRecovery` is called at the end of each stall. */
+  /**
+   * The keeper has started, so `close` leaves the backup's keys. From now on, `onRecovery` is called at the end of each
+   * stall.
+   */
   noteStarted({ onRecovery }: { onRecovery: () => void }): void {
     this.#keeper = { name: "running", onRecovery };
   }
@@ -101,12 +106,14 @@ export class WatchedBackup implements BackupFolder {
     this.#process.hurry();
   }
 
-  /** If the keeper has never started, this removes what the opening has added to the backup's directory. */
+  /** If the keeper has never started, this removes the key files that the opening has added to the backup. */
   async close(): Promise<void> {
+    // After a failed start, nobody has called this yet. A second call does no harm.
     this.noteStopping();
     // If this fails, the backup's lock still ends with the process.
     await this.#process.call("release", this.#hasKeeperStarted).catch(() => undefined);
     this.#process.kill(new LatticeError("closed", "the keeper has stopped: try again"));
+    // This waits for a save that is running, and repeats one that has failed.
     await this.#owed.save();
   }
 
@@ -116,13 +123,15 @@ export class WatchedBackup implements BackupFolder {
 
   async copy(id: string, how: { readonly sharesNothing: boolean }): Promise<void> {
     const working = this.#workingProcess();
-    // Without a refill, the copy would replace files that only the backup has. `corrupt` makes the keeper repair the team again.
+    // Without a refill, the copy would replace files that only the backup has. `corrupt` makes the keeper repair the
+    // team again. That calls `refill`, which marks the team again if it fails.
     const lacksRefill = this.#unrefilledTeams.delete(id);
     if (lacksRefill)
       throw new LatticeError("corrupt", "it was repaired without the backup, and is repaired again");
     await working.call("copy", id, how);
   }
 
+  /** Copies the operator's decisions about customers. */
   async copyTerms(): Promise<void> {
     await this.#workingProcess().call("copyTerms");
   }
@@ -145,14 +154,17 @@ export class WatchedBackup implements BackupFolder {
     return await this.#workingProcess().call("teams");
   }
 
-  /** Gives a damaged team the files that it lacks. */
+  /** Gives a damaged team the files that it lacks. The team stays marked if this throws, as it does during a stall. */
   async refill(id: string): Promise<void> {
     this.#unrefilledTeams.add(id);
     await this.#workingProcess().call("refill", id);
     this.#unrefilledTeams.delete(id);
   }
 
-  /** Copies a database out of the backup, for a repair. */
+  /**
+   * Copies a database out of the backup, for a repair. `name` is relative to the backup. `to` is made absolute, so that
+   * it does not depend on the child's working directory.
+   */
   async fetch(name: string, to: string): Promise<void> {
     await this.#workingProcess().call("fetch", name, resolve(to));
   }
@@ -162,7 +174,9 @@ export class WatchedBackup implements BackupFolder {
     return this.#change(["remove", id]);
   }
 
-  /** Copies a small file that a restore must not set back, such as the list of removed members, into all generations. */
+  /**
+   * Copies a small file that a restore must not set back, such as the list of removed members, into all generations.
+   */
   spread(name: string): Promise<void> {
     return this.#change(["spread", name]);
   }
@@ -182,7 +196,7 @@ export class WatchedBackup implements BackupFolder {
     return keeper.name === "stopping" ? keeper.hasStarted : keeper.name === "running";
   }
 
-  /** Throws unless the backup is `working`. */
+  /** Throws unless the backup is `working`. Its callers are `async`, so that they reject instead. */
   #workingProcess(): BackupProcess {
     if (this.#state.name !== "working") throw this.#state.error;
     return this.#process;
@@ -194,7 +208,8 @@ export class WatchedBackup implements BackupFolder {
     try {
       if (!this.isStalled) await this.#process.finishesSoon(this.#deliver(change));
     } catch (error) {
-      // If a stall has caused the error, the change is delivered after that.
+      // If a stall has caused the error, the change is delivered after that. Any other error goes to the caller, and
+      // the change stays owed too.
       if (!this.isStalled) throw error;
     } finally {
       await this.#owed.save();
@@ -226,6 +241,7 @@ export class WatchedBackup implements BackupFolder {
 
   #restartLater(): void {
     const pauseMs = backOffMs(this.#retryCount, { minMs: PAUSE_MS_MIN, maxMs: PAUSE_MS_MAX });
+    // This also runs after `close`, so the timer must not keep the program alive.
     setTimeout(() => this.#restart(), pauseMs).unref();
     this.#retryCount++;
   }
@@ -241,7 +257,7 @@ export class WatchedBackup implements BackupFolder {
     }
   }
 
-  /** Enters `working`, and sends the changes that the backup has missed. */
+  /** Enters `working`, and sends the changes that the backup has missed. A keeper that stops begins no such work. */
   #beginWorking(): void {
     const { log } = this.#options;
     const keeper = this.#keeper;
@@ -259,7 +275,9 @@ export class WatchedBackup implements BackupFolder {
     if (keeper.name === "running") keeper.onRecovery();
   }
 
-  /** Enters `stalled`, and returns the error for all calls. Attempts that fail for the same reason are logged only once. */
+  /**
+   * Enters `stalled`, and returns the error for all calls. Attempts that fail for the same reason are logged only once.
+   */
   #stall(why: string): LatticeError {
     const isLogged = this.#state.name === "stalled" && this.#state.why === why;
     const error = this.#errorOf(why);

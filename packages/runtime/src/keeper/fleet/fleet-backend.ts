@@ -1,9 +1,10 @@
 /**
- * The backend of `openKeeper` for a *fleet*: a keeper of several processes, whose teams are in its *engines*, PostgreSQL and a
- * bucket. The directory of each process has only the keys and a cache. This file loads only if the options name a database.
+ * The backend of `openKeeper` for a *fleet*: a keeper of several processes, whose teams are in its *engines*,
+ * PostgreSQL and a bucket. The directory of each process has only the keys and a cache. This file loads only if the
+ * options name a database.
  *
- * `fleetBackend` first refuses each setup in which teams would seem lost, or in which the process would make new keys for a
- * keeper that has some. The function that it returns then starts the process.
+ * `fleetBackend` first refuses each setup in which teams would seem lost, or in which the process would make new keys
+ * for a keeper that has some. The function that it returns then starts the process.
  */
 import { join } from "node:path";
 import { counter, gauge, type Metric } from "@lattice/http/metrics";
@@ -30,6 +31,7 @@ export async function fleetBackend(
   fleet: FleetOptions,
   { directory, opened, warnings, keepDirectory }: BackendOptions,
 ): Promise<StartBackend> {
+  // The other processes reach this one at `peer`. The default is enough only while all are on one machine.
   const { peer = { host: "127.0.0.1", port: 0 } } = fleet;
   if (WILDCARD_HOSTS.includes(peer.host))
     throw new LatticeError(
@@ -37,7 +39,8 @@ export async function fleetBackend(
       `other processes cannot reach ${peer.host}: give the private address of this machine as its peer address`,
     );
 
-  // An import into the old keeper's own directory leaves its teams there, and marks it as that of a fleet.
+  // An import into the old keeper's own directory leaves its teams there, and marks it as that of a fleet. Only teams
+  // with a readable record count here.
   const hasLocalTeams = readRecords(directory, () => undefined).length > 0;
   if (hasLocalTeams && !isOfFleet(directory))
     throw new LatticeError(
@@ -46,6 +49,7 @@ export async function fleetBackend(
     );
 
   const engines = openEngines(fleet);
+  // The bucket has nothing to close.
   opened.add(() => engines.database.close());
   await assertEnginesFit(directory, engines);
   if (hasLocalTeams)
@@ -55,12 +59,14 @@ export async function fleetBackend(
 
   return async (options, keys) => {
     const links = await openTlsLinks(keys.seed, peer);
+    // `KeeperProcess` closes the links to the other processes itself. This is for a start that fails before it exists.
     opened.add(() => links.close());
 
-    // From now on the database knows these keys, so a start that fails must not remove them.
+    // The next step gives the database these keys, perhaps even if it throws. So a failed start must not remove them.
     keepDirectory();
     const engineWarnings = await prepareEngines(engines, publicKeysOf(keys), options.clock.now());
     warnings.push(...engineWarnings);
+    // The mark keeps a keeper without the engines from starting on this directory.
     await markAsOfFleet(directory);
 
     const running = new KeeperProcess({ ...options, ...engines, links, directory: join(directory, "cache") });
@@ -73,6 +79,7 @@ export async function fleetBackend(
 async function assertEnginesFit(directory: string, engines: Engines): Promise<void> {
   const known = await findKeeper(engines);
   if (known === undefined) {
+    // Empty engines are right for a new keeper, which then makes its keys.
     if (!isOfFleet(directory)) return;
     throw new LatticeError(
       "failed-precondition",
@@ -85,6 +92,7 @@ async function assertEnginesFit(directory: string, engines: Engines): Promise<vo
       "failed-precondition",
       reason`the last import was interrupted or came from a backup, so it lacks writes: ${advice("keeper-final-import", "stop the old keeper, and import its directory")}`,
     );
+  // The keeper exists, so this process must have its keys already, and must not make others.
   assertHasKeys(directory, engines);
 }
 
@@ -101,6 +109,7 @@ function backendOf(running: KeeperProcess): Backend {
 
 function metricsOf(figures: FleetFigures): Metric[] {
   return [
+    // A *lease* is the row in the database that each living process renews.
     gauge("lattice_keeper_processes", "Processes that have a lease.", figures.processCount),
     gauge(
       "lattice_keeper_outage",

@@ -1,6 +1,6 @@
 /**
- * The options of a *fleet*, and the file that marks a data directory as belonging to one. A fleet is a keeper of several
- * processes, whose teams are in its *engines*: PostgreSQL and an S3 bucket.
+ * The options of a *fleet*, and the file that marks a data directory as belonging to one. A fleet is a keeper of
+ * several processes, whose teams are in its *engines*: PostgreSQL and an S3 bucket.
  *
  * Every keeper needs this file, so it imports nothing from `@lattice/keeper-fleet`, which loads only for a fleet.
  */
@@ -32,6 +32,7 @@ export interface FleetOptions extends KeeperEngines {
 export interface MoveOptions extends KeeperEngines {
   /** The data directory of one process. An import puts the keys there, and an export takes them from there. */
   readonly dataDirectory: string;
+  /** Stops the move before the next team. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -42,13 +43,14 @@ export function isOfFleet(directory: string): boolean {
   return existsSync(join(directory, FLEET_FILE));
 }
 
+/** Every start calls this. It writes only once, so that later starts need no free space. */
 export async function markAsOfFleet(directory: string): Promise<void> {
   if (!isOfFleet(directory)) await replaceFile(join(directory, FLEET_FILE), "{}\n");
 }
 
 /**
- * Throws if the directory belongs to a fleet. Used without its engines, it would seem to have lost all teams, and a keeper on
- * it would confirm writes that the other processes never see.
+ * Throws if the directory belongs to a fleet. Used without its engines, it would seem to have lost all teams, and a
+ * keeper on it would confirm writes that the other processes never see.
  */
 export function assertNotOfFleet(directory: string): void {
   if (!isOfFleet(directory)) return;

@@ -1,14 +1,15 @@
 /**
- * The public calls that move a keeper between the directory of one process and the *engines* that several processes share:
- * PostgreSQL and a bucket. docs/run/grow-a-keeper.md has the steps.
+ * The public calls that move a keeper between the directory of one process and the *engines* that several processes
+ * share: PostgreSQL and a bucket. docs/run/grow-a-keeper.md has the steps.
  *
- * Both load their implementation only when they are called, so that other programs do not load the drivers for those servers.
+ * Both load their implementation only when they are called, so that other programs do not load the drivers for those
+ * servers.
  */
 import type { TeamProblem } from "@lattice/keeper";
 import type { MoveOptions } from "./fleet-options.ts";
 
 export interface MovedKeeper {
-  /** How many teams have arrived whole. Each person's account counts as one. */
+  /** How many teams have arrived whole. A keeper holds a person's account like a team, so that counts too. */
   readonly teamCount: number;
   /** The teams that are missing or incomplete, and why. */
   readonly problems: readonly TeamProblem[];
@@ -17,9 +18,10 @@ export interface MovedKeeper {
 }
 
 /**
- * Copies a stopped keeper, or a generation of its backup, into the engines. A repetition copies only what has changed.
- * After the import of a backup, no process starts until the keeper itself is imported, unless `isFinal` says that it is
- * lost. `unchangedCount` says how many teams an earlier import had copied already.
+ * Copies a stopped keeper, or a *generation* of its backup (one of its dated copies), into the engines. A repetition
+ * copies only what has changed. After the import of a backup, no process starts until the keeper itself is imported,
+ * because the backup lacks its last writes. `isFinal` waives that, for a keeper that is lost. `unchangedCount` says how
+ * many teams an earlier import had copied already.
  */
 export async function importKeeper(
   source: string,
@@ -29,7 +31,10 @@ export async function importKeeper(
   return await importTeams(source, options);
 }
 
-/** Writes a directory on which one process can start. If processes run meanwhile, it lacks their later writes, and `isBackup` is set. */
+/**
+ * Writes a directory on which one process can start. If processes run meanwhile, it lacks their later writes, and
+ * `isBackup` is set.
+ */
 export async function exportKeeper(target: string, options: MoveOptions): Promise<MovedKeeper> {
   const { exportTeams } = await import("./move-teams.ts");
   return await exportTeams(target, options);

@@ -1,9 +1,9 @@
 /**
- * Implements `importKeeper` and `exportKeeper`, which move a keeper between the directory of one process and a *fleet*: several
- * processes, with their teams in PostgreSQL and a bucket (the *engines*).
+ * Implements `importKeeper` and `exportKeeper`, which move a keeper between the directory of one process and a *fleet*:
+ * several processes, with their teams in PostgreSQL and a bucket (the *engines*).
  *
- * `@lattice/keeper-fleet` copies the teams. This file refuses moves that would mix two keepers, locks the directories, and
- * moves the keys, so that the keeper has the same identity afterwards.
+ * `@lattice/keeper-fleet` copies the teams. This file refuses moves that would mix two keepers, locks the directories,
+ * and moves the keys, so that the keeper has the same identity afterwards.
  */
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -39,12 +39,14 @@ export async function importTeams(
   using _sourceLock = locked(source);
   using _ownLock = isInPlace ? undefined : locked(directory);
   await using engines = openEngines(given);
+  // `loadKeys` repairs damaged keys, and adds warnings to its list. A move does not report those.
   const keys = loadKeys(source, []);
   const publicKeys = publicKeysOf(keys);
   const known = await findKeeper(engines);
 
   if (hasKey(directory) && !equalBytes(loadKeys(directory, []).seed, keys.seed))
     throw refusal(`${directory} has the keys of another keeper: choose an empty data directory`);
+  // A different key for tokens is allowed: the operator may have replaced it, and `prepareEngines` then adopts it.
   if (known !== undefined && known.identity !== publicKeys.identity)
     throw refusal(
       `${engines.database.name} has another keeper, and keepers cannot be merged: give an empty database and an empty bucket`,
@@ -60,9 +62,11 @@ export async function importTeams(
     isFinal,
     directory: join(directory, "cache"),
   });
+  // Despite its name, this copies the keys into any directory. The fleet's first process needs them.
   await backUpKeys(directory, keys);
 
-  // The mark keeps a keeper without engines from starting. After a problem, the old keeper must still start to repair it.
+  // The mark keeps a keeper without engines from starting. So the source itself gets it only after its last import:
+  // after a problem, the old keeper must still start there to repair it.
   const isComplete = report.problems.length === 0 && !report.isBackup;
   if (!isInPlace || isComplete) await markAsOfFleet(directory);
   return report;
@@ -79,9 +83,11 @@ export async function exportTeams(
   const known = await findKeeper(engines);
   if (known === undefined) throw refusal(`${engines.database.name} has no keeper: check its URL`);
 
+  // `loadKeys` would make the keys that are missing. `directory` is not locked, because its process may be running.
   assertHasKeys(directory, engines);
   const keys = loadKeys(directory, []);
   const { identity, tokenKey } = publicKeysOf(keys);
+  // The key for tokens must match too, or the export would bring back one that the operator has replaced.
   if (identity !== known.identity || tokenKey !== known.tokenKey) throw otherKeys(engines.database);
 
   using _targetLock = locked(target);

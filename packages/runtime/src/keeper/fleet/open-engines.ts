@@ -1,8 +1,9 @@
 /**
- * What the start of a fleet's process, an import and an export have in common. A *fleet* is a keeper of several processes, and
- * its *engines* are the PostgreSQL database and the S3 bucket that hold its teams.
+ * What the start of a fleet's process, an import and an export have in common. A *fleet* is a keeper of several
+ * processes, and its *engines* are the PostgreSQL database and the S3 bucket that hold its teams.
  *
- * The database knows the public halves of the keeper's two keys. Each process has the private ones in its own directory.
+ * The database knows the public halves of the keeper's two keys: its identity, and the key that signs its tokens. Each
+ * process has the private ones in its own directory.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -31,10 +32,15 @@ export function openEngines({ database, bucket, bucketKeys }: KeeperEngines): En
   return { ...engines, [Symbol.asyncDispose]: () => engines.database.close() };
 }
 
-/** Throws unless the directory has both keys. For a keeper that exists, this must precede `loadKeys`, which would make new ones. */
+/**
+ * Throws unless the directory has both keys. For a keeper that exists, this must precede `loadKeys`, which would make
+ * new ones.
+ */
 export function assertHasKeys(directory: string, { database }: Engines): void {
+  // A key that the directory's spare copy can restore does not count as missing.
   repairKeys(directory);
   const hasBoth = [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE].every((name) => existsSync(join(directory, name)));
+  // This error tells the operator to copy both keys from another process.
   if (!hasBoth) throw otherKeys(database);
 }
 

@@ -1,9 +1,9 @@
 /**
  * Sizes a keeper for its machine, and tells the operator when that machine is not enough. Service.
  *
- * It gives the keeper its limit of open stores. It also takes a sample every few seconds: the keeper is *overloaded* if it has
- * no room for another team, or if its one thread is nearly always busy. The log, the health check and the metrics show that.
- * Connections that the transport refuses are counted and logged here too.
+ * It gives the keeper its limit of open stores. It also takes a sample every few seconds: the keeper is *overloaded* if
+ * it has no room for another team, or if its one thread is nearly always busy. The log, the health check and the
+ * metrics show that. Connections that the transport refuses are counted and logged here too.
  */
 import { counter, gauge, type Metric } from "@lattice/http/metrics";
 import type { KeeperFigures, KeeperOptions } from "@lattice/keeper";
@@ -13,7 +13,10 @@ import { ThisMachine, type Machine } from "./machine.ts";
 import type { Room } from "./room.ts";
 
 const SAMPLE_MS = 5_000;
-/** The thread's load is the mean of this many samples, so that a burst does not count. A lack of room is remembered as long. */
+/**
+ * The thread's load is the mean of this many samples, so that a burst does not count. A lack of room is remembered as
+ * long.
+ */
 const SAMPLE_COUNT = 6;
 /** The thread is saturated if it is busy for this share of the time. */
 const SATURATED_SHARE = 0.9;
@@ -54,13 +57,13 @@ export class KeeperLoad {
   readonly #machine: Machine;
   /** The refused connections, by the limit that they have met: the one for each host, or the one for all. */
   readonly #refusals = { host: { count: 0, loggedMs: -Infinity }, total: { count: 0, loggedMs: -Infinity } };
-  /** The latest samples, oldest first. */
+  /** The latest samples, oldest first. They begin as idle ones, so that a busy start does not count as saturation. */
   #samples: Sample[] = Array.from({ length: SAMPLE_COUNT }, () => ({ threadShare: 0, noRoomCount: 0 }));
-  /** The limit that allowed the fewest stores when the keeper last asked. */
+  /** The limit that allowed the fewest stores when the keeper last asked. It chooses the advice for a full keeper. */
   #tightestLimit: Room["limit"] = "memory";
   #overload: string | undefined;
 
-  /** The options for the keeper. It needs no limit of teams, because each team counts as a store too. */
+  /** The options for the keeper. It needs no limit of teams, because it counts each open team as one more store. */
   readonly limits: Pick<KeeperOptions, "openTeamsMax" | "openStoresMax"> = {
     openTeamsMax: Infinity,
     openStoresMax: (openCount) => {
@@ -99,7 +102,7 @@ export class KeeperLoad {
     const refusals = this.#refusals[limit];
     const nowMs = systemClock.now();
     refusals.count += 1;
-    // The clock may have been set back.
+    // `abs` keeps a clock that was set back from silencing the log.
     if (Math.abs(nowMs - refusals.loggedMs) < REFUSAL_LOG_MS) return;
 
     refusals.loggedMs = nowMs;
@@ -132,7 +135,8 @@ export class KeeperLoad {
 
   #takeSample(keeper: WatchedKeeper): void {
     const { load, noRoomCount } = keeper.figures();
-    // A large team can lack room while the load is below 1, because a small one would still fit.
+    // A large team can lack room while the load is below 1, because a small one would still fit. Comparing with the
+    // oldest sample finds each refusal of that kind within the last `SAMPLE_COUNT` samples.
     const hasLackedRoom = noRoomCount > this.#samples[0]!.noRoomCount;
     const isFull = load >= 1 || hasLackedRoom;
     this.#samples = [...this.#samples.slice(1), { threadShare: this.#machine.threadShare(), noRoomCount }];

@@ -1,9 +1,9 @@
 /**
- * Reads the limits of a keeper's process, and how much of them it uses. `KeeperLoad` decides from this how many stores may be
- * open, and whether the keeper is overloaded. Its tests replace the `Machine`.
+ * Reads the limits of a keeper's process, and how much of them it uses. `KeeperLoad` decides from this how many stores
+ * may be open, and whether the keeper is overloaded. Its tests replace the `Machine`.
  *
- * Memory is measured after each full garbage collection. Resident memory would be a poor measure: it includes garbage and
- * mapped files, and hardly falls when teams close.
+ * Memory is measured after each full garbage collection. Resident memory would be a poor measure: it includes garbage
+ * and mapped files, and hardly falls when teams close.
  */
 import { totalmem } from "node:os";
 import { constants, performance, PerformanceObserver, type PerformanceEntry } from "node:perf_hooks";
@@ -12,7 +12,10 @@ import { system } from "@lattice/system";
 import { roomWithin, type ProcessLimits, type Room, type Use } from "./room.ts";
 
 export interface Machine {
-  /** Returns how many stores fit. `openCount` is how many are open now, and is noted for the next measurement. */
+  /**
+   * Returns how many stores fit. `openCount` is how many are open now. It is saved with the next measurement of the
+   * memory, so that the two figures describe the same moment.
+   */
   room(openCount: number): Room;
   /** The share of the time since the last call in which the thread was busy. */
   threadShare(): number;
@@ -25,6 +28,7 @@ export class ThisMachine implements Machine {
     // `constrainedMemory` is the limit of a container, or 0 if none is known.
     memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
     heapBytes: getHeapStatistics().heap_size_limit,
+    // A limit that is unknown restricts nothing.
     descriptorCount: system.descriptorLimit() ?? Infinity,
   };
   #openCount = 0;
@@ -56,5 +60,6 @@ export class ThisMachine implements Machine {
 }
 
 function isFullCollection(entry: PerformanceEntry): boolean {
+  // Node gives an entry of the type "gc" a `detail`, which the general type does not declare.
   return (entry as { detail?: { kind?: number } }).detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR;
 }

@@ -1,9 +1,10 @@
 /**
- * Calculates how many stores a keeper can have open within the memory, the heap and the file descriptors of its process. The
- * keeper asks before it opens a team or a store, and closes idle teams or refuses if there is no room. Pure.
+ * Calculates how many stores a keeper can have open within the memory, the heap and the file descriptors of its
+ * process. The keeper asks before it opens a team or a store, and closes idle teams or refuses if there is no room.
+ * Pure.
  *
- * A team counts as one store more than it has. The calculation assumes small stores, unless the last measurement shows that
- * the open ones take more.
+ * In all counts, an open team counts as one store more than it has. The calculation assumes small
+ * stores, unless the last measurement shows that the open ones take more.
  */
 import { openStoresMax } from "./descriptors.ts";
 
@@ -45,10 +46,14 @@ const HEAP: Cost = { baseBytes: 45e6, storeBytes: 100e3, usableShare: 0.75 };
 const RESIDENT_FACTOR = 2;
 /** V8's limit includes up to this much for young objects, where no team can stay. */
 const YOUNG_BYTES_MAX = 192 << 20;
-/** This is enough for one team with the most stores allowed. A keeper with too little memory still tries to serve that. */
+/**
+ * This is enough for one team with the most stores allowed. A keeper with too little memory still tries to serve that.
+ * The minimum applies only to the estimates for memory, and not to the exact limit of descriptors.
+ */
 const STORE_COUNT_MIN = 65;
 
 export function roomWithin(limits: ProcessLimits, { heapBytes, bufferBytes, openCount }: Use): Room {
+  // The resident memory is estimated from the heap. The system's own figure includes garbage and mapped files.
   const residentBytes = MEMORY.baseBytes + RESIDENT_FACTOR * (heapBytes - HEAP.baseBytes) + bufferBytes;
   const inMemory = storesWithin(MEMORY, {
     limitBytes: limits.memoryBytes,
@@ -75,7 +80,8 @@ function storesWithin(
 ): number {
   const usableBytes = usableShare * limitBytes;
   const ifAllAreSmall = (usableBytes - baseBytes) / storeBytes;
-  // Above the limit, the open stores are scaled down to fit. Below it, small stores can fill the rest.
+  // If the measured use is above the limit, the count of open stores is scaled down to fit. Otherwise small stores can
+  // fill the rest.
   const byMeasurement =
     usedBytes > usableBytes
       ? (openCount * usableBytes) / usedBytes
