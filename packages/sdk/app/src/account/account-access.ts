@@ -4,6 +4,9 @@
  *
  * Every app has these calls, but only one with the option `account` may use them. That is checked here, on the way to
  * the device.
+ *
+ * All tabs of a page share one node, which runs in one of them. That tab may have an older release, and may close at
+ * any time.
  */
 import type { Argument, CallName, Device, Operations, Reply } from "@lattice/handle";
 import { invalid } from "../schema/table-schema.ts";
@@ -33,8 +36,8 @@ export interface AccountAccess {
     signal?: AbortSignal,
   ) => Promise<Reply<Name>>;
   /**
-   * Runs an entry of the node's table of operations, which has options that the named calls lack. An older tab refuses
-   * it.
+   * Runs an entry of the node's table of operations, which has options that the named calls lack. A node in a tab of an
+   * older release refuses it, so it is used only if no named call will do.
    */
   readonly operate: <Name extends keyof Operations>(
     name: Name,
@@ -65,12 +68,14 @@ export function accountAccess(host: AccountHost): AccountAccess {
     argument: Argument<Name>,
     signal?: AbortSignal,
   ): Promise<Reply<Name>> => {
-    // If another tab takes over the node, a write is not run a second time. `awaitLink` only waits, and must go on
-    // waiting.
+    // If another tab takes over the node during a call, a read is sent again, but a write is not, because it must not
+    // run twice. All calls here count as writes, except for `awaitLink`: that only waits until another device has used
+    // a link, and must go on waiting.
     const isWrite = name !== "awaitLink";
     return await withCalls(await device(), (calls) => calls.request(name, argument, { signal, isWrite }));
   };
 
+  // One named call carries all operations, so its types cannot follow `name`. The type of `operate` does that.
   const operate: AccountAccess["operate"] = async (name, argument, signal) =>
     (await request("operate", { name, store: NO_STORE, request: argument! }, signal)) as never;
 

@@ -4,10 +4,13 @@
  *
  * The node does the work. A call here checks its options, because an app without types can pass anything, and sends a
  * request. Open teams may hold typing that the node lacks, so a call that exports, moves or deletes their data first
- * runs `saveEdits`.
+ * runs `saveEdits`. A function that only checks and forwards is still `async`, so that a failed check rejects.
  *
  * A device *moves* if it enters an account although it has another one, and takes its teams along. `bringTeams` asks
  * for that.
+ *
+ * `request` sends one of the node's named calls, and `operate` an operation with more options. The node may run in
+ * another tab, of an older release that refuses `operate`. So that is used only if no named call will do.
  */
 import { usingLink } from "#device";
 import { checkText, linkStart, lossesIn, type AccountDevice, type Problem } from "@lattice/handle";
@@ -52,9 +55,11 @@ export function accountCalls(host: AccountHost): AccountCalls {
 
     async link(options = {}) {
       checkOptions("link", options, { page: "string?" });
-      // An app that passes `page: undefined` gets a plain text, also in a page.
+      // The link leads to the current page by default. A spread, unlike a default value, lets `page: undefined`
+      // override that, and the app then gets a plain text.
       const { page, signal } = { page: pageAddress(), ...options };
       const start = page === undefined ? "" : linkStart(page);
+      // `isForPage` makes the node check that the link has an address which a browser can dial.
       return start + (await request("linkDevice", { isForPage: page !== undefined }, signal));
     },
 
@@ -63,6 +68,7 @@ export function accountCalls(host: AccountHost): AccountCalls {
     joinAccount: (link, options) => joinAccount(access, link, options),
     recover: (options) => recover(access, options),
 
+    // A new phrase means a new account, to which the device moves with its teams.
     async newPhrase(options = {}) {
       checkOptions("newPhrase", options, { force: "boolean?" });
       await saveEdits(options);
@@ -124,6 +130,7 @@ async function recover(access: AccountAccess, options: RecoverOptions): Promise<
     onProgress: "function?",
   });
   const { phrase, name, bringTeams, oldPhrase, force = false, signal } = options;
+  // The app's schema may give the keeper's address as a function that fetches it.
   const keeperOption = options.keeper ?? access.accountSchema().keeper;
   const keeper = typeof keeperOption === "function" ? await keeperOption() : keeperOption;
   const recovery = { phrase, keeper, name, force };
@@ -152,6 +159,7 @@ async function removeDevice(
     dryRun: "boolean?",
   });
   const { since = SINCE_NOW, keep = [], keepAdmitted, dryRun, phrase, force = false, signal } = options;
+  // `since` may be a `Date` or a number, so it is checked here and not above.
   const sinceMs = Math.floor(Number(since));
   if (Number.isNaN(sinceMs) || sinceMs < 0) throw invalid("since must be a Date, or milliseconds since 1970");
 
@@ -159,11 +167,12 @@ async function removeDevice(
   const runDry = () => operate("removeFromAccount", { ...removal, dryRun: true }, signal);
   if (dryRun) {
     const { warnings, teams, failures } = await runDry();
+    // A dry run lists what each team would lose, and the teams in which the removal would fail.
     return [...warnings, ...teams.flatMap((team) => lossesIn(team.removal!, force)), ...failures];
   }
 
-  // A node in a tab of an older release would ignore `keepAdmitted` in the request below. It refuses a dry run, so that
-  // stops it.
+  // A node in a tab of an older release would ignore `keepAdmitted` in the request below, and remove those people. Such
+  // a node refuses a dry run, so this throws first. Its result is not needed.
   if (keepAdmitted) await runDry();
   return await request("removeFromAccount", removal, signal);
 }
@@ -171,7 +180,8 @@ async function removeDevice(
 async function signOut(access: AccountAccess, options?: Parameters<Account["signOut"]>[0]): Promise<void> {
   const { device, previews } = await access.teamOptions();
   await saveEdits(options);
-  // `store` names the team that the user means to give up. Here they mean to keep a way into all.
+  // The device checks the options. It refuses to delete the person's only key to a team, except for the team that
+  // `store` names, which by default is its only one. An account's user means to keep all teams, so this names none.
   await device.signOut({ ...options, store: NO_STORE });
   // This removes the rows that the page has saved for a reload.
   previews?.write();
@@ -186,10 +196,11 @@ async function deleteAccount(
   // A rich text that cannot be saved does not stop the deletion.
   await saveEdits({ force: true });
 
+  // `withCalls` keeps the node running across the steps. `isWrite` keeps the deletion from being sent twice.
   return await withCalls(await access.device(), async (calls) => {
     const deletion = { phrase, withoutPhrase, force };
     const problems = await calls.request("deleteAccount", deletion, { signal, isWrite: true });
-    // A team that was never in the account stays on the device, which then must keep its identity.
+    // A team that was never in the account stays on the device. A sign-out would delete it, with the device's key.
     const remainingStores = await calls.request("list", undefined);
     if (remainingStores.length === 0) await signOut(access);
     return problems;

@@ -19,7 +19,10 @@ import type { Live } from "@lattice/store/live";
 import type { AppSchema, Team } from "../team.ts";
 import type { RetryOptions } from "../with-retries.ts";
 
-/** The schema of an app's private tables, in the form that a {@link Team} takes. */
+/**
+ * The schema of an app's private tables, in the form that a {@link Team} takes. If the app's schema has none, this is
+ * the general schema, without known tables.
+ */
 type PrivateSchema<Schema extends AppSchema> = Schema extends {
   readonly account: { readonly tables: infer Tables extends AppSchema["tables"] };
 }
@@ -50,7 +53,10 @@ interface Forced extends PhraseOptions {
   readonly force?: boolean | undefined;
 }
 
-/** The options of a call that leaves teams. Leaving a team completely needs the `phrase`. */
+/**
+ * The options of a call that leaves teams. The phrase has a key of its own in each team, so leaving completely needs
+ * the `phrase`.
+ */
 interface LeaveChoices extends Forced {
   /**
    * Set this if the phrase is lost. The device then removes the keys that it may remove, and the problem `keys-remain`
@@ -77,7 +83,10 @@ interface Moving {
 export interface RemoveFromAccountOptions extends Forced {
   /** When the device was lost: a date, or milliseconds since 1970. Its later writes stop counting. Default: now. */
   readonly since?: Date | number | undefined;
-  /** Keeps the people whom the device has admitted since then. If there are any, the call needs this or `force`. */
+  /**
+   * Keeps the people whom the device has admitted after `since`. If there are any, the call needs either this or
+   * `force`, which lets them go.
+   */
   readonly keepAdmitted?: boolean | undefined;
   /** Changes nothing, and resolves with what would be lost. */
   readonly dryRun?: boolean | undefined;
@@ -111,7 +120,8 @@ export interface Account<Schema extends AppSchema = AppSchema> {
    */
   readonly canUsePasskeys: () => Promise<boolean>;
   /**
-   * Creates a passkey that holds a copy of the phrase, and deletes the phrase from this device. Call it from a click.
+   * Creates a passkey that holds a copy of the phrase, and deletes the phrase from this device. Call it from a click,
+   * as browsers require.
    *
    * Pass `phrase` if the device no longer has it. `name` is what the password manager shows. If the result has the
    * problem `passkey-not-synced`, the passkey may not work on other devices, and the phrase stays on this one.
@@ -121,7 +131,7 @@ export interface Account<Schema extends AppSchema = AppSchema> {
   ) => Promise<Problem[]>;
   /**
    * Asks the user for a passkey, and resolves with its phrase, for `app.recover` or any other call. The device needs no
-   * account. Call it from a click.
+   * account. Call it from a click, as browsers require for passkeys.
    */
   readonly phraseFromPasskey: (options?: Pick<RecoverOptions, "keeper" | "signal">) => Promise<string>;
   /**
@@ -130,8 +140,8 @@ export interface Account<Schema extends AppSchema = AppSchema> {
    */
   readonly newPhrase: (options?: Omit<Forced, "phrase">) => Promise<Problem[]>;
   /**
-   * Makes a link for `app.joinAccount` on another device. In a page, the link leads to that page. The phrase must be
-   * confirmed first.
+   * Makes a link for `app.joinAccount` on another device. In a page, the link leads to that page, or to `page` if that
+   * is given. With `page: undefined`, it is a plain text. The phrase must be confirmed first.
    */
   readonly link: (options?: SignalOptions & { readonly page?: string | undefined }) => Promise<string>;
   /**
@@ -156,8 +166,8 @@ export interface Account<Schema extends AppSchema = AppSchema> {
    */
   readonly leave: (team: TeamInfo | string, options?: LeaveChoices) => Promise<Problem[]>;
   /**
-   * Adds the teams from before the app had accounts to the account. With a keeper's `token`, the account stays on that
-   * keeper even without any team.
+   * Adds this device's teams from before the app had accounts to the account. A keeper normally holds an account for
+   * one of its teams. With a keeper's `token`, the account stays there even without any team.
    */
   readonly save: (options?: Forced & { readonly token?: string | undefined }) => Promise<Problem[]>;
   /**
@@ -206,7 +216,7 @@ export interface WithAccount<Schema extends AppSchema = AppSchema> {
    * account gets all teams that this device creates or joins. `isDone` says whether the device has all teams of the
    * account.
    *
-   * With `bringTeams`, the call needs the `phrase` of that account, and its result also has `problems`.
+   * With `bringTeams`, the call needs the `phrase` of the account that it enters, and its result also has `problems`.
    */
   readonly joinAccount: (
     link: string,

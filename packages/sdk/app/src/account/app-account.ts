@@ -4,7 +4,9 @@
  *
  * Those come from the node's status of the account, whose `isSaved` says whether a keeper has everything. Apps use it
  * to decide whether a sign-out is safe, so it must never be true too long. It is corrected here in two cases that the
- * node cannot report in time: an open team still holds typing, or has only just written.
+ * node cannot report in time: an open team still holds typing that it writes with a delay (`heldEdits`), or has only
+ * just written (`afterWrites`). Both are shared by the whole program, because open teams and the account do not know
+ * each other.
  */
 import type { AccountStatus } from "@lattice/handle";
 import { liveOf } from "@lattice/store/live";
@@ -35,11 +37,13 @@ export function appAccount(host: AccountHost): WithAccount {
 
 function watchedStatus(host: AccountHost): Watched<AccountStatus> {
   const { device } = accountAccess(host);
+  // With this function of the app, the watch also gets new tokens for the teams that a keeper has lost.
   const { keeperToken } = host.schema;
-  // An app is never closed.
+  // `Watched` needs a signal for its end, but an app is never closed.
   const { signal: neverAborted } = new AbortController();
 
   const status = new Watched<AccountStatus>({
+    // This is the value until the node has reported.
     empty: {
       state: "none",
       name: "",
@@ -51,6 +55,7 @@ function watchedStatus(host: AccountHost): Watched<AccountStatus> {
       problems: [],
     },
     async *stream(signal) {
+      // The listener exists only while the status is watched, so the shared set holds on to no unused app.
       afterWrites.add(onWrite);
       signal.addEventListener("abort", () => afterWrites.delete(onWrite));
       yield* watchAccount({ device, keeperToken, signal });
@@ -64,7 +69,9 @@ function watchedStatus(host: AccountHost): Watched<AccountStatus> {
    */
   function onWrite(teamId: string): void {
     const { value } = status.read();
+    // If the status calls neither the account nor this team saved, there is nothing to correct.
     const passesForSaved = value.isSaved || value.teams.some((team) => team.id === teamId && team.isSaved);
+    // `refresh` shows this value at once, and asks the node again.
     if (passesForSaved) status.refresh(withUnsaved(value, [teamId]));
   }
 
@@ -73,6 +80,7 @@ function watchedStatus(host: AccountHost): Watched<AccountStatus> {
 
 /** Marks some teams as not saved, and with them the whole account. An id may also be that of the private tables. */
 function withUnsaved(status: AccountStatus, teamIds: readonly string[]): AccountStatus {
+  // Without such teams, the node's own verdict holds.
   if (teamIds.length === 0) return status;
   const teams = status.teams.map((team) => (teamIds.includes(team.id) ? { ...team, isSaved: false } : team));
   return { ...status, isSaved: false, teams };
