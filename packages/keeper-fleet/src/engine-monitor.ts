@@ -1,9 +1,10 @@
 /**
- * The regular checks that each process of a fleet makes of its *engines*: PostgreSQL and the bucket. They find a database
- * that was restored from a backup, a bucket that this process cannot reach, and a database that has lost its standby.
+ * The regular checks that each process of a fleet makes of its *engines*: PostgreSQL and the bucket. They find a
+ * database that was restored from a backup, a bucket that this process cannot reach, and a database that has lost its
+ * standby.
  *
- * They also keep the *pulse* going. That is a counter in both engines, so a database that has gone back in time has a lower
- * one than the bucket. The first process that finds the pulse older than `PULSE_MS` raises it.
+ * They also keep the *pulse* going. That is a counter in both engines, so a database that has gone back in time has a
+ * lower one than the bucket. The first process that finds the pulse older than `PULSE_MS` raises it.
  */
 import type { Restored } from "@lattice/keeper";
 import { LatticeError, type Clock, type Log } from "@lattice/model";
@@ -25,7 +26,10 @@ export class EngineMonitor {
   readonly #options: EngineMonitorOptions;
   /** Undefined until the database has answered once. */
   #overview: Overview | undefined;
-  /** It begins as false, because the start has its own warning. */
+  /**
+   * Whether the last check has found the database's settings safe. It begins as false, because the start has its own
+   * warning.
+   */
   #wasDurable = false;
 
   constructor(options: EngineMonitorOptions) {
@@ -50,6 +54,8 @@ export class EngineMonitor {
     this.#overview = overview;
 
     const { restored } = this;
+    // The note of a restore stays in the database for good. `atMs` is when it was noticed, and tells a new one from the
+    // last.
     if (restored !== undefined && restored.atMs !== knownRestore?.atMs) {
       log?.("info", "the database was restored, and lacks later writes until members send them", {
         from: new Date(restored.fromMs).toISOString(),
@@ -68,12 +74,14 @@ export class EngineMonitor {
   }
 
   /**
-   * Uses the bucket even if no pulse is due, because the key or the route of this process may have failed while others keep
-   * the pulse going. During an outage it always raises the pulse, so that only a write can end the outage.
+   * Raises the pulse if that is due. Otherwise it reads one object, and ignores the content: the access key or the
+   * route of this process may have failed while others keep the pulse going. During an outage it always raises the
+   * pulse, so that only a write can end the outage.
    */
   async #checkBucket({ pulseMs }: Overview): Promise<void> {
     const { bucket, clock, outages } = this.#options;
     try {
+      // A process whose clock is ahead may have dated the pulse in the future, which must not put off the next one.
       const isPulseDue = Math.abs(clock.now() - pulseMs) >= PULSE_MS || outages.failureCountOf("bucket") > 0;
       // A request to a silent bucket fails only after all its attempts, so the outage is noted sooner.
       const cancelAlarm = clock.after(PULSE_MS, () =>
@@ -83,6 +91,7 @@ export class EngineMonitor {
       await request.finally(cancelAlarm);
       outages.noteSuccess("bucket");
     } catch (error) {
+      // `advancePulse` uses the database too, whose errors go to the caller.
       if (LatticeError.from(error).details["engine"] !== "bucket") throw error;
       outages.noteFailure("bucket", error);
     }

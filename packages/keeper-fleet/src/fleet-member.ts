@@ -1,9 +1,10 @@
 /**
- * Builds and connects the parts that make one process a member of a *fleet*: a keeper that runs on several machines, where
- * one process at a time *owns* each team. Service.
+ * Builds and connects the parts that make one process a member of a *fleet*: a keeper that runs on several machines,
+ * where one process at a time *owns* each team. Service.
  *
- * It also implements `Fleet`. The ordinary `Keeper` of this process knows only the teams that it owns, and uses that port
- * for all work that may concern others, such as the operator's commands. `KeeperProcess` runs the parts' regular tasks.
+ * It also implements `Fleet`. The ordinary `Keeper` of this process knows only the teams that it owns, and uses that
+ * port for all work that may concern others, such as the operator's commands. `KeeperProcess` runs the parts' regular
+ * tasks.
  */
 import type { AccountFigures, TeamRecord, Terms } from "@lattice/keeper";
 import type { CallName, CallRequest, CallResult, Fleet, ProcessParts } from "@lattice/keeper/internal";
@@ -35,17 +36,24 @@ export interface MemberPorts extends Omit<StoredTeamOptions, "queues" | "onLoss"
 }
 
 export class FleetMember implements Fleet {
+  /**
+   * The ports of this process, and the parts of its ordinary keeper, such as `teams`, which opens and closes the owned
+   * teams.
+   */
   readonly parts: MemberPorts & ProcessParts;
   /** Shows the other processes that this one lives, and lists them. */
   readonly lease: Lease;
   /** Learns the limits of each customer, and what its teams on other processes use. */
   readonly sharedAccounts: SharedAccounts;
+  /** Takes and releases teams in the database. */
   readonly ownedTeams: OwnedTeams;
   /** Sends requests to the other processes. */
   readonly peers: Peers;
   /** Connects each channel of a client with the owner of its team. */
   readonly router: Router;
+  /** Releases idle teams, and finds those that are due for maintenance. */
   readonly housekeeping: Housekeeping;
+  /** Finds the owner of any team, and takes a team that has none. */
   readonly #owners: Owners;
   readonly #outages: Outages;
   readonly #log: Log | undefined;
@@ -70,6 +78,7 @@ export class FleetMember implements Fleet {
       lease,
       accounts,
       onLoss: (id) => this.#repairSoon(id),
+      // All teams share these limits. More loads at once would delay the commits of open teams.
       queues: { loads: pLimit(LOADS_AT_ONCE_MAX), snapshots: pLimit(1) },
     });
     const peers = new Peers({ ...options, lease });
@@ -82,6 +91,7 @@ export class FleetMember implements Fleet {
     this.#owners = new Owners({ ...shared, load });
     this.router = new Router({ ...shared, owners: this.#owners });
     this.housekeeping = new Housekeeping({ ...shared, load, outages });
+    // This answers the requests of the other processes, until `links` is closed.
     serveLinks({ ...shared, owners: this.#owners, router: this.router });
   }
 
@@ -109,18 +119,24 @@ export class FleetMember implements Fleet {
   }
 
   /**
-   * Changes the operator's decisions about a customer, and tells all processes. One that misses the message reads the
-   * change within `TICK_MS`.
+   * Changes the operator's decisions about a customer, which the code calls an `account`, and tells all processes. One
+   * that misses the message reads the change within `TICK_MS`.
    */
   async changeTerms(account: string, change: (terms: Terms) => Terms): Promise<void> {
     await changeTerms(this.parts, account, change);
-    // The pulse is a counter in the database and the bucket. Once it is raised, a restore that undoes the change is noticed.
+    // The pulse is a counter in the database and the bucket. Once it is raised, a restore that undoes the change is
+    // noticed.
     await advancePulse(this.parts, this.parts.clock.now());
+    // This process reads the new terms, and a greeting that names the customer makes each other process do so.
     await Promise.all([this.sharedAccounts.learn([account]), this.peers.greet([account])]);
+    // The open teams tell their clients the new limits.
     this.parts.teams.noteLimits();
   }
 
-  /** The share of this process's room for teams that is in use. One that cannot serve counts as full, so that others take new teams. */
+  /**
+   * The share of this process's room for teams that is in use. A process that lacks disk space or the bucket, or that
+   * is stopping, counts as full, so that others take new teams.
+   */
   #load(): number {
     const { teams } = this.parts;
     const canServe =
@@ -128,6 +144,7 @@ export class FleetMember implements Fleet {
     return canServe ? teams.load : FULL_LOAD;
   }
 
+  /** Once the lease has lapsed, other processes may take this one's teams, so their clients must dial again. */
   #giveUpTeams(): void {
     this.#log?.("warn", "this process has lost its lease, and gives up its teams", {
       teams: this.ownedTeams.allHeld().length,
@@ -135,7 +152,10 @@ export class FleetMember implements Fleet {
     this.ownedTeams.endAll("the lease has lapsed");
   }
 
-  /** The database or the bucket has lost a part of this team's logs. */
+  /**
+   * The database or the bucket has lost a part of this team's logs. The repair is not awaited, because it needs the
+   * team's turn, which the work that has found the loss may hold. A fleet's repair ignores `withFiles`.
+   */
   #repairSoon(id: string): void {
     const { teams } = this.parts;
     teams

@@ -1,9 +1,11 @@
 /**
- * Where a fleet keeps the files of one store. Each blob is an object in the bucket, and is never cached on the local disk.
+ * Where a fleet keeps the files of one store. Each blob is an object in the bucket, and is never cached on the local
+ * disk.
  *
- * The table `objects` maps a blob's name to the random key of its upload. All changes of that table go through the team's
- * `Fence`, which refuses them once another process owns the team. In their SQL, `held` is the team's locked row, `$1` the
- * team, and `$3` the first value.
+ * The table `objects` maps a blob's name to the random key of its upload. All changes of that table go through the
+ * team's `Fence`, which is this process's right to change the team, and refuses them once another process owns it. In
+ * their SQL, `held` is the team's locked row, `$1` the team, `$2` the fence's epoch, and `$3` the first value. Each
+ * wait for the bucket ends with the fence, so that a lost team can close while the bucket is silent.
  *
  * Removing a blob only sets its `delete_ms`. The object stays until then, so that a restored database still finds it.
  */
@@ -23,6 +25,9 @@ export class BucketBlobs implements BlobStorage {
   readonly #store: string;
   readonly #fence: Fence;
   readonly #ports: Ports;
+  /**
+   * The blobs that are in use and not lost. Only the team's owner changes their rows, so `open` reads them only once.
+   */
   readonly #keyByName = new Map<string, string>();
 
   constructor(store: string, fence: Fence, ports: Ports) {
@@ -45,7 +50,8 @@ export class BucketBlobs implements BlobStorage {
     const bytes = key === undefined ? undefined : await raceSignal(this.#ports.bucket.get(key), this.#fence);
     if (bytes !== undefined) return bytes;
 
-    // The object may come back, for example after an outage of the bucket. So it is only marked, and not deleted.
+    // An unknown name needs nothing more. For a known one, the bucket has lost the object. That may come back, for
+    // example after an outage, so its row is only marked, and not deleted.
     const wasKnown = this.#keyByName.delete(name);
     if (wasKnown)
       await this.#fence.run({
@@ -58,7 +64,8 @@ export class BucketBlobs implements BlobStorage {
   async write(name: string, bytes: Uint8Array): Promise<void> {
     const place = { team: this.#fence.team, folder: this.#store, name };
     const uploaded = await raceSignal(upload(this.#ports.bucket, place, bytes), this.#fence);
-    // The second change frees earlier uploads of this name. It cannot see the row that the first change inserts.
+    // The second change frees earlier uploads of this name, such as a lost one. Both are in one statement, so it cannot
+    // see the row that the first change inserts, and spares that.
     await this.#fence.run({
       changes: [listUploadsSql("$3"), `${SCHEDULE_DELETION} and (team, folder, name) = ($1, $5, $6)`],
       values: [JSON.stringify([uploaded]), this.#deleteMs, this.#store, name],
@@ -88,6 +95,7 @@ export class BucketBlobs implements BlobStorage {
   /** Each write is durable by itself. */
   async flush(): Promise<void> {}
 
+  /** A bucket has no limit. The keeper enforces the customer's quota itself. */
   async roomBytes(): Promise<number> {
     return Infinity;
   }
@@ -110,8 +118,8 @@ export class BucketBlobs implements BlobStorage {
   }
 
   /**
-   * Runs a query with the team as `$1` and the store as `$2`. A store opens its files only once and cannot retry, so an
-   * error ends the fence, and the whole team is loaded again.
+   * Runs a read, which needs no lock, with the team as `$1` and the store as `$2`. A store opens its files only once
+   * and cannot retry, so an error ends the fence, and the whole team is loaded again.
    */
   #queryStore<Row>(text: string): Promise<Row[]> {
     return this.#ports.database.query<Row>(text, [this.#fence.team, this.#store]).catch((error: unknown) => {

@@ -1,11 +1,14 @@
 /**
- * Measures the room on the disk where a process of a fleet caches its teams. The process calls it every few seconds, and
- * before it loads a large team. A process without room leaves its teams to the others.
+ * Measures the room on the disk where a process of a fleet caches its teams. The process calls it every few seconds,
+ * and before it loads a large team. A process without room leaves its teams to the others.
  */
 import { mkdir, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
-/** Returns the free bytes, and creates the directory again if somebody has deleted it. Never rejects. */
+/**
+ * Returns the bytes that are free for this user, and creates the directory again if somebody has deleted it. Never
+ * rejects.
+ */
 export async function cacheRoomBytes(directory: string): Promise<number> {
   try {
     await mkdir(directory, { recursive: true, mode: 0o700 });

@@ -1,8 +1,10 @@
 /**
  * Where one store keeps its files while a process of a fleet owns its team: a `StorePlace` in the team's local cache.
  *
- * The store's logs must outlast the cache. So each write, rename and removal of a log is also *recorded*: it goes into the
- * frames that the owner commits to PostgreSQL. The store's state follows from its log, so it stays in the cache alone.
+ * The store's logs must outlast the cache. So each write, rename and removal of a log is also *recorded*: it goes into
+ * the *frames*, the lists of changes that the owner commits to PostgreSQL. The store's state follows from its log, so
+ * it stays in the cache alone. The `fence` is this process's right to change the team. When it ends, the cache is
+ * deleted.
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -11,16 +13,18 @@ import { encodeChange, type FileChange } from "../frames/frame.ts";
 import { RecordedStorage, type Recording } from "./recorded-storage.ts";
 
 const ARCHIVE = /archive-(\d+)\.db$/;
-/** Matches the damaged logs that a repair has kept. */
+/** Matches the damaged logs that a repair has kept. They are numbered, and recorded like any other log. */
 const SET_ASIDE = /damaged-\d+$/;
 
 /** `onRemove` is called when the store is removed, and must free its chunks in the bucket. */
 export function recordedPlace(store: string, recording: Recording, onRemove: () => void): StorePlace {
   const { databases } = recording;
   const directory = join(databases.directory, "stores", store);
+  // The ordinary place serves all that is not recorded: the state and the sizes. It has all optional methods.
   const local = directoryPlace(directory);
 
-  // These paths are relative to the team's directory, as they are in frames.
+  // These paths are relative to the team's directory, as they are in frames. They must be those that `directoryPlace`
+  // uses, because `local` measures the files, and an export gives them to an ordinary keeper.
   const logFolder = `stores/${store}/intentions/`;
   const logPath = `${logFolder}log.db`;
   const newLogPath = `${logFolder}log.db.new.db`;
@@ -39,18 +43,22 @@ export function recordedPlace(store: string, recording: Recording, onRemove: () 
     removeState: () => local.removeState(),
     bytes: () => local.bytes(),
     fileSizes: () => local.fileSizes!(),
-    // The id tells a store that its machine has restarted. A cache does not outlast its process, so the id never changes.
+    // The id tells a store that its machine has restarted. A cache does not outlast its process, so the id never
+    // changes.
     bootId: () => "cache",
     exists: () => databases.paths.has(logPath),
     openLog() {
+      // Frames have no state, so a load does not create its folder. The ordinary `openLog` creates that too.
       mkdirSync(join(directory, "state"), { recursive: true, mode: 0o700 });
       return new RecordedStorage(logPath, recording);
     },
+    // A *new log* is one that a rebuild or a switch fills, before it replaces the log. It must begin empty.
     openNewLog() {
       remove(newLogPath);
       return new RecordedStorage(newLogPath, recording);
     },
     removeNewLog: () => remove(newLogPath),
+    // A dead process can leave only a new log, because its draft states went with its cache.
     removeLeftovers: () => remove(newLogPath),
     replaceLog({ keepOld }) {
       if (keepOld) setLogAside();
@@ -84,7 +92,10 @@ export function recordedPlace(store: string, recording: Recording, onRemove: () 
   };
 }
 
-/** Does nothing if there is no such database. Any error ends the fence, so that the team is loaded again. */
+/**
+ * Renames or removes a database in the cache, and records that. Does nothing if there is no such database. Any error
+ * ends the fence, so that the team is loaded again.
+ */
 function applyAndRecord({ databases, frames, fence }: Recording, change: FileChange): void {
   const [kind, path] = change;
   if (!databases.paths.has(path)) return;
@@ -95,7 +106,9 @@ function applyAndRecord({ databases, frames, fence }: Recording, change: FileCha
     throw fence.end(error);
   }
 
+  // Earlier frames still have the rows of a removed log. `isErasing` asks for a new snapshot, which drops them.
   frames.append([encodeChange(change)], { isErasing: kind === "remove" });
-  // The callers are synchronous, and cannot wait. A commit that fails ends the fence by itself.
+  // The commit starts now, because the store may never flush a log afterwards. Most callers are synchronous, and cannot
+  // wait for it. A commit that fails ends the fence by itself.
   frames.flush().catch(() => undefined);
 }

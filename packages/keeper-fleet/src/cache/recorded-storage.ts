@@ -1,9 +1,10 @@
 /**
- * A log or the inventory of a team in a fleet. Reads and writes use a local file, which is only a cache. Each write is also
- * *recorded*: it goes into the *frames* that the team's owner commits to PostgreSQL, and a flush waits for that commit.
+ * A log or the inventory of a team in a fleet. Reads and writes use a local file, which is only a cache. Each write is
+ * also *recorded*: it goes into the *frames* that the team's owner commits to PostgreSQL, and a flush waits for that
+ * commit.
  *
- * A recorded write cannot be taken back, so `rollback` cannot work here. Instead, it and any fault end the `Fence`, which is
- * this process's right to change the team. The team then closes, and is loaded again from what was committed.
+ * A recorded write cannot be taken back, so `rollback` cannot work here. Instead, it and any fault end the `Fence`,
+ * which is this process's right to change the team. The team then closes, and is loaded again from what was committed.
  */
 import { LatticeError } from "@lattice/model";
 import type { Storage, Table, TableReader } from "@lattice/storage";
@@ -20,6 +21,7 @@ export interface Recording {
 }
 
 export class RecordedStorage implements Storage {
+  /** Nothing is ever rolled back here; see `rollback`. */
   readonly rollbackCount = 0;
   readonly #recording: Recording;
   readonly #cache: Storage;
@@ -32,7 +34,8 @@ export class RecordedStorage implements Storage {
     this.#openChange = encodeChange(["open", path]);
     fence.signal.throwIfAborted();
 
-    // A new database must exist after the next load, even if it gets no rows.
+    // A new database must exist after the next load, even if it gets no rows. This comes before `open`, which adds the
+    // path.
     if (!databases.paths.has(path)) frames.append([this.#openChange]);
 
     try {
@@ -48,6 +51,8 @@ export class RecordedStorage implements Storage {
   }
 
   transaction<T>(body: (table: (name: string) => Table) => T): T {
+    // The changes are recorded only after the transaction has succeeded, and all at once, so that they are in one
+    // frame.
     const changes = [this.#openChange];
     const result = this.#cache.transaction((table) =>
       body((name) => new RecordedTable(table(name), name, changes)),
@@ -59,6 +64,7 @@ export class RecordedStorage implements Storage {
 
   async flush(): Promise<void> {
     const { frames, fence } = this.#recording;
+    // Only the commit makes the writes durable. The cache is flushed too, because it keeps them in memory until then.
     await Promise.all([frames.flush(), this.#cache.flush()]).catch((error: unknown) => {
       // A flush after `close` is not a fault of the cache.
       throw LatticeError.from(error).code === "closed" ? error : fence.end(error);
@@ -96,6 +102,7 @@ class RecordedTable implements Table {
     this.#changes = changes;
   }
 
+  // These reads are only passed on. They are properties, so that they can take their types from `Table`.
   get: Table["get"] = (key, into) => this.#table.get(key, into);
   has: Table["has"] = (key) => this.#table.has(key);
   range: Table["range"] = (range) => this.#table.range(range);

@@ -1,10 +1,11 @@
 /**
  * Loads, compacts, checks and deletes what a fleet's *engines* (PostgreSQL and the bucket) hold of one team. Only the
- * team's owner does so, and its `Fence` refuses all changes once another process has taken over. Driver.
+ * team's owner does so, and its `Fence`, which is its right to change the team, refuses all changes once another
+ * process has taken over. Driver.
  *
- * The team's logs are stored as a *snapshot* in the bucket, and as the *frames* that were committed to PostgreSQL since.
- * To *compact* is to merge both into a new snapshot. That replays them in a scratch directory instead of reading the
- * owner's cache. So it disturbs no session, and damage in the cache cannot spread to the snapshot.
+ * The team's logs are stored as a *snapshot* in the bucket, and as the *frames* that were committed to PostgreSQL
+ * since. To *compact* is to merge both into a new snapshot. That replays them in a scratch directory instead of reading
+ * the owner's cache. So it disturbs no session, and damage in the cache cannot spread to the snapshot.
  */
 import { LatticeError, sha256, sizeText, toHex, type Clock, type Log } from "@lattice/model";
 import { errorLog } from "@lattice/node/internal/keeper";
@@ -46,10 +47,13 @@ export interface StoredTeamOptions extends Engines {
 type LogsState =
   | { readonly name: "sound" }
   | { readonly name: "lost"; readonly text: string }
-  /** The logs are still lost. The keeper knows that, so further loads that fail start no repair. */
+  /**
+   * The logs are still lost, and no cache can replace them. The keeper knows that, so further loads that fail start no
+   * repair.
+   */
   | { readonly name: "reported" };
 
-/** The keys of the chunks whose mark `is_lost` in the database is outdated. */
+/** The keys of the chunks of files whose mark `is_lost` in the database is outdated. */
 interface ChunkFindings {
   readonly lost: string[];
   readonly found: string[];
@@ -65,7 +69,10 @@ export class StoredTeam {
   /** After a compaction has failed, no commit starts another before this time. */
   #retryMs = 0;
   #logs: LogsState = { name: "sound" };
-  /** What the last `check` has found, until `repairFiles` saves it. */
+  /**
+   * What the last `check` has found, until `repairFiles` saves it. That is a second step, because a store reads its
+   * list of chunks only when it opens, and `check` runs while the team may be open.
+   */
   #findings: ChunkFindings | undefined;
 
   constructor(fence: Fence, options: StoredTeamOptions) {
@@ -80,6 +87,7 @@ export class StoredTeam {
       signal.throwIfAborted();
       const head = await readHead(this.#options.database, team);
       await this.#replay(head, into);
+      // If the former owner has left an erasure without a snapshot, the first commit starts a compaction.
       this.#bytesUntilCompaction = head.isErasing ? 0 : frameBytesMax(head.snapshotBytes) - head.frameBytes;
       return head;
     };
@@ -96,14 +104,20 @@ export class StoredTeam {
     void this.compact();
   }
 
-  /** Makes a new snapshot, unless the frames are small and erase nothing. Never rejects. */
+  /**
+   * Makes a new snapshot, unless the frames are small and erase nothing. The daily maintenance calls it too. Never
+   * rejects.
+   */
   async compact(): Promise<void> {
     const { queues, clock, log } = this.#options;
     try {
+      // Unlike a load, this takes the team's turn only after the wait in the queue, so that the wait holds up no load.
       await queues.snapshots(() => this.#inTurn(() => this.#compact()));
     } catch (error) {
       this.#bytesUntilCompaction = 0;
+      // The first commit after this pause tries again.
       this.#retryMs = clock.now() + SNAPSHOT_RETRY_MS;
+      // A process that has lost the team fails for that reason alone, which needs no warning.
       if (!this.#fence.signal.aborted)
         log?.("warn", "cannot make a snapshot, so the database keeps the writes", {
           team: this.#fence.team,
@@ -113,8 +127,8 @@ export class StoredTeam {
   }
 
   /**
-   * Reads all that the engines have of the team, which may be in use. Throws if its logs cannot be loaded. Returns one line
-   * for each chunk of a file that has gone or come back.
+   * Reads all that the engines have of the team, which may be in use. Throws if its logs cannot be loaded. Returns one
+   * line for each chunk of a file that has gone or come back.
    */
   async check(): Promise<string[]> {
     const { database, bucket, directory } = this.#options;
@@ -128,6 +142,7 @@ export class StoredTeam {
     for (const { key, name, isLost: wasLost } of await chunksOf(database, team)) {
       signal.throwIfAborted();
       const bytes = await bucket.get(key);
+      // A chunk is named by its hash.
       const isSound = bytes !== undefined && toHex(sha256(bytes)) === name;
       if (isSound && wasLost) found.push(key);
       if (!isSound && !wasLost) lost.push(key);
@@ -138,8 +153,8 @@ export class StoredTeam {
   }
 
   /**
-   * Saves what `check` has found, so that members send the lost chunks again. The team must be closed. Returns one line for
-   * each lost chunk.
+   * Saves what `check` has found, so that members send the lost chunks again. The team must be closed. Returns one line
+   * for each lost chunk.
    */
   async repairFiles(): Promise<string[]> {
     const { lost = [], found = [] } = this.#findings ?? {};
@@ -148,6 +163,8 @@ export class StoredTeam {
     const changed = [...lost, ...found];
     if (changed.length > 0)
       await this.#fence.run({
+        // This sets the mark of the lost keys, and clears that of the others. `held` is the team's row, which the fence
+        // locks.
         changes: ["update lattice.objects set is_lost = key = any($3) from held where key = any($4)"],
         values: [lost, changed],
       });
@@ -155,8 +172,8 @@ export class StoredTeam {
   }
 
   /**
-   * If the engines have lost a part of the logs, this makes a new snapshot from `cache`, which must be sound. The team must
-   * be closed. Returns one line for a loss that was not reported before.
+   * If the engines have lost a part of the logs, this makes a new snapshot from `cache`, which must be sound. The team
+   * must be closed. Returns one line for a loss that was not reported before.
    */
   async repairLogs(cache: TeamDatabases | undefined): Promise<string[]> {
     const logs = this.#logs;
@@ -177,12 +194,13 @@ export class StoredTeam {
   }
 
   /**
-   * Deletes the team, and ends the fence. Its objects are due at once instead of after the usual week, so that a restored
-   * database cannot bring the team back.
+   * Deletes the team, and ends the fence. Its objects are due at once instead of after the usual week, so that a
+   * restored database cannot bring the team back.
    */
   async delete(): Promise<void> {
     const { clock, log } = this.#options;
     const { team } = this.#fence;
+    // The frames and the record go with the team's row. `held` is that row, `$1` the team and `$2` the fence's epoch.
     // The list of removed members (the bars) has no row in `objects`, so it gets one for its deletion.
     await this.#fence.run({
       lock: "delete from lattice.teams where id = $1 and epoch = $2 returning id",
@@ -207,6 +225,7 @@ export class StoredTeam {
     const head = await readHead(database, fence.team);
 
     let { snapshotBytes } = head;
+    // Frames beyond `frameBytesMax` always pass this test. It is the lower threshold of the daily maintenance.
     const isWorthwhile = head.isErasing || head.frameBytes > snapshotBytes * FRAMES_SHARE_MIN;
     if (isWorthwhile)
       snapshotBytes = await withScratch(directory, async (scratch) => {
@@ -236,6 +255,10 @@ export class StoredTeam {
     }
   }
 
+  /**
+   * Asks for a repair after each failure, until one has run. The state keeps the first message. The repair starts only
+   * later, so it sees the new state.
+   */
   #noteLoss(text: string): void {
     if (this.#logs.name !== "reported") this.#options.onLoss(this.#fence.team);
     if (this.#logs.name === "sound") this.#logs = { name: "lost", text };

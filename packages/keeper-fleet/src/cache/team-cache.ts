@@ -1,9 +1,9 @@
 /**
  * The local copy of one team, on which its owner in a fleet runs the ordinary keeper. Driver.
  *
- * The durable data is in the *engines*: PostgreSQL and the bucket. `load` builds the copy from them, and from then on each
- * write to it is recorded and committed there. The copy stays while the team closes and opens, but never outlasts the
- * `Fence`, which is this process's right to change the team.
+ * The durable data is in the *engines*: PostgreSQL and the bucket. `load` builds the copy from them, and from then on
+ * each write to it is recorded and committed there. The copy stays while the team closes and opens, but never outlasts
+ * the `Fence`, which is this process's right to change the team.
  */
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
@@ -30,10 +30,15 @@ export class TeamCache {
   #recording: Recording | undefined;
   #bars: readonly Bar[] = [];
 
-  /** The *bars* say who was removed from the team. They are in the bucket, where a restore of PostgreSQL cannot undo them. */
+  /**
+   * The *bars* say who was removed from the team. They are in the bucket, where a restore of PostgreSQL cannot undo
+   * them. `read` must be synchronous, so `load` fetches them.
+   */
   readonly bars: Lasting<Bar> = {
     read: () => [...this.#bars],
     write: async (bars) => {
+      // The bucket cannot check the fence, so this is the only guard. The wait ends with the fence too, so that a lost
+      // team can close while the bucket is silent.
       this.#fence.signal.throwIfAborted();
       await raceSignal(putJson(this.#options.bucket, barsKeyOf(this.#fence.team), bars), this.#fence);
       this.#bars = bars;
@@ -44,11 +49,15 @@ export class TeamCache {
     this.#fence = fence;
     this.#stored = stored;
     this.#options = options;
-    // Each takeover has a new epoch, so it never meets the files of an earlier one.
+    // The *epoch* is a random id that is new each time a process takes a team. So the directory never has the files of
+    // an earlier time.
     this.#directory = join(options.directory, fence.epoch);
   }
 
-  /** Whether somebody has deleted the files of the loaded cache. */
+  /**
+   * Whether somebody has deleted the files of the loaded cache. The inventory stands for all of them. A team that is
+   * being added has none yet, which is no loss.
+   */
   get isGone(): boolean {
     const databases = this.#recording?.databases;
     return databases?.paths.has(INVENTORY_FILE) === true && !existsSync(databases.fileOf(INVENTORY_FILE));
@@ -72,6 +81,7 @@ export class TeamCache {
       if (!exists) await this.#blobsOf(store).removeAll();
     }
 
+    // Writes are committed as numbered *frames*, which continue after the last one that was loaded.
     const frames = new FrameLog(fence, seq, (commit) => this.#stored.noteCommit(commit));
     this.#recording = { databases, frames, fence };
   }
@@ -94,10 +104,12 @@ export class TeamCache {
   }
 
   /**
-   * Discards a damaged cache, so that the next `load` replaces it. A sound one instead replaces logs that the engines have
-   * lost. The team must be closed. Returns one line for each loss in the engines.
+   * Discards a damaged cache, so that the next `load` replaces it. A sound one instead replaces logs that the engines
+   * have lost. The team must be closed. Returns one line for each loss in the engines.
    */
   async repair(): Promise<string[]> {
+    // All writes are committed first: a damaged cache is discarded, and a sound one must match the frames that it
+    // replaces.
     await this.flush();
     await this.#discardIfDamaged();
     const lostLogs = await this.#stored.repairLogs(this.#recording?.databases);
@@ -113,6 +125,7 @@ export class TeamCache {
 
   async #discardIfDamaged(): Promise<void> {
     if (this.#recording === undefined) return;
+    // The cache has no chunks of files. `findDamage` skips what is missing, so `isGone` is asked too.
     const [damage] = await findDamage(this.#directory, { withFiles: false });
     if (damage === undefined && !this.isGone) return;
 
@@ -124,7 +137,7 @@ export class TeamCache {
   }
 
   #freeChunks(store: string): void {
-    // An error ends the fence, and the next `load` frees the chunks.
+    // The caller is synchronous, and cannot wait. An error ends the fence, and the next `load` frees the chunks.
     this.#blobsOf(store)
       .removeAll()
       .catch(() => undefined);

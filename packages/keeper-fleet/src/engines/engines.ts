@@ -1,9 +1,9 @@
 /**
- * The ports to the two *engines* of a fleet: a PostgreSQL database and an S3 bucket. Together they hold all durable data
- * of the keeper, and its processes only have caches.
+ * The ports to the two *engines* of a fleet: a PostgreSQL database and an S3 bucket. Together they hold all durable
+ * data of the keeper, and its processes only have caches.
  *
- * `Postgres` and `S3Bucket` implement the ports, and tests wrap those to inject faults. An engine's errors are worded for
- * the operator, and `details.engine` says whether they come from the "database" or the "bucket".
+ * `Postgres` and `S3Bucket` implement the ports, and tests wrap those to inject faults. An engine's errors are worded
+ * for the operator, and `details.engine` says whether they come from the "database" or the "bucket".
  */
 
 export interface Engines {
@@ -15,10 +15,11 @@ export interface Database {
   /** How messages refer to the database. It never includes the password. */
   readonly name: string;
   /**
-   * Runs one statement as a transaction, and resolves when that is durable. A statement that rejects may still take effect.
-   * There are no longer transactions, because a frozen process would keep their locks.
+   * Runs one statement as a transaction, and resolves when that is durable. A statement that rejects may still take
+   * effect. No transaction has several statements, because a process that froze between them would keep their locks.
    *
-   * `isLease` marks the statements of the process's lease. They get their own connection, so other work cannot delay them.
+   * `isLease` marks the statements of the process's *lease*, the row that it renews every second to show that it lives.
+   * They get their own connection, so other work cannot delay them.
    */
   query<Row>(text: string, values?: readonly unknown[], how?: { readonly isLease: true }): Promise<Row[]>;
   close(): Promise<void>;

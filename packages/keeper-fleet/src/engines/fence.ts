@@ -1,10 +1,12 @@
 /**
- * A *fence* is the right of one process to change one team in the database. It protects the team from a former owner that
- * was only frozen or cut off, and still tries to write.
+ * A *fence* is the right of one process to change one team in the database. It protects the team from a former owner
+ * that was only frozen or cut off, and still tries to write.
  *
- * A process that takes a team writes a new random *epoch* into the team's row. Each later change is one statement, which
- * locks that row and takes effect only if the epoch is still the same. So a new owner sees all that the former one has
- * ever confirmed, and no clock is needed.
+ * A process that takes a team writes a new random *epoch* into the team's row. Each later change is one statement,
+ * which locks that row and takes effect only if the epoch is still the same. So a new owner sees all that the former
+ * one has ever confirmed, and no clock is needed.
+ *
+ * This is not the op of the same name that pauses outdated software.
  *
  * A fence ends once and for good. Its `signal` then makes the process close the team and delete its cache.
  */
@@ -14,7 +16,9 @@ import type { Database } from "./engines.ts";
 /** Statements with this lock can run side by side, but the epoch cannot change until they have committed. */
 const SHARED_LOCK = "select id from lattice.teams where id = $1 and epoch = $2 for share";
 
-/** The pieces of one SQL statement. In all of them, `$1` is the team, `$2` the epoch, and `$3` the first of `values`. */
+/**
+ * The pieces of one SQL statement. In all of them, `$1` is the team, `$2` the epoch, and `$3` the first of `values`.
+ */
 interface FencedStatement {
   /**
    * Locks the team's row if it has the epoch, and returns it under the name `held`. A statement that changes the row
@@ -53,6 +57,7 @@ export class Fence {
    * Returns the error that `run` throws from now on.
    */
   end(fault?: unknown): LatticeError {
+    // Clients get the same text whatever has happened, because their remedy is the same. The fault is only the cause.
     this.#ending.abort(
       new LatticeError("unavailable", "the team moves to another process: try again", { cause: fault }),
     );
@@ -63,6 +68,9 @@ export class Fence {
   async run({ lock = SHARED_LOCK, changes, values }: FencedStatement): Promise<void> {
     this.signal.throwIfAborted();
 
+    // Each change becomes a `with` query. PostgreSQL runs those that change rows even if nothing refers to them, and
+    // none sees the changes of another. The final `select` needs no columns, because only the number of its rows
+    // matters.
     const parts = changes.map((change, index) => `, part${index} as (${change})`).join("");
     const heldRows = await this.#database
       .query(`with held as (${lock})${parts} select from held`, [this.team, this.epoch, ...values])

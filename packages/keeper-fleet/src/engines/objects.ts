@@ -1,9 +1,9 @@
 /**
  * The large data of a fleet's teams, as objects in the bucket: the chunks of files, and the parts of snapshots.
  *
- * Each upload gets a random key that is never used again. It counts only once the team's owner has listed it in the table
- * `objects`, with a *fenced* statement, which fails if another process has taken the team. So neither a late upload nor a
- * late deletion by a former owner can do harm.
+ * Each upload gets a random key that is never used again. It counts only once the team's owner has listed it in the
+ * table `objects`, with a *fenced* statement, which fails if another process has taken the team. So neither a late
+ * upload nor a late deletion by a former owner can do harm.
  *
  * An object that is no longer used gets a `delete_ms` in that table. From that time on, any process may delete it.
  */
@@ -39,8 +39,9 @@ export async function upload(
 }
 
 /**
- * Returns a change for `Fence.run` that lists uploads as being in use. `parameter` must hold a JSON array of `StoredObject`s.
- * A key has a row already if `findOrphans` has seen the upload first.
+ * Returns a change for `Fence.run` that lists uploads as being in use. `parameter` must hold a JSON array of
+ * `StoredObject`s. Joining `held`, the team's locked row, makes it do nothing if the fence is outdated. A key has a row
+ * already if `findOrphans` has seen the upload first, and its deletion is then called off.
  */
 export function listUploadsSql(parameter: `$${number}`): string {
   return `insert into lattice.objects select o.* from held, json_populate_recordset(null::lattice.objects, ${parameter}) o
@@ -71,7 +72,8 @@ export async function collectGarbage(
   team?: string,
 ): Promise<void> {
   for (;;) {
-    // Postponing a batch claims it: other processes skip it, and it becomes due again if this process dies.
+    // Postponing a batch claims it: other processes skip it, and it becomes due again if this process dies. The array
+    // makes PostgreSQL choose the batch once, and then find its rows by their keys.
     const claimed = await database.query<StoredObject>(
       `update lattice.objects set delete_ms = $3 where key = any(array(
          select key from lattice.objects where delete_ms <= $1 and ($2::text is null or team = $2) limit 256 for update skip locked))
@@ -81,6 +83,7 @@ export async function collectGarbage(
     if (claimed.length === 0) return;
 
     const keys = claimed.map(({ key }) => key);
+    // The objects go before their rows, so that a crash in between leaves none unlisted.
     await pLimit(TRANSFERS_AT_ONCE_MAX).map(keys, (key) => bucket.delete(key));
     await database.query("delete from lattice.objects where key = any($1)", [keys]);
   }
@@ -91,7 +94,9 @@ export async function collectGarbage(
  * All processes call this, but only one of them searches the bucket, once in `RETENTION_MS`.
  */
 export async function findOrphans({ database, bucket }: Engines, nowMs: number): Promise<void> {
-  // The claim is backdated, so that an interrupted search is due again after `MAINTENANCE_MS`.
+  // `listed_ms` is the time of the last search, and the process that changes it has claimed the next. The claim is
+  // backdated, so that an interrupted search is due again after `MAINTENANCE_MS`. With `abs`, a time far in the future,
+  // from a wrong clock, does not stop the searches.
   const claimMs = nowMs - RETENTION_MS + MAINTENANCE_MS;
   const claimed = await database.query(
     "update lattice.keeper set listed_ms = $3 where abs(listed_ms - $1) >= $2 returning 1",
@@ -99,6 +104,8 @@ export async function findOrphans({ database, bucket }: Engines, nowMs: number):
   );
   if (claimed.length === 0) return;
 
+  // Only keys without a row get one. They wait for `RETENTION_MS`, because an owner may be about to list its upload, or
+  // a restored database may list it. Keys of another form are not the keeper's, and are left alone.
   for await (const keys of pagesOf(bucket, "teams/"))
     await database.query(
       `insert into lattice.objects (key, team, delete_ms) select key, split_part(key, '/', 2), $2 from unnest($1::text[]) key

@@ -1,8 +1,10 @@
 /**
- * The `Database` of a fleet on PostgreSQL: runs single statements, and turns the driver's errors into advice for the operator.
+ * The `Database` of a fleet on PostgreSQL: runs single statements, and turns the driver's errors into advice for the
+ * operator.
  *
- * It has two pools. The second has one connection with short timeouts, for the *lease*: the row that this process renews
- * every second to show that it lives. A renewal that waited behind other statements could cost the process all its teams.
+ * It has two pools. The second has one connection with short timeouts, for the *lease*: the row that this process
+ * renews every second to show that it lives. A renewal that waited behind other statements could cost the process all
+ * its teams.
  */
 import { LatticeError, type ErrorCode } from "@lattice/model";
 import pg from "pg";
@@ -24,7 +26,10 @@ const DIAGNOSIS_BY_STATE: Readonly<Record<string, Diagnosis>> = {
   "53300": { code: "unavailable", advice: "raise its max_connections" },
 };
 
-/** When so many renewals in a row have failed, all connections are replaced, once for each outage. */
+/**
+ * When exactly this many renewals in a row have failed, all connections are replaced. So that happens once for each
+ * outage.
+ */
 const FAILED_RENEWALS_TO_RECONNECT = 2;
 
 export class Postgres implements Database {
@@ -73,11 +78,15 @@ export class Postgres implements Database {
 
   /** Cuts the connections instead of waiting for the pools to end, because the server may be silent. */
   async close(): Promise<void> {
+    // A pool refuses a second `end`, and `close` may be called twice.
     for (const pool of [this.#pool, this.#leasePool]) if (!pool.ending) void pool.end();
     this.#cutConnections();
   }
 
-  /** The driver prepares a statement that has a name only once on each connection. */
+  /**
+   * Gives each text a name. The driver prepares a named statement once on each connection, and then only sends its
+   * values.
+   */
   #statementNameOf(text: string): string {
     const names = this.#statementNameByText;
     if (!names.has(text)) names.set(text, `lattice${names.size}`);
@@ -105,7 +114,7 @@ export class Postgres implements Database {
       // These settings override the server's defaults:
       // - A commit must be durable when it is confirmed.
       // - `Connection` must see warnings.
-      // - Without a timeout, a statement that waits for a lock would outlast its client, and use up the server's connections.
+      // - Without a timeout, a statement that waits for a lock would outlast its client, and hold a connection.
       // oxlint-disable-next-line typescript/no-misused-promises -- The pool awaits it, although its types do not say so.
       onConnect: (client) =>
         client.query(
@@ -122,6 +131,7 @@ export class Postgres implements Database {
   #explain(cause: unknown): LatticeError {
     const { code: state = "", message } = cause as { code?: string; message: string };
     const { code, advice } = diagnose({ state, message });
+    // If all addresses of a host refuse, the error has an empty message, and only a code such as ECONNREFUSED.
     return new LatticeError(code, `cannot use ${this.name} (${message || state}): ${advice}`, {
       cause,
       details: { engine: "database" },
@@ -129,6 +139,7 @@ export class Postgres implements Database {
   }
 }
 
+/** Other clients accept a list of hosts, separated by commas, but this driver does not. */
 function namesOnePostgresHost({ protocol, host }: URL): boolean {
   return /^postgres(ql)?:$/.test(protocol) && !host.includes(",");
 }
@@ -144,14 +155,18 @@ function diagnose({ state, message }: { state: string; message: string }): Diagn
   return { code, advice: "check its URL, and that it runs" };
 }
 
+/** The class with which the pools connect. It corrects three habits of the driver. */
 class Connection extends pg.Client {
   constructor(config?: pg.ClientConfig) {
     super(config);
-    // Without a password, the driver would look for one in the home directory. It calls this only if the server asks.
+    // Without a password, the driver would look for one in the home directory. It calls this function only if the
+    // server asks for one. The cast is needed because its types allow only a string here.
     this.password ??= (() => Promise.reject(new Error("its URL has no password"))) as never;
-    // The driver would return a `bigint` column as a string.
+    // The driver would return a `bigint` column as a string. Those of a fleet are counts and sizes, which fit into a
+    // number.
     this.setTypeParser(pg.types.builtins.INT8, Number);
-    // If its wait for the standby is cancelled, the server only warns, and reports success. That commit must count as failed.
+    // If its wait for the standby is cancelled, the server only warns, and reports success. A failover could lose that
+    // commit, so an error on the connection makes its query reject.
     this.on("notice", ({ routine, message }) => {
       if (routine === "SyncRepWaitForLSN") this.connection.emit("error", new Error(message));
     });

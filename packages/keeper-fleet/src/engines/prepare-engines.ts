@@ -1,9 +1,11 @@
 /**
- * Checks that a fleet's *engines* (its database and its bucket) and the keys of this process belong together, and sets up
- * engines that are new. It runs before a process starts and before an import, so that a wrong URL or key damages nothing.
+ * Checks that a fleet's *engines* (its database and its bucket) and the keys of this process belong together, and sets
+ * up engines that are new. It runs before a process starts and before an import, so that a wrong URL or key damages
+ * nothing.
  *
- * The database has one row that describes the keeper, with a random id. The bucket has the *mark*, a small object with the
- * same id. Both also have the *pulse*, a counter that running processes raise, and which is 0 until the setup is complete.
+ * The database has one row that describes the keeper, with a random id. The bucket has the *mark*, a small object with
+ * the same id. Both also have the *pulse*, a counter that running processes raise, and which is 0 until the setup is
+ * complete.
  */
 import { LatticeError } from "@lattice/model";
 import { RETENTION_MS } from "../limits.ts";
@@ -11,7 +13,10 @@ import { getJson, putJson, type Database, type Engines } from "./engines.ts";
 import { advancePulse, MARK_KEY, type Mark } from "./pulse.ts";
 import { CREATE_SCHEMA, SCHEMA_VERSION } from "./schema.ts";
 
-/** The public halves of `keeper.key` and `token.key`, in hex. */
+/**
+ * The public halves, in hex, of `keeper.key`, which is the keeper's identity, and `token.key`, which signs its
+ * customers' tokens.
+ */
 export interface PublicKeys {
   readonly identity: string;
   readonly tokenKey: string;
@@ -32,13 +37,17 @@ export async function findKeeper({ database, bucket }: Engines): Promise<KnownKe
   const knownAtFirst = await readKeeper(database);
   const [firstObjectKey] = await bucket.list({ prefix: "teams/", after: undefined });
   const mark = await getJson<Mark>(bucket, MARK_KEY);
-  // Another process may set up the engines meanwhile: first the database, then the mark, then the first pulse.
+  // Another process may set up the engines meanwhile: first the database, then the mark, then the first pulse, and only
+  // then any objects. So the bucket is read in the opposite order, and a database that was empty is read again.
   const known = knownAtFirst ?? (await readKeeper(database));
 
+  // Only the first read counts here, because a setup that began after it may not have written its mark yet.
   if (mark === undefined && knownAtFirst !== undefined) {
-    // If the database lists an object of this bucket, it is the right bucket, and has only lost its mark.
+    // If the database lists an object of this bucket, it is the right bucket, and has only lost its mark. An empty
+    // bucket gives no key, which matches no row.
     const listed = await database.query("select from lattice.objects where key = $1", [firstObjectKey]);
     if (listed.length > 0) return known;
+    // A database that is not set up yet rightly has no mark: its setup is under way, or was interrupted.
     if (isSetUp(knownAtFirst))
       throw mismatch(
         `${bucket.name} does not belong to ${database.name}: give the bucket that this keeper had before, or a full copy of it`,
@@ -53,7 +62,10 @@ export async function findKeeper({ database, bucket }: Engines): Promise<KnownKe
   return known;
 }
 
-/** Makes the engines ready for a process with these keys, or throws. Returns warnings for the operator. */
+/**
+ * Makes the engines ready for a process with these keys, or throws. A new key for tokens replaces the old one, which is
+ * refused from then on. Returns warnings for the operator.
+ */
 export async function prepareEngines(engines: Engines, keys: PublicKeys, nowMs: number): Promise<string[]> {
   const { database, bucket } = engines;
   const known = (await findKeeper(engines)) ?? (await createKeeper(database, keys));
@@ -65,7 +77,10 @@ export async function prepareEngines(engines: Engines, keys: PublicKeys, nowMs: 
     throw mismatch("this token.key was replaced, and may have leaked: copy the new one from another process");
 
   const mark = await getJson<Mark>(bucket, MARK_KEY);
+  // The bucket is new, or has lost its mark. With a pulse of 0, the new mark cannot look as if the database was
+  // restored.
   if (mark === undefined) await putJson(bucket, MARK_KEY, { id: known.id, pulse: 0, pulseMs: 0 });
+  // The first pulse completes the setup. A later one notices a restore before this process serves anybody.
   await advancePulse(engines, nowMs);
   await database.query(
     "update lattice.keeper set token_key = $1, retired_token_keys = retired_token_keys || token_key where token_key <> $1",
@@ -74,6 +89,8 @@ export async function prepareEngines(engines: Engines, keys: PublicKeys, nowMs: 
 
   const warnings: string[] = [];
   // The bucket keeps an unused object only for `RETENTION_MS`, so an older database may list objects that are gone.
+  // `mark` and `known` are from before the pulse above, which has closed the gap between them. The objects that this
+  // database does not list go after the same time, which is the deadline in the warning.
   const isTooOld = mark !== undefined && isSetUp(known) && mark.pulseMs - known.pulseMs > RETENTION_MS;
   if (isTooOld)
     warnings.push(

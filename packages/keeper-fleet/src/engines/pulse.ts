@@ -2,8 +2,8 @@
  * Notices when a fleet's database has gone back in time, by a restore or by a failover to a standby that was behind.
  *
  * The *pulse* is a counter that the processes raise every few seconds: first in the database, and then in the *mark*, a
- * small object in the bucket. So the bucket is ahead only if the database has lost commits. The database then notes that
- * in its column `restored`, where all processes see it.
+ * small object in the bucket. So the bucket is ahead only if the database has lost commits. The database then notes
+ * that in its column `restored`, where all processes see it.
  */
 import type { KeeperFigures, Restored } from "@lattice/keeper";
 import { LatticeError } from "@lattice/model";
@@ -36,7 +36,10 @@ export async function readOverview(database: Database): Promise<Overview> {
   return overview!;
 }
 
-/** Raises the pulse in both engines, and updates the `Overview`. Any process may call it at any time. */
+/**
+ * Raises the pulse in both engines, and updates the `Overview`. Any process may call it at any time: the mark is read
+ * before the database, and a late upload can only set it back, so no race looks like a restore.
+ */
 export async function advancePulse(engines: Engines, nowMs: number): Promise<void> {
   const { database, bucket } = engines;
   const oldMark = await getJson<Mark>(bucket, MARK_KEY);
@@ -47,10 +50,14 @@ export async function advancePulse(engines: Engines, nowMs: number): Promise<voi
       { details: { engine: "bucket" } },
     );
 
-  // The operator's decisions must be back before the pulse catches up, because nothing shows the gap afterwards.
+  // The bucket has copies of the *terms*, which are the operator's decisions about customers. A restored database must
+  // have them back before its pulse catches up, because nothing shows the gap afterwards.
   const behind = await database.query("select from lattice.keeper where pulse < $1", [oldMark.pulse]);
   if (behind.length > 0) await restoreTerms(engines);
 
+  // One statement notes a restore and lets the pulse catch up, so that only one process notes it. `fromMs` is the time
+  // of the last pulse that the database has kept, in whole milliseconds. The totals are added up here, so that each
+  // process only reads them. A customer without records has no team, and does not count.
   const [newMark] = await database.query<Mark>(
     `update lattice.keeper set
        restored = case when pulse < $1 then jsonb_build_object('fromMs', floor(pulse_ms), 'atMs', $2::float8) else restored end,

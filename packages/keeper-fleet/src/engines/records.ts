@@ -1,15 +1,20 @@
 /**
- * Reads and writes the *records* of a fleet's teams. A record is all that a keeper knows of a team while it is closed: who
- * pays for it, its stores, its size and who may open it.
+ * Reads and writes the *records* of a fleet's teams. A record is all that a keeper knows of a team while it is closed:
+ * who pays for it, its stores, its size and who may open it.
  *
- * The table `records` has each as JSON, beside copies of the fields that queries need. A trigger on that table keeps the
- * sums of each customer. A *guest* is the account of a person, which the keeper holds at the cost of a team, its *host*.
+ * The table `records` has each as JSON, beside copies of the fields that queries need. A trigger on that table keeps
+ * the sums of each customer. A *guest* is the account of a person, which the keeper holds at the cost of a team, its
+ * *host*. The field `account` means something else: the customer that pays, as its `grant` names it.
  */
 import type { TeamRecord } from "@lattice/keeper";
 import { guestsOf } from "@lattice/keeper/internal";
 import type { Database } from "./engines.ts";
 import type { Fence } from "./fence.ts";
 
+/**
+ * `held` is the team's row, which the fence locks only while this process owns the team. `$3` is the new row as JSON.
+ * The update leaves out `team_count_max`, because the trigger reads that only for a new team.
+ */
 const SAVE_RECORD = `insert into lattice.records select r.* from held, json_populate_record(null::lattice.records, $3) r
   on conflict (team) do update set (account, team_count, bytes, stores, guests, record) =
     (excluded.account, excluded.team_count, excluded.bytes, excluded.stores, excluded.guests, excluded.record)`;
@@ -35,13 +40,18 @@ export async function recordOf(database: Database, team: string): Promise<TeamRe
   return record;
 }
 
+/** Returns the teams that pay for this guest. Unlike `any`, the operator `@>` can use the index on `guests`. */
 export function hostsOf(database: Database, guest: string): Promise<TeamRecord[]> {
   return selectRecords(database, "guests @> array[$1]", [guest]);
 }
 
-/** Yields the records of one customer, or by default of all. It reads them in pages, because all may not fit into memory. */
+/**
+ * Yields the records of one customer, or by default of all. It reads them in pages, because all may not fit into
+ * memory.
+ */
 export async function* recordsOf(database: Database, account?: string): AsyncIterable<TeamRecord> {
   const accountValues = account === undefined ? [] : [account];
+  // Each page begins after the last id. The query for one customer has its own text, which can use that column's index.
   const condition = `team > $1 ${account === undefined ? "" : "and account = $2"} order by team limit 500`;
   // The empty string sorts before all ids.
   let lastId = "";

@@ -1,6 +1,6 @@
 /**
- * The `Bucket` of a fleet on any server that speaks S3: signs each request, retries it if the server is unavailable, and
- * turns errors into advice for the operator.
+ * The `Bucket` of a fleet on any server that speaks S3: signs each request, retries it if the server is unavailable,
+ * and turns errors into advice for the operator.
  *
  * It needs neither conditional writes nor versions of objects, because some servers get those wrong.
  */
@@ -49,7 +49,7 @@ export class S3Bucket implements Bucket {
   readonly name: string;
   readonly #url: string;
   readonly #keys: BucketKeys;
-  /** The signer caches the keys that it derives from the secret here. */
+  /** The signer derives keys from the secret, and caches them in this map across requests. */
   readonly #signingKeys = new Map<string, ArrayBuffer>();
 
   constructor(url: string, keys: BucketKeys) {
@@ -79,11 +79,14 @@ export class S3Bucket implements Bucket {
   async list({ prefix, after }: Parameters<Bucket["list"]>[0]): Promise<string[]> {
     const query = new URLSearchParams({ "list-type": "2", prefix, ...(after && { "start-after": after }) });
     const text = new TextDecoder().decode(await this.#request("GET", `?${query.toString()}`));
+    // Any web server may answer with success. Without this check, its page would pass for an empty bucket.
     if (!text.includes("<ListBucketResult")) throw this.#error("it does not answer like S3");
     return Array.from(text.matchAll(/<Key>([^<]*)<\/Key>/g), ([, key]) => key!);
   }
 
-  /** Resolves with the body of the answer, or with undefined if there is no such object. */
+  /**
+   * Resolves with the body of the answer, or with undefined if there is no such object. Each request is safe to repeat.
+   */
   async #request(method: Method, path: string, body?: Uint8Array): Promise<Uint8Array | undefined> {
     for (let attempt = 1; ; attempt++) {
       try {
@@ -91,6 +94,8 @@ export class S3Bucket implements Bucket {
       } catch (cause) {
         const error = cause instanceof LatticeError ? cause : this.#error(networkFailureOf(cause as Error));
         if (error.code !== "unavailable" || attempt === BUCKET_ATTEMPTS_MAX) throw error;
+        // These timers keep the process running, which a command needs if it waits for nothing else. The few attempts
+        // limit the pause, so it needs no maximum.
         await pause(foregroundTimers, backOffMs(attempt, { minMs: RETRY_MS, maxMs: Infinity }));
       }
     }
@@ -102,6 +107,7 @@ export class S3Bucket implements Bucket {
       service: "s3",
       method,
       url: this.#url + path,
+      // By default, the signer leaves the body unsigned. With its hash, the server refuses a damaged upload.
       headers: { "x-amz-content-sha256": toHex(sha256(body ?? EMPTY_BODY)) },
       cache: this.#signingKeys,
     }).sign();
@@ -113,6 +119,8 @@ export class S3Bucket implements Bucket {
     if (response.ok) return bytes;
 
     const s3Code = /<Code>(\w+)</.exec(new TextDecoder().decode(bytes))?.[1];
+    // The code is tested and not the status, because a missing bucket has 404 too. A `PUT` must never pass for done
+    // this way.
     if (s3Code === "NoSuchKey" && method !== "PUT") return undefined;
     throw this.#error(s3Code ?? `status ${response.status}`);
   }

@@ -1,8 +1,9 @@
 /**
  * The PostgreSQL tables of a keeper on several machines. The first process that finds an empty database creates them.
  *
- * One process at a time *owns* a team, and commits the team's changes as numbered *frames*. From time to time it replaces
- * the frames with a *snapshot* in the bucket. The column `account` names a customer, whose teams share a quota.
+ * One process at a time *owns* a team, and commits the team's changes as numbered *frames*. From time to time it
+ * replaces the frames with a *snapshot* in the bucket. The column `account` names a customer, whose teams share a
+ * quota.
  */
 
 /**
@@ -12,7 +13,8 @@
 export const SCHEMA_VERSION = 1;
 
 /**
- * Creates the tables, unless they exist. Several processes may run it at once, because a lock makes them take turns.
+ * Creates the tables, unless they exist. It is one `do` block, because a query runs only one statement. Several
+ * processes may run it at once, because a lock makes them take turns.
  *
  * keeper      One row for the whole fleet. `id` and `pulse` are also in the bucket, which shows a wrong pairing or a
  *             restore. `listed_ms` is when the bucket was last searched for objects that nothing lists.
@@ -26,10 +28,18 @@ export const SCHEMA_VERSION = 1;
  *             `guests` are the accounts of people that the keeper holds at this team's cost.
  * objects     What the bucket holds: chunks of files, and parts of snapshots.
  * file_notes  Which files each store should have, and who else holds them.
- * customers   The sums over each customer's records, the grant of its latest token, and the operator's decisions (`terms`).
+ * customers   The sums over each customer's records, the limits in its latest token (`latest_grant`), and the
+ *             operator's decisions (`terms`).
  *
  * The trigger `count_record` keeps those sums: it subtracts the old record, and adds the new one. It also enforces the
- * number of teams, because two processes may each see room for one more.
+ * number of teams, because two processes may each see room for one more. Its first line skips an update that changes
+ * neither the sums nor the grant, so that such a save does not lock the customer's row. `old` is null in an insert, and
+ * `new` in a deletion, so those never stop there, and an insert subtracts nothing.
+ *
+ * `is_only` allows only one row. Times in milliseconds are `float8`, like the numbers of a process's clock.
+ * `collate "C"` compares ids as bytes, whatever the server's locale. `fastupdate = off` spares each search a scan of
+ * entries that are not yet in the index. `objects` does not refer to `teams`, because its rows must outlast a deleted
+ * team until the bucket has deleted their objects.
  */
 export const CREATE_SCHEMA = `do $schema$ begin
   perform pg_advisory_xact_lock(hashtext('lattice keeper'));

@@ -2,8 +2,8 @@
  * Stores the *terms* of a fleet's customers: what the operator has decided about each, such as its limits, a suspension
  * or revoked tokens. The code calls a customer an `account`.
  *
- * The database has the current terms with a version number. The bucket gets a copy of each version, because a restore of
- * the database must not undo a decision.
+ * The database has the current terms with a version number. The bucket gets a copy of each version, because a restore
+ * of the database must not undo a decision.
  */
 import type { Terms } from "@lattice/keeper";
 import { toHex, utf8 } from "@lattice/model";
@@ -16,7 +16,10 @@ interface VersionedTerms {
   readonly version: number;
 }
 
-/** Calls `change` again if another process has changed the same terms meanwhile. */
+/**
+ * Saves the changed terms in both engines. Calls `change` again if another process has changed the same terms
+ * meanwhile.
+ */
 export async function changeTerms(
   { database, bucket }: Engines,
   account: string,
@@ -27,13 +30,18 @@ export async function changeTerms(
       "select terms, terms_version as version from lattice.customers where account = $1",
       [account],
     );
+    // A customer without decisions has no row, or one without terms and with version 0.
     const next = { terms: change(known?.terms ?? { account }), version: (known?.version ?? 0) + 1 };
     const isSaved = await saveIfNewer(database, next);
+    // The database decides which process gets this version, so the copy is written only afterwards.
     if (isSaved) return await putJson(bucket, copyKeyOf(account, next.version), next);
   }
 }
 
-/** Gives a database that has gone back in time the latest terms from the bucket. */
+/**
+ * Gives a database that has gone back in time the latest terms from the bucket. It offers all versions in any order,
+ * and the highest wins. No copy is ever deleted, so each listed key has one.
+ */
 export async function restoreTerms({ database, bucket }: Engines): Promise<void> {
   for await (const keys of pagesOf(bucket, PREFIX))
     for (const key of keys) {
@@ -58,7 +66,10 @@ async function saveIfNewer(database: Database, { terms, version }: VersionedTerm
   return saved.length > 0;
 }
 
-/** Each version has its own key, so a late upload cannot replace a newer one. A name may have any characters, so it is in hex. */
+/**
+ * Each version has its own key, so a late upload cannot replace a newer one. A name may have any characters, so it is
+ * in hex.
+ */
 function copyKeyOf(account: string, version: number): string {
   return `${PREFIX}${toHex(utf8(account))}-${version}`;
 }

@@ -1,8 +1,8 @@
 /**
  * Makes the writes of an open team durable. Driver.
  *
- * The team's owner works on local files that are only a cache, and appends each change to them here. A flush commits the
- * pending changes to PostgreSQL as one numbered *frame*. One commit runs at a time, and all changes that arrive
+ * The team's owner works on local files that are only a cache, and appends each change to them here. A flush commits
+ * the pending changes to PostgreSQL as one numbered *frame*. One commit runs at a time, and all changes that arrive
  * meanwhile share the next one.
  */
 import { raceSignal } from "@lattice/model";
@@ -10,8 +10,11 @@ import type { Fence } from "../engines/fence.ts";
 import { encodeFrame } from "./frame.ts";
 
 /**
- * The epoch shows that this process still owns the team. The number of the last frame is checked too, so that a database
- * that has lost a commit takes no later one.
+ * The statement for `Fence.run`. Its `lock` returns the team's row as `held`. `$1` is the team, and `$2` the *epoch*, a
+ * random id that shows that this process still owns the team. `$3` is the number of the last frame, `$4` the new frame,
+ * and `$5` whether that erases.
+ *
+ * The number of the last frame is checked too, so that a database that has lost a commit takes no later one.
  */
 const COMMIT = {
   lock: `update lattice.teams
@@ -39,6 +42,7 @@ export class FrameLog {
   /** The number of the last frame that was loaded or sent. */
   #seq: number;
   #pending = emptyFrame();
+  /** Each commit is chained to this one. A rejection is never caught, so that no frame follows one that is missing. */
   #lastCommit: Promise<void> = Promise.resolve();
 
   constructor(fence: Fence, seq: number, onCommit: (commit: Commit) => void) {
@@ -47,8 +51,11 @@ export class FrameLog {
     this.#onCommit = onCommit;
   }
 
-  /** Takes encoded changes. All that are appended without an `await` in between go into one frame, and so are atomic. */
+  /**
+   * Takes encoded changes. All that are appended without an `await` in between go into one frame, and so are atomic.
+   */
   append(changes: readonly Uint8Array[], { isErasing = false } = {}): void {
+    // A large transaction has more changes than `push(...changes)` could take as arguments.
     for (const change of changes) this.#pending.changes.push(change);
     this.#pending.isErasing ||= isErasing;
   }
@@ -67,6 +74,7 @@ export class FrameLog {
     this.#pending = emptyFrame();
     const frame = encodeFrame(changes);
     const previousSeq = this.#seq;
+    // The number is never taken back, because a commit that fails ends the fence, and with it this log.
     this.#seq += 1;
 
     // A team that this process has lost must be able to close, even if the database is silent.

@@ -1,8 +1,9 @@
 /**
  * Rebuilds the databases of a team as local files, for its owner's cache, a new snapshot, a check or an export.
  *
- * A fleet stores those databases as *frames*, which are lists of changes. The older ones are merged into a *snapshot* in
- * the bucket, and the later ones are numbered rows in PostgreSQL. `readHead` finds both, and `loadTeam` replays them.
+ * A fleet stores those databases as *frames*, which are lists of changes. The older ones are merged into a *snapshot*
+ * in the bucket, and the later ones are numbered rows in PostgreSQL. `readHead` finds both, and `loadTeam` replays
+ * them.
  */
 import { LatticeError } from "@lattice/model";
 import type { Database, Engines } from "../engines/engines.ts";
@@ -39,7 +40,8 @@ interface FetchedFrame {
 }
 
 export async function readHead(database: Database, team: string): Promise<Head> {
-  // The names of parts are numbers as text, so they are sorted by their length first.
+  // One statement reads all, so that the numbers and the parts belong to the same moment. An object with a `delete_ms`
+  // is no longer in use. The names of parts are numbers as text, so they are sorted by their length first.
   const [head] = await database.query<Head>(
     `select id as team, seq, frame_bytes as "frameBytes", snapshot_seq as "snapshotSeq", snapshot_bytes as "snapshotBytes",
        erased_seq > snapshot_seq as "isErasing",
@@ -74,6 +76,7 @@ export async function loadTeam(
 
   await into.replay(frames()).catch((cause: unknown) => {
     const { code, message, details } = LatticeError.from(cause);
+    // Damage to a local file is a fault of this machine's disk, and no loss in the engines.
     const isAboutLocalFile = details["file"] !== undefined;
     if (code !== "corrupt" || isAboutLocalFile) throw cause;
 
@@ -93,7 +96,9 @@ async function* fetchFrames({ database, bucket }: Engines, head: Head): AsyncIte
   const sourceOf = (seq: number): string => `frame ${seq} in ${database.name}`;
   let nextSeq = head.snapshotSeq + 1;
   while (nextSeq <= head.seq) {
-    // A page has up to 1,000 frames, and ends with the frame that reaches `PART_BYTES`.
+    // A page has up to 1,000 frames, and ends with the frame that reaches `PART_BYTES`, which bounds the memory.
+    // `start` is the size of the frames before one, so the first always fits. Frames after `head.seq` are left out,
+    // because the owner may go on committing.
     const page = await database.query<{ seq: number; body: Uint8Array }>(
       `select seq, body from (
          select seq, body, sum(length(body)) over (order by seq) - length(body) as start
@@ -106,6 +111,7 @@ async function* fetchFrames({ database, bucket }: Engines, head: Head): AsyncIte
       return;
     }
 
+    // A gap in the numbers is a missing frame, at which the caller stops.
     for (const { seq, body } of page) {
       yield { source: sourceOf(nextSeq), frame: seq === nextSeq ? body : undefined };
       nextSeq += 1;
