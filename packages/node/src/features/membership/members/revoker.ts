@@ -6,7 +6,9 @@
  * writes that count with the old role. The cut for the root is a part of the revocation, and each child store gets its
  * own. If this node cannot write a child's cut now, an admin's node adds it later; see `ChildCuts`.
  *
- * The *fence* is a raise of the store's level that pauses software which would ignore the revocation.
+ * The *fence* is a raise of the store's level that pauses software which would ignore the revocation. A person's keys
+ * are devices, invites and *recovery keys*, which a recovery phrase opens. A *step down* is a key's own op that lowers
+ * its role, and has no cut. `Role.UNSPECIFIED` is no role at all, and a key's `terms` are its grants of a role.
  */
 import { assertEffect, writeCut, type Store } from "@lattice/kernel";
 import type { Checkpoint } from "@lattice/kernel/internal/pruning";
@@ -54,8 +56,8 @@ export interface RevokerOptions extends PreviewPorts, RankPorts {
   readonly pruning: {
     checkpoint(store: Store, name: Uint8Array | undefined): Checkpoint | undefined;
     /**
-     * Takes a child back to before such a checkpoint, if its archives allow that. `store` is a new object if it has gone
-     * back. `isSound` says that no checkpoint is in the way any more.
+     * Takes a child back to before such a checkpoint, if its archives allow that. `store` is a new object if it has
+     * gone back. `isSound` says that no checkpoint is in the way any more.
      */
     undo(store: Store, signal?: AbortSignal): Promise<{ store: Store; isSound: boolean; lines: Reason[] }>;
   };
@@ -93,6 +95,7 @@ export class Revoker {
     const { clock, connector } = this.#options;
     const { actor, sinceMs } = given;
     const targets = this.#revocableTargets(root, given);
+    // The time may move later, so that the cut keeps the writes with which a target has created the store.
     const request = { ...given, targets, sinceMs: spareFounding(root, targets, sinceMs) };
     if (sinceMs !== undefined && sinceMs > clock.now())
       throw new LatticeError("invalid-argument", "the time of a cut must be in the past");
@@ -107,15 +110,18 @@ export class Revoker {
     // If a revoked member wrote the fence, the cut may have cancelled it, so it is raised again.
     await this.#raiseFence(root);
 
-    // A thief may have removed this node, so that peers refuse it. The recovery key has just undone that.
+    // A thief may have removed this node, so that peers refuse it. Only the recovery key can then act, and its
+    // revocation of the thief has undone that removal. So the peers are dialled again.
     const isByRecoveryKey = !equalBytes(actor.key, root.author);
     if (isByRecoveryKey) connector.retryNow(root);
     return await this.#undoCheckpoints(root, outcome, request);
   }
 
   /**
-   * Throws if the actor cannot revoke a target. It skips such a target if that is out already, and the revocation still
-   * makes sense without it: the named device remains a target, or else any device of the person.
+   * Returns the targets to revoke, and throws if the actor does not outrank one of them.
+   *
+   * A target that the actor does not outrank is skipped if it has no role any more, as long as the revocation still
+   * makes sense. In the removal of one device, that device (the first target) must remain. Otherwise any device must.
    */
   #revocableTargets(root: Store, request: Request): readonly PubKey[] {
     const { system, roster } = root;
@@ -174,22 +180,27 @@ export class Revoker {
       earlier.untilMs === sinceMs &&
       includesBytes(targets, earlier.member);
     const isRepeated = revocationsIn(system).values().some(isSameRemoval);
+    // The warning about the targets' cut writes names this key. Without one, that warning is left out.
     const member = isConfirmed || isRepeated ? undefined : targets[0];
+    // `usedBy` is a key, which is empty until the invite is used up.
     const isUnused = (invite: PubKey): boolean => system.invite(keyInviteId(invite))?.usedBy.length === 0;
 
     const warnings: Reason[] = [];
+    // Only a dry run predicts that an erasure is cut. A real run reports what `#undoCheckpoints` finds in each child.
     if (isDryRun) warnings.push(...cutErasures(root, plan, ports));
     if (request.keepsAdmitted !== true && !isConfirmed) warnings.push(...evictions(root, cut, request));
     warnings.push(...cutWrites(root, { cut, member, isDryRun }, ports));
+    // Only a cut at an earlier time can undo changes of the members that this node has seen.
     if (sinceMs !== undefined) warnings.push(...undoneChanges(root, plan));
+    // A target that stays an admin keeps its right to write, so its unseen writes are not at risk.
     if (!mayAdminister(role)) warnings.push(...unseenWrites(root, request, ports));
     if (!request.isSynced && plan.invitesToClose().some(isUnused)) warnings.push(unseenJoins(root));
     return warnings;
   }
 
   /**
-   * A member that is not an admin cannot raise the level. It removes only its own devices, in a store that has its
-   * fence.
+   * Only an admin can raise the level. Any other member revokes only keys of its own person, and a store with people
+   * has its fence already.
    */
   async #raiseFence(root: Store): Promise<void> {
     if (isAdminOf(root)) await this.#options.upgrades.raiseFence(root);
@@ -208,15 +219,18 @@ export class Revoker {
     const unready = catalog.below(root).filter((child) => !ready.includes(child));
     const childrenOf = (member: PubKey): Store[] => (getsChildCuts(root, member) ? ready : []);
 
-    // An admin that adds a missing cut later needs the time of the revocation, and what this node has seen in that child.
+    // An admin that adds a missing cut later needs the time of the revocation: `sinceMs`, or else `atMs`. It also needs
+    // the target's writes that this node has seen in that child.
     const time = sinceMs === undefined && { atMs: BigInt(this.#timeAfter(root, targets)) };
     const { grants, revocations, closings, names } = plan.steps(random, (member) => {
+      // A member must not choose its own cut, so this node lists none of its own writes.
       const seen = equalBytes(member, root.author) ? undefined : seenWrites(unready, { member, sinceMs });
       return { children: childrenOf(member).map(({ id }) => id), ...(seen && { seen }), ...time };
     });
     assert(names.length === targets.length, "a plan has one revocation for each target");
     const withdrawals = plan.withdrawals();
 
+    // A withdrawal makes members refuse an invite that is closed later. This node signs those, whoever the actor is.
     // The callbacks are `async` so that an error rejects. If it threw, nothing would wait for the writes before it.
     const [ids] = await Promise.all([
       actor.write([...grants, ...revocations, ...closings]),
@@ -229,7 +243,8 @@ export class Revoker {
     ]);
 
     // A revocation that cannot reach the grants from before a readmission shows as void, although it ends the present
-    // grant. So a void one is an error only if its target's last grant has not ended.
+    // grant. So a void one is no error if it applies to the target's last grant, and the target is down to the new
+    // role.
     const revocationIds = ids.slice(grants.length, grants.length + revocations.length);
     for (const [at, id] of revocationIds.entries()) {
       const member = targets[at]!;
@@ -243,8 +258,8 @@ export class Revoker {
   /**
    * Closes the invites and revokes the keys that show only after the first revocations, until none is left.
    *
-   * A cut overrides a step down. So a thief could hide a key or an invite behind a backdated step down, and its own removal
-   * would bring that back.
+   * A thief can backdate its own step down, so that a key or an invite that it has added has no effect, and does not
+   * show. But a cut overrides a step down, so the removal of that thief brings them into effect.
    */
   async #revokeRevealed(root: Store, request: Request): Promise<void> {
     const { actor, findTargets = () => [] } = request;
@@ -257,8 +272,11 @@ export class Revoker {
       const closings = planOf(root, { ...request, targets: revoked }).closings(this.#options.random);
       if (closings.length > 0) await actor.write(closings);
 
+      // A *planted* key was added by a target before the store had people. It has no role, but a backdated raise of the
+      // level would make it a device. A lower role leaves such keys alone.
       const planted = isRemoval ? plantedKeys(root, revoked) : [];
       const revealed = findTargets().filter(isDue);
+      // Planted keys wait until no revealed one is left. A later pass finds them again.
       const targets = revealed.length > 0 ? revealed : planted.filter(isDue);
       if (targets.length === 0) return;
 
@@ -279,6 +297,8 @@ export class Revoker {
       const path = catalog.pathOf(catalog.entryOf(child)!);
       const { store, isSound, lines } = await pruning.undo(child, request.signal);
       warnings.push(...lines.map((line) => reason`"${path}": ${line}`));
+      // The preview has counted the writes under a checkpoint as final. They are cut after all if no checkpoint is in
+      // the way, and the child has its cuts. A child that has closed meanwhile cannot be counted.
       if (isSound && store.isOpen && !childCuts.lacksCut(store))
         cut = afterUndo(cut, { ...request, store, hasGoneBack: store !== child }, this.#options);
     }
@@ -293,6 +313,7 @@ export class Revoker {
       // If the revocations cancel the checkpoint that this copy begins at, the copy must first go back to before it.
       const checkpoint = pruning.checkpoint(child, child.history.snapshot?.ref.name);
       if (checkpoint !== undefined && plan.cutsAdminOp(checkpoint)) return false;
+      // Only devices write to children. `mayCut` is false if this copy may lack writes that the cut should keep.
       return targets.every(
         (member) => !isDevice(root.system, member) || childCuts.mayCut(child, { member, untilMs }),
       );
@@ -315,7 +336,8 @@ function planOf(root: Store, request: Request): RevocationPlan {
 
 /**
  * Whether this node writes cuts for a key in child stores. A member must not choose its own cut, and only devices write
- * to children. A thief's device can show as another kind of key, so this looks at all its grants, or `terms`.
+ * to children. A thief's device can show as another kind of key, so this looks at all its grants. If none of them
+ * counts, they show no kind, and the key is treated as a device.
  */
 function getsChildCuts({ system, author }: Store, key: PubKey): boolean {
   const { terms = [] } = system.standingOf(key) ?? {};

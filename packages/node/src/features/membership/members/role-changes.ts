@@ -1,8 +1,10 @@
 /**
- * The calls with which a user changes who may do what in a root store and its children (weaver.md §7, people.md §5). Service.
+ * The calls with which a user changes who may do what in a root store and its children (weaver.md §7, people.md §5).
+ * Service.
  *
- * A *person* is a group of keys: devices, recovery keys and invites. Each key has its own role, so one change takes several
- * ops. `Role.UNSPECIFIED` is no role at all. The *actor* signs the ops: this node, or the recovery key that a phrase opens.
+ * A *person* is a group of keys: devices, recovery keys and invites. Each key has its own role, so one change takes
+ * several ops. `Role.UNSPECIFIED` is no role at all. The *actor* signs the ops: this node, or the recovery key that a
+ * phrase opens.
  *
  *   a higher role                       a grant for each key
  *   a lower role for another key        a revocation, which `Revoker` writes
@@ -55,7 +57,10 @@ import { syncBeforeCut } from "./sync-before-cut.ts";
 export type RoleChangesOptions = RevokerOptions &
   RescueOptions & {
     readonly features: Features;
-    /** A phrase can open that of an earlier account. `seniorPhrase` returns the one with the highest rank in a root. */
+    /**
+     * After a move to a new account, the new phrase also opens the old one, which may rank higher. `seniorPhrase`
+     * returns the one of them with the highest rank in a root.
+     */
     readonly account: { seniorPhrase(root: Store, phrase: string): string };
   };
 
@@ -75,16 +80,18 @@ export class RoleChanges {
     const root = this.#options.catalog.openRootOf(store);
     const actor = this.#actorOf(root, request.phrase);
     const { member, role, sinceMs } = request;
-    // A removal needs a sync even if the person has no role left, because it still cuts writes.
+    // With `Role.READER` as the minimum, a removal gets a sync even if the person has no role left. It still cuts
+    // writes.
     const takesRole = role < Math.max(Role.READER, roleOfPerson(root, member)) || sinceMs !== undefined;
+    // If this node is its person's only key, it just steps down, which cuts nothing.
     const mayCut = takesRole && root.system.keysOf(member).some((key) => !equalBytes(key, root.author));
     const isSynced = !mayCut || (await this.#sync(root, request));
     return await this.#change(root, { ...request, actor, isSynced });
   }
 
   /**
-   * Removes a person or a device. A removed device gets no more sessions, so this first fetches the child stores and files
-   * that only it holds, and throws if it cannot. `force` skips that.
+   * Removes a person or a device. A removed device gets no more sessions, so this first fetches the child stores and
+   * files that only it holds, and throws if it cannot. `force` skips that.
    */
   async remove(
     store: Store,
@@ -110,9 +117,11 @@ export class RoleChanges {
       const atRisk = members.length > 0 ? await this.#rescue.plan(root, { members, signal }) : [];
       return { ...outcome, atRisk };
     }
+    // Only devices hold data, so there is nothing to fetch if none goes.
     if (force || members.length === 0) return await this.#change(root, request);
 
-    // The advice to sync first helps only if the store has other peers than those that go.
+    // A copy that was restored from a backup lacks later writes. The refusal advises a sync, so it applies only if the
+    // store has other peers than those that go.
     const mayBeOutdated = root.system.hasPeople() && root.gate.find("restored");
     if (mayBeOutdated && membership.peersOf(root).length > members.length)
       throw new LatticeError(
@@ -128,7 +137,7 @@ export class RoleChanges {
     return { ...outcome, atRisk: rescued.fetched };
   }
 
-  /** Closes an invite that is a key, without a sync. Only the uses that this node has seen count. */
+  /** Closes an invite that is a key at once, as if this node had just synced. Only the uses that it has seen count. */
   withdrawInvite(root: Store, key: PubKey): Promise<void> {
     return withdrawInvite(root, key, { random: this.#options.random, isSynced: true });
   }
@@ -136,8 +145,8 @@ export class RoleChanges {
   /**
    * Ends any invite that the root lists, and resolves with warnings.
    *
-   * In a store with people, an invite is a key. Ending it is a revocation, its *closing*, which cuts the uses that this node
-   * has not seen. So a sync comes first, unless `isUnshared` says that nobody has got the invite's secret.
+   * In a store with people, an invite is a key. Ending it is a revocation, its *closing*, which cuts the uses that this
+   * node has not seen. So a sync comes first, unless `isUnshared` says that nobody has got the invite's secret.
    */
   async uninvite(
     root: Store,
@@ -152,13 +161,16 @@ export class RoleChanges {
     const isSynced =
       key === undefined || isUnshared || (await syncBeforeCut(root, { signal }, this.#options));
 
-    // A used key can be closed as long as it has a role. Any other used invite makes the op below void, with this same
-    // error, which a dry run must predict.
+    // The invite is read again, because the sync may have brought a use. `usedBy` is empty until it is used up. A used
+    // invite that is a key can be closed as long as it has a role. For one that is not a key, a real run gets this same
+    // error from the void op below, so only a dry run must throw it here.
     const { inviter, usedBy } = root.system.invite(secretHash)!;
     if (usedBy.length > 0 && (key === undefined ? isDryRun : !root.roster.can(key, "read")))
       throw new LatticeError("failed-precondition", describeVoid(VoidReason.uninviteUsed));
 
     if (key !== undefined) {
+      // After a failed sync, an invite is only withdrawn if it can be closed later. Any other is closed now. This is
+      // computed first, because the closing changes the answer.
       const mayCutUnseenUses =
         !isSynced && needsClosing(root.system, { key, closer: root.author }) && !mayCloseLater(root, key);
       await withdrawInvite(root, key, { random: this.#options.random, isSynced, isDryRun });
@@ -199,8 +211,8 @@ export class RoleChanges {
   }
 
   /**
-   * The first step when a whole person leaves: removes all its keys except this node, which then leaves like any device.
-   * With `isPartial`, the keys that the actor does not outrank stay, and are not an error.
+   * Takes the first step when a whole person leaves: it removes all its keys except this node, which then leaves like
+   * any device. With `isPartial`, the keys that the actor does not outrank stay, and are not an error.
    */
   async removeOwnKeys(
     store: Store,
@@ -216,6 +228,7 @@ export class RoleChanges {
     const isSynced = await this.#sync(root, { ...request, member: author });
     assertNotLastOwner(root, { isPerson: true });
 
+    // This node leaves afterwards, and a recovery key that acts steps down below.
     const isSkipped = (key: PubKey): boolean =>
       includesBytes([author, actor.key], key) ||
       (request.isPartial === true && !roster.mayRevoke(actor.key, key));
@@ -223,7 +236,7 @@ export class RoleChanges {
     const revocation = { ...request, actor, targets, role: Role.UNSPECIFIED, isSynced };
     const remove = async (): Promise<void> => {
       if (targets.length > 0) await this.#revoker.revoke(root, revocation);
-      // A recovery key cannot revoke itself.
+      // A recovery key cannot revoke itself, so it steps down, once it no longer needs its rank.
       if (!equalBytes(actor.key, author))
         await stepDownAs(root, actor, { role: Role.UNSPECIFIED, random: this.#options.random });
     };
@@ -258,8 +271,8 @@ export class RoleChanges {
     const { member, role, sinceMs, device } = request;
     if (device !== undefined) return await this.#removeDevice(root, request, device.keep);
 
-    // A member that has left or stepped down has only promised to stop. So a revocation also makes sense for a role that
-    // the member is at already: it binds that promise.
+    // A step down has no cut, so a member that has left or stepped down can still backdate writes. Therefore a
+    // revocation also makes sense for the role that the member has already: as a removal, or with a time.
     const from = roleOfPerson(root, member);
     const takesRole = role < from || role === Role.UNSPECIFIED || (role === from && sinceMs !== undefined);
     if (takesRole && !isOwnPerson(root, member)) return await this.#revokePerson(root, request, from);
@@ -277,6 +290,8 @@ export class RoleChanges {
     const { member, role } = request;
     const { system, roster } = root;
     const keys = presentKeys(system, member);
+    // A removal also revokes the person's former keys, because one that has only stepped down can still backdate
+    // writes.
     const targets = role === Role.UNSPECIFIED ? keysToRemove(system, member) : keys;
     const devices = devicesAmong(root, keys);
     // The person is read now, because the member may show in another one after its revocation.
@@ -286,6 +301,7 @@ export class RoleChanges {
     const below = keys.filter((key) => !roster.hasRole(key, role));
 
     const revoked = await this.#revoker.revoke(root, { ...request, targets, findTargets });
+    // A key that has lost its whole role by the cut must not come back through a grant.
     const staying = below.filter((key) => roster.can(key, "read"));
     const { warnings } = await raise(root, staying, request);
     return { from, to: role, devices, ...revoked, warnings: [...revoked.warnings, ...warnings] };
@@ -297,6 +313,7 @@ export class RoleChanges {
     const { member } = request;
     if (equalBytes(member, author)) throw cannotRemoveItself();
 
+    // This node and the actor stay, even if the removed key has added them.
     const spared = [author, request.actor.key, ...keep];
     const findTargets = () => deviceAndOffspring(system, member, spared);
     const targets = findTargets();
@@ -304,10 +321,13 @@ export class RoleChanges {
     const from = roster.roleOf(member);
     const warnings = deviceRemovalWarnings(root, member, targets);
 
+    // `isOfDevice` keeps the key out if its person is readmitted. In a store without people, each key is a whole
+    // member, so the flag is not set.
     const revocation = { ...request, targets, findTargets, spared, isOfDevice: system.hasPeople() };
     const revoked = await this.#revoker.revoke(root, revocation);
 
-    // A key that is in two persons keeps the role that the actor could not take.
+    // A key that is in two persons keeps the role that the actor could not take. In a dry run, all targets still have
+    // their roles, so that shows nothing.
     const staying = request.isDryRun === true ? [] : devicesAmong(root, targets);
     for (const key of staying)
       warnings.push(
@@ -331,6 +351,7 @@ export class RoleChanges {
       targets.length === 0 ? NO_REVOCATION : await this.#revoker.revoke(root, { ...request, targets });
 
     if (isDryRun !== true) {
+      // No key can revoke itself. So a recovery key that acts steps down, and then this node does.
       if (!equalBytes(actor.key, author)) await stepDownAs(root, actor, { role, random });
       await writeStepDown(root, { role, nonce: random.bytes(NONCE_BYTES) });
     }
@@ -342,7 +363,8 @@ export class RoleChanges {
 function keysToRaise({ system, roster }: Store, { member, role }: Acting, from: Role): PubKey[] {
   if (from !== Role.UNSPECIFIED) return presentKeys(system, member);
   const former = keysToReadmit(system, member);
-  // If no former key needs the grant, the member is new to the store.
+  // If no former key needs the grant, the member is new to the store. `role > from` is only defensive, since a role of
+  // `UNSPECIFIED` needs no grant for any key.
   const isNew = role > from && former.every((key) => roster.hasRole(key, role));
   return isNew ? [member] : former;
 }
@@ -377,6 +399,7 @@ function deviceRemovalWarnings(root: Store, member: PubKey, targets: readonly Pu
   const warnings: string[] = [];
 
   const keepsPhrase = phrases.some((key) => !includesBytes(targets, key));
+  // The first warning is for another person only, because this node stays as a device of its own.
   const losesAllDevices = system.devicesOf(member).length === deviceCount;
   if (keepsPhrase && losesAllDevices && !isOwnPerson(root, member))
     warnings.push(

@@ -1,9 +1,10 @@
 /**
- * What all changes of a role share: the request, the outcome, and the two ops that need no cut, a grant and a step down.
+ * What all changes of a role share: the request, the outcome, and the two ops that need no cut, a grant and a step
+ * down.
  *
- * A *person* is a group of keys: devices, recovery keys and invites. Each key has its own role, and `Role.UNSPECIFIED` is no
- * role at all. Taking a role from another key is a revocation, which `Revoker` writes. Its *cut* names the key's last writes
- * that still count.
+ * A *person* is a group of keys: devices, recovery keys and invites. Each key has its own role, and `Role.UNSPECIFIED`
+ * is no role at all. Taking a role from another key is a revocation, which `Revoker` writes. Its *cut* names the key's
+ * last writes that still count. A *step down* is the op with which a key lowers its own role.
  */
 import { LatticeError, reason, type PubKey, type Random, type Reason } from "@lattice/model";
 import { assertEffect, type Store } from "@lattice/kernel";
@@ -52,8 +53,8 @@ export interface RoleOutcome extends Omit<Revoked, "cut" | "warnings"> {
   readonly devices: readonly PubKey[];
   readonly warnings?: readonly Reason[];
   /**
-   * Only `remove` sets this, to what no other member was known to hold. Unless it was a dry run, this node holds
-   * it now.
+   * The child stores and files that only the removed devices were known to hold. Only `RoleChanges.remove` sets this.
+   * Unless it was a dry run, this node has fetched them.
    */
   readonly atRisk?: readonly Risk[];
 }
@@ -65,10 +66,12 @@ export type Acting = RoleRequest & { readonly actor: Actor; readonly isSynced: b
 export const NO_REVOCATION = { raisesFence: false, outdated: [] };
 
 /**
- * Gives the keys a role, and returns the devices among those that get it. A `consent` puts them into the person that it names.
+ * Gives the keys a role, and returns the devices among those that get it. A `consent` is a key's signed agreement to
+ * belong to a person, and puts it there. Without one, each key stays in its person.
  *
  * It skips a device of another person that is *unconfirmed*: it has joined with an invite, and no key of its person has
- * vouched for it yet. Anybody who has seen that invite could have added it.
+ * vouched for it yet. Anybody who has seen that invite could have added it. A device of this node's own person is not
+ * skipped, because this grant vouches for it.
  */
 export async function grantRole(
   root: Store,
@@ -101,6 +104,7 @@ export async function stepDownAs(
   actor: Actor,
   { role, random }: { role: Role; random: Random },
 ): Promise<void> {
+  // The nonce gives the step down a unique name, by which a later grant can lift it.
   const nonce = random.bytes(NONCE_BYTES);
   // Only a step down that another member writes for a reader needs a signature of its own.
   const stepDown = { member: actor.key, role, nonce, signature: new Uint8Array(0) };
@@ -117,7 +121,7 @@ export function isOwnPerson({ system, author }: Store, member: PubKey): boolean 
   return isSamePerson(system, member, author);
 }
 
-/** The keys that are devices and have a role. Only those are listed as members. */
+/** The keys that are devices and have a role. `isMember` holds only for those, and not for recovery keys or invites. */
 export function devicesAmong({ system }: Store, keys: readonly PubKey[]): PubKey[] {
   return keys.filter((key) => system.isMember(key));
 }

@@ -1,9 +1,9 @@
 /**
  * Syncs before this node removes a member, lowers a role or closes an invite (people.md §5).
  *
- * Each of those writes a *cut*, which keeps only the writes that this node has. So it first fetches what others have, from the
- * keepers, which hold a copy for the team, and from the connected members. The time is limited, so that nobody can hold up their
- * own removal. A failed sync is no error: the caller goes ahead, and warns.
+ * Each of those writes a *cut*, which keeps only the writes that this node has. So it first fetches what others have,
+ * from the keepers, which hold a copy for the team, and from the connected members. The time is limited, so that nobody
+ * can hold up their own removal. A failed sync is no error: the caller goes ahead, and warns.
  */
 import type { Store } from "@lattice/kernel";
 import { bytesKey, withTimeout, type PubKey } from "@lattice/model";
@@ -13,7 +13,10 @@ import type { CatchUpPorts } from "../../copies/custody/catch-up.ts";
 import { includesBytes } from "./key-checks.ts";
 
 interface SyncRequest {
-  /** Devices that may be stolen. This node does not ask them, and waits only briefly for the others. */
+  /**
+   * Devices that may be stolen. This node does not ask them. With this list, even an empty one, the removal is urgent,
+   * so the others get only the short `CONFIRM_MS`.
+   */
   readonly distrusted?: readonly PubKey[] | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -26,17 +29,21 @@ export async function syncBeforeCut(
 ): Promise<boolean> {
   const { clock, catalog, adoption, connector, membership } = ports;
   const peers = membership.peersOf(root).filter((peer) => !includesBytes(distrusted ?? [], peer));
+  // `peersOf` includes the keepers. With nobody to ask, the sync counts as successful.
   if (peers.length === 0) return true;
   const keepers = membership.keepersOf(root);
   const connected = (): PubKey[] => peers.filter((peer) => connector.session(root, peer) !== undefined);
 
-  // Members are dialled only if there is no keeper and none is connected, as when this node has started a moment ago.
+  // Keepers are always dialled. Members are dialled only if there is no keeper and no member is connected, as when this
+  // node has started a moment ago.
   const dialled = keepers.length > 0 || connected().length > 0 ? keepers : peers;
   const dial = (peer: PubKey, over: AbortSignal): Promise<unknown> => {
+    // `redial` ends the back-off after earlier failures. `attempt` then resolves with a session, or with undefined.
     connector.redial(peer, { hasNewRoute: false });
     return connector.attempt(root, peer, over);
   };
-  // A peer gets two attempts, because the first may have begun while the network was still down.
+  // A peer gets two attempts, because the first may have begun while the network was still down. `withTimeout` only
+  // aborts the signal `over`, and does not throw.
   await withTimeout({ clock, timeoutMs: keepers.length > 0 ? KEEPER_WAIT_MS : CONFIRM_MS, signal }, (over) =>
     Promise.all(dialled.map(async (peer) => (await dial(peer, over)) ?? (await dial(peer, over)))),
   );
@@ -47,7 +54,7 @@ export async function syncBeforeCut(
   const syncFamily = async (peer: PubKey, over: AbortSignal): Promise<void> => {
     const isRootSynced = await sync(root, peer, over);
     if (!isRootSynced) return;
-    // The root may list new children now.
+    // The root may list new children now. They are opened, and their peers are dialled without the usual delay.
     await adoption.adoptChildren(root);
     const children = catalog.below(root);
     for (const child of children) connector.retrySoon(child);
@@ -59,6 +66,7 @@ export async function syncBeforeCut(
     Promise.all(connected().map((peer) => syncFamily(peer, over))),
   );
 
+  // The waits above end quietly on an abort. The caller must not take that for a failed sync, and go on to cut.
   signal.throwIfAborted();
   return synced.size > 0 && keepers.every((keeper) => synced.has(bytesKey(keeper)));
 }
