@@ -5,6 +5,8 @@
  * It is a system op of a kind that the table of members does not know. Unlike the account's notes, the op is not
  * encrypted, because a keeper must find it for a device that signs in. A box counts even beyond the cut of its author's
  * removal. Otherwise a stolen device could remove that author, and lock its person out.
+ *
+ * A device that signs in shows a *claim*, which is a hash of its passkey's secret. Only a box of that passkey fits it.
  */
 import type { Store } from "@lattice/kernel";
 import { HASH_BYTES } from "@lattice/model";
@@ -21,7 +23,8 @@ const cache = new WeakMap<SystemState, { version: number | undefined; boxes: acc
 
 export async function writeBox(root: Store, passkeyBox: account.PasskeyBox): Promise<void> {
   const bytes = account.AccountOp.toBinary(account.AccountOp.create({ passkeyBox }));
-  // Read as a `SystemOp`, the box is an unknown field, which protobuf keeps.
+  // Read as a `SystemOp`, the box is an unknown field, which protobuf keeps. `submitNote` writes an op with such fields
+  // as it is, so the caller must set the format's version, which is 1 for all system ops.
   await root.submitNote({ ...weaver.SystemOp.fromBinary(bytes), schema: 1 });
 }
 
@@ -35,6 +38,7 @@ export function claimedBoxes(root: Store, claim: Uint8Array): Uint8Array[] {
 
 /** All boxes in a store. Only the root of an account has any. */
 export function passkeyBoxes({ system, history }: Store): readonly account.PasskeyBox[] {
+  // The genesis of an account has a fixed timestamp, by which it is recognized.
   const isAccount = history.genesis.intention.timestamp === ACCOUNT_TIMESTAMP;
   if (!isAccount) return [];
 
@@ -48,9 +52,11 @@ export function passkeyBoxes({ system, history }: Store): readonly account.Passk
 }
 
 function boxIn(op: weaver.SystemOp): account.PasskeyBox | undefined {
+  // An op of a known kind is not a box. Any other is encoded again, to read its unknown fields as an `AccountOp`.
   if (op.op.oneofKind !== undefined) return undefined;
   try {
     const { passkeyBox } = account.AccountOp.fromBinary(weaver.SystemOp.toBinary(op));
+    // Any device can write a box, so one of another size is ignored, and never handed out.
     return passkeyBox?.sealed.length === SEALED_BYTES ? passkeyBox : undefined;
   } catch {
     // The op is malformed, or of another unknown kind.

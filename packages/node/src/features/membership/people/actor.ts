@@ -27,6 +27,7 @@ export interface Actor {
   write(steps: readonly Step[]): Promise<IntentionId[]>;
 }
 
+/** This node's own key. All steps are submitted before any is awaited, so that no other write comes between them. */
 export function ownActor(root: Store): Actor {
   const write = async ({ op, cites }: Step): Promise<IntentionId> => {
     assert(op.oneofKind === "system", "a node changes members only with system ops");
@@ -44,6 +45,7 @@ export function keyActor(root: Store, signer: Signer, clock: Pick<Clock, "now">)
   return {
     key,
     write: async (steps) => {
+      // A node cannot redate the writes of another key, so it refuses to sign them while its clock is ahead.
       assertMayDateChain(root);
       const end = chainEndOf(root, key, clock.now());
       return await ingestChain(root, signChain(signer, steps, { storeId: root.id, end }));
@@ -63,7 +65,8 @@ export function actorOf(root: Store, phrase: string | undefined, clock: Clock): 
     throw new LatticeError("permission-denied", "this node's person has no recovery phrase in this store");
 
   for (const { key, sealed } of recoveries) {
-    // Anybody who knows the public key of the phrase can seal a box for it, so the seed must be that of this very key.
+    // A *box* is the seed of a recovery key, sealed so that only the phrase opens it. Anybody who knows the public key
+    // of the phrase can seal one, so the seed must be that of this very key.
     const signer = openBox(keys, sealed, root.genesisHash);
     if (signer !== undefined && equalBytes(signer.publicKey, key)) return keyActor(root, signer, clock);
   }

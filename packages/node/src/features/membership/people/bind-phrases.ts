@@ -1,10 +1,12 @@
 /**
- * Makes the step down of a recovery key binding (people.md §4).
+ * Revokes the recovery keys that have only stepped down (people.md §4). `People` calls it after each sync of a root.
  *
- * When a recovery phrase is replaced, or its person leaves, its key steps down. But a step down applies only to ops
- * with a later date, so a thief with the old phrase could still admit a device with an earlier one. Therefore any node
- * that outranks the key writes a *binding*: a revocation whose cut ends at the step down. A `Term` is one grant of a
- * role to a key, and lists steps down as revocations without a cut.
+ * A recovery phrase opens a *recovery key* in each store. When the phrase is replaced, or its person leaves, that key
+ * *steps down*: it gives up its role with an op of its own. But a step down applies only to ops with a later date, so a
+ * thief with the old phrase could still admit a device with an earlier one. Therefore any node that outranks the key
+ * writes a *binding*: a revocation whose cut ends at the step down.
+ *
+ * A `Term` is one grant of a role to a key. Its `revocations` include the steps down, which have no cut.
  */
 import type { Store } from "@lattice/kernel";
 import { revocationOp } from "@lattice/kernel/internal";
@@ -24,8 +26,8 @@ import { systemStep, type Step } from "./key-chain.ts";
 import { writeOf } from "./write-of.ts";
 
 /**
- * Writes a binding for each former recovery key that needs one, and that this node outranks. Only stores of level 4 get
- * them.
+ * Writes a binding for each former recovery key that needs one, and that this node outranks. Only stores of level 4,
+ * which is what `hasTickets` tests, get them, since phrases can be replaced only from that level on.
  */
 export async function bindRetiredPhrases(root: Store, random: Random): Promise<void> {
   const { system } = root;
@@ -34,6 +36,7 @@ export async function bindRetiredPhrases(root: Store, random: Random): Promise<v
     system.standingOf(key)!.terms.some(({ kind }) => kind === KeyKind.RECOVERY) &&
     unboundTerms(root, key).length > 0;
   const due = system.hasTickets() ? system.allKeys().filter(isDue) : [];
+  // An empty list writes nothing.
   await ownActor(root).write(due.map((key) => binding(root, key, random)));
 }
 
@@ -42,10 +45,14 @@ function binding(root: Store, member: PubKey, random: Random): Step {
   const revocation = {
     member,
     role: Role.UNSPECIFIED,
+    // Every revocation has a nonce, which gives it a name that its target cannot predict.
     nonce: random.bytes(NONCE_BYTES),
+    // A recovery key has no role in child stores, so they need no cuts.
     children: [],
+    // Despite its name, the flag marks the revocation of any single key, as opposed to that of a whole person.
     isOfDevice: true,
   };
+  // A cut counts only if its tips are also parents of its intention, so the step cites them.
   return systemStep(revocationOp(root, revocation, tips), tips);
 }
 
@@ -56,26 +63,29 @@ function binding(root: Store, member: PubKey, random: Random): Step {
 function keptTips(root: Store, member: PubKey): IntentionId[] {
   const lastOrdinal = ordinalOfStepDown(root, member);
   const kept = [...root.system.ops()]
+    // An op that counts has an empty reason for being void.
     .filter(({ author, void: voidReason }) => equalBytes(author, member) && voidReason === "")
     .map(({ id }) => writeOf(root, id))
     .filter(({ ordinal }) => ordinal <= lastOrdinal)
     .map(({ intention }) => intention);
 
-  // A cut names only the last write of each branch.
+  // A cut names only the last write of each branch. `storePrev` is the previous write in the key's chain.
   const continued = new Set(kept.map(({ storePrev }) => bytesKey(storePrev)));
   const tips = kept.map(({ id }) => id).filter((id) => !continued.has(bytesKey(id)));
+  // A cut with more tips would be void. Only a key that has forked that often loses its latest branches. The ops come
+  // in the order of their ids, so the sort is only defensive.
   return tips.slice(0, CUT_TIPS_MAX).sort(compareBytes);
 }
 
 /**
- * The position of the key's step down in this node's order of arrival. If there are several, the first to arrive
- * counts.
+ * The *ordinal* of the key's step down, which is its position in this node's order of arrival. If there are several,
+ * the first to arrive counts.
  */
 function ordinalOfStepDown(root: Store, member: PubKey): number {
   const { system } = root;
   const terms = unboundTerms(root, member);
   // After a readmission by another person, the step down from that grant counts. A later grant from the key's own
-  // person does not move the end, because it could be a thief's.
+  // person is ignored: a thief could write one, so that the cut keeps more of its ops.
   const isReadmission = ({ by }: weaver.Term): boolean =>
     !equalBytes(system.personOf(by as PubKey), system.personOf(member));
   const term = terms.findLast(isReadmission) ?? defined(terms[0], "only an unbound phrase is bound");
@@ -83,8 +93,8 @@ function ordinalOfStepDown(root: Store, member: PubKey): number {
 }
 
 /**
- * The grants that only a step down has ended, and that this node can cut. A key's grants as an invite's ticket have
- * closings instead.
+ * The grants that only a step down has ended, and that this node can cut. A key can also have a grant as a ticket,
+ * which only a closing ends, and not a binding.
  */
 function unboundTerms({ system, author }: Store, key: PubKey): weaver.Term[] {
   const isUnbound = (term: weaver.Term): boolean =>

@@ -25,7 +25,10 @@ export interface Recovery {
   readonly sealed: Uint8Array;
 }
 
-/** What was found in one version of the system ops. The maps are by the `bytesKey` of a recovery key. */
+/**
+ * What was found in one version of the system ops. The maps are by the `bytesKey` of a recovery key. A key without a
+ * box is remembered too, as undefined.
+ */
 interface Cache {
   readonly version: number | undefined;
   readonly recoveries: Map<string, Recovery | undefined>;
@@ -60,7 +63,7 @@ export function recoveryKeysWith(system: SystemState, tag: Uint8Array): Recovery
   return all.filter((each) => equalBytes(each.tag, tag));
 }
 
-/** Undefined unless the key is a recovery key with a box. It need not be present. */
+/** Undefined unless the key is a recovery key with a box. The store must know the key, but it need not have a role. */
 export function recoveryOf(system: SystemState, key: PubKey): Recovery | undefined {
   const { recoveries } = cacheOf(system);
   const name = bytesKey(key);
@@ -69,13 +72,15 @@ export function recoveryOf(system: SystemState, key: PubKey): Recovery | undefin
 }
 
 function readRecovery(system: SystemState, key: PubKey): Recovery | undefined {
+  // The `terms` are the key's grants that count, oldest first. The first of them with a box is trusted.
   const grants = system.standingOf(key)!.terms.filter(({ kind }) => kind === KeyKind.RECOVERY);
   const counting = grants.flatMap(({ id }) => admitIn(system.op(id as IntentionId)?.op) ?? []);
   const trusted = counting.find(({ box }) => box !== undefined) ?? counting[0];
   // The earliest admission is the last resort, because any former admin can date one of its own before the true one.
   const earliest = admitIn(system.op(system.admissionOf(key)!)?.op);
 
-  // If the admission with the box was cut and an admin has admitted the key again, the one that counts has no box.
+  // If the admission with the box was cut and an admin has admitted the key again, the one that counts has no box. The
+  // box then comes from an admission by the key's own person. If no admission counts, the key is in no person to ask.
   const box = trusted?.box ?? (trusted && boxFromOwnPerson(system, key)) ?? earliest?.box;
   const consent = (trusted ?? earliest)?.consent;
   return box && consent && { key, consent, ...box };
@@ -98,6 +103,7 @@ function readBoxIds(system: SystemState): Map<string, IntentionId> {
     const admit = admitIn(op);
     if (!admit?.box || ids.has(bytesKey(admit.member))) continue;
     if (equalBytes(system.personOf(author), system.personOf(admit.member as PubKey)))
+      // The id is copied, because a cached view would keep the storage's buffer in memory.
       ids.set(bytesKey(admit.member), id.slice() as IntentionId);
   }
   return ids;

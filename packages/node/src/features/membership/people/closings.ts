@@ -7,7 +7,8 @@
  * but it cuts nothing.
  *
  * From level 4 on, such an invite is a *ticket*, whose closings follow other rules. A `Term` is one grant of a role to
- * a key. A holder can give the key further grants, so one key may need both kinds of closing.
+ * a key. A holder can give the key further grants, so one key may need both kinds of closing. A *step down* is the op
+ * with which a key gives up its own role.
  */
 import type { Store } from "@lattice/kernel";
 import { LatticeError, equalBytes, type IntentionId, type PubKey, type Random } from "@lattice/model";
@@ -35,8 +36,8 @@ interface Withdrawal {
 }
 
 /**
- * Ends an invite because the user asks for it. It closes the invite if it can. It only withdraws a ticket that this
- * node does not outrank, or that can be closed after the next sync.
+ * Ends an invite because the user asks for it. It closes the invite if it can. It only withdraws a ticket if this node
+ * does not outrank it, or if this node has not synced and can close it after the next sync.
  */
 export async function withdrawInvite(
   root: Store,
@@ -44,6 +45,7 @@ export async function withdrawInvite(
   { random, isSynced, isDryRun = false }: Withdrawal,
 ): Promise<void> {
   const { system, roster, author } = root;
+  // `needsClosing` is also false if this node cannot close the invite, so a closing must exist too.
   const isClosed = !needsClosing(system, { key, closer: author }) && closingsOf(system, key).length > 0;
   if (isClosed) return;
 
@@ -67,11 +69,15 @@ export async function withdrawInvite(
  */
 export function mayCloseLater({ system, roster, author }: Store, key: PubKey): boolean {
   const invite = system.invite(keyInviteId(key));
+  // `usedBy` is a key, which is empty until the ticket is used up. A ticket that is used up has no honest use to wait
+  // for.
   const isUnusedTicket = invite?.usedBy.length === 0 && system.isTicket(key);
   if (!isUnusedTicket) return false;
-  // An unseen user of a leaked ticket for a device would stay as a device of its maker.
+  // A ticket for a device is closed at once. If it has leaked, a later closing would keep a stranger as a device of its
+  // maker.
   if (isForDevice(system, { key })) return false;
 
+  // A withdrawal only marks the invite's row. With a second grant, that row may be a holder's own.
   const hasOneGrant = system.standingOf(key)!.terms.length === 1;
   const mayWithdraw = roster.can(author, "admin") || equalBytes(invite.inviter, author);
   return hasOneGrant && mayWithdraw && needsClosing(system, { key, closer: author });
@@ -84,7 +90,7 @@ export function withdrawalOf(key: PubKey): weaver.SystemOp["op"] {
 /**
  * Whether a closing by `closer` would end a grant of the invite that is still open, if only to a backdated use. An
  * invite can need a second closing, because an admin can grant it a role again. `lasts` says which of the earlier
- * closings will stay.
+ * closings will stay, for a caller that is about to cut the author of some.
  */
 export function needsClosing(
   system: SystemState,
@@ -96,6 +102,7 @@ export function needsClosing(
     const closings = revocations.filter((each) => each.cut && lasts(each));
     return remainingRole({ role, revocations: closings }) !== Role.UNSPECIFIED;
   };
+  // With an invite of level 3, a holder can write under any grant of the key, so all of them must end.
   const terms = isLevel3Invite(system, key) ? system.standingOf(key)!.terms : ticketTermsOf(system, key);
   return terms.some((term) => isOpen(term) && mayEndGrant(system, closer, key, term));
 }

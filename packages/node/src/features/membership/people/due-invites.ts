@@ -40,12 +40,14 @@ export function dueInvites(
   const isSynced = syncedMs !== undefined;
   return system.invites().flatMap((invite) => {
     const key = invite.key as PubKey | undefined;
+    // An invite from before level 3 is not a key, and needs no closing.
     if (key === undefined) return [];
 
     const facts = {
       invite,
       key,
       isOwn: equalBytes(invite.inviter, author),
+      // `usedBy` is a key, which is empty until the invite is used up.
       isUsedUp: invite.usedBy.length > 0,
       isSynced,
       isLongExpired: isSynced && syncedMs - Number(invite.expiresMs) > INVITE_CLOSING_WAIT_MS,
@@ -63,10 +65,12 @@ export function dueInvites(
 function isTicketDue(root: Store, facts: Facts, { lacksKeeper }: { lacksKeeper: boolean }): boolean {
   const { system, author } = root;
   const { invite, key, isOwn, isUsedUp, isSynced, isLongExpired } = facts;
-  // A keeper admits people until it hears of the withdrawal, so the closing waits for it. A ticket for a device does
-  // not wait.
+  // `revoked` says that the invite is *withdrawn*: members refuse it, but nothing is cut yet. A keeper admits people
+  // until it hears of that, so the closing waits for all keepers. A ticket for a device does not wait, because an
+  // unseen user of a leaked one would stay as a device of its maker.
   const isWithdrawn = invite.revoked && (!lacksKeeper || isForDevice(system, { key }));
-  // With a second grant, the row of the invite may be a holder's own, with any expiry.
+  // A holder of the token can give the key a second grant. `invite` may then describe that one, with any expiry, so
+  // such a ticket counts as over.
   const hasSecondGrant = system.standingOf(key)!.terms.length > 1;
   const isOver = isUsedUp || isWithdrawn || isLongExpired || hasSecondGrant;
   const isTime = (isOwn && isUsedUp) || (isSynced && isOver);
@@ -86,18 +90,20 @@ function isLevel3InviteDue({ system, roster, author }: Store, facts: Facts): boo
   const { invite, key, isOwn, isUsedUp, isSynced, isLongExpired } = facts;
   const hasInviterGone = !roster.can(invite.inviter as PubKey, "read");
   const isTime = isOwn ? isUsedUp || isLongExpired : isLongExpired && (isUsedUp || hasInviterGone);
-  // Once the store has tickets, no node waits with an invite that is withdrawn, or whose maker has lost its role.
+  // Once the store has tickets, any synced node closes an invite that is withdrawn, or whose maker has lost its role.
+  // Otherwise a thief could go on admitting devices with an invite that a replaced recovery phrase has made.
   const isAbandoned = isSynced && system.hasTickets() && (invite.revoked || hasLostMaker(system, key));
   return (isTime || isAbandoned) && needsClosing(system, { key, closer: author });
 }
 
 /**
- * Whether the key that has made the invite no longer has the invite's role. The row of a used invite never shows that,
- * and a thief can keep such an invite open. A thief can also make further invites with it, so this follows the makers
- * back.
+ * Whether the key that has made the invite no longer has the invite's role. `revoked` shows that only for an unused
+ * invite, and a thief can keep the role of a used one. A thief can also make further invites with it, so this follows
+ * the makers back.
  */
 function hasLostMaker(system: SystemState, invite: PubKey): boolean {
   const grant = system.standingOf(invite)!.terms[0];
+  // If the invite's admission is cut, it has no role to take.
   if (grant === undefined) return false;
   const maker = grant.by as PubKey;
   if (system.roleNow(maker) < grant.role) return true;

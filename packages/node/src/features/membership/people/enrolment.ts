@@ -5,6 +5,9 @@
  * An older key outranks the younger ones of its person. So if the creator of a store has a phrase, a new recovery key
  * signs the genesis, and then admits the creator's device. The phrase can then remove that device if it is stolen. The
  * ops are returned unsigned, as `Step`s.
+ *
+ * The *seed* of a recovery key is its private half. No device keeps it: the log has it in a box that only the phrase
+ * opens.
  */
 import { createGenesis, type NewGenesis, type Offered, type Store } from "@lattice/kernel";
 import { agreementOps } from "@lattice/kernel/internal";
@@ -50,15 +53,15 @@ export function foundWithPhrase(wanted: Omit<NewGenesis, "signer">, founder: Fou
   const recovery = newRecoveryKey(founder.phraseKey, wanted.random);
   const genesis = createGenesis({ ...wanted, signer: recovery.signer, isByRecoveryKey: true });
   const steps = foundingSteps(genesis.hash, recovery, founder);
-  // With a time of 0, the steps are dated right after the genesis. Other members accept that time, even if this node's
-  // clock is ahead.
+  // A chain is dated after the latest write of the store, so with a time of 0 the steps follow right after the genesis.
+  // Other members accept that time, even if this node's clock is ahead.
   return { genesis, admit: (root) => keyActor(root, recovery.signer, { now: () => 0 }).write(steps) };
 }
 
 /**
- * What the recovery key writes after the genesis. It raises the level, so that the store has people. It is the owner
- * already, but admits itself, because only an admission can say that it is a recovery key, and hold its sealed seed.
- * Then it admits the device.
+ * What the recovery key writes after the genesis. It first raises the level, because admissions to a person count only
+ * after that. It is the owner already, but admits itself, because only an admission can hold its box. Then it admits
+ * the device.
  */
 export function foundingSteps(
   genesisHash: Hash,
@@ -97,6 +100,7 @@ export function admission(
   { kind = KeyKind.UNSPECIFIED, ...fields }: Partial<weaver.Admit> & { readonly kind?: KeyKind },
 ): Step {
   const consent = signConsent(signer, genesisHash, { person, kind });
+  // The format requires `secretHash` and `name`. Empty, they redeem no invite and give no name.
   const admit = { member: signer.publicKey, role, secretHash: NOTHING, name: "", consent, ...fields };
   return systemStep({ oneofKind: "admit", admit });
 }

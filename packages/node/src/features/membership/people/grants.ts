@@ -13,7 +13,10 @@ import { systemStep, type Step } from "./key-chain.ts";
 
 const NOTHING = new Uint8Array(0);
 
-/** The keys that a person's role applies to, oldest first. A promotion in this order keeps their ranks. */
+/**
+ * The devices and recovery keys of a person that have a role, oldest first. An earlier grant ranks higher, so a
+ * promotion in this order keeps their ranks.
+ */
 export function presentKeys(system: SystemState, member: PubKey): PubKey[] {
   return lastingKeys(system, member).filter((key) => system.roleNow(key) !== Role.UNSPECIFIED);
 }
@@ -38,11 +41,13 @@ export function grantStep(
   member: PubKey,
   { isAlone, liftsNothing, consent: given, ...fields }: Granting,
 ): Step {
-  // `after` names the revocations that do not apply to this grant.
+  // `after` names the revocations that do not apply to this grant. With `liftsNothing`, a caller may give its own list
+  // in `fields`, which an undefined value must not replace below.
   const after = liftsNothing === true ? undefined : system.revocationsOf(member);
   const consent = isAlone === true ? undefined : (given ?? consentOf(system, member));
   const admit = {
     member,
+    // The format requires these two. Empty, they redeem no invite and give no name.
     secretHash: NOTHING,
     name: "",
     ...fields,
@@ -58,6 +63,7 @@ function consentOf(system: SystemState, key: PubKey): weaver.Consent | undefined
   const { person = key, kind } = leadingTermOf(system, key) ?? {};
   if (kind === undefined && equalBytes(person, key)) return undefined;
 
+  // A consent names a person and a kind, and a thief can make a key consent to others. So it must match both.
   for (const term of system.standingOf(key)!.terms) {
     const op = system.op(term.id as IntentionId)?.op?.op;
     if (op?.oneofKind === "admit" && term.kind === kind && equalBytes(term.person ?? key, person))
@@ -74,13 +80,16 @@ export function isUnconfirmed(system: SystemState, key: PubKey): boolean {
   return leadingTermOf(system, key)?.isUnconfirmed === true;
 }
 
-/** The grant that gives the key its rank, or else its last one. */
+/** The grant that gives the key its rank, or else its last one. Undefined if it has none that counts. */
 function leadingTermOf(system: SystemState, key: PubKey): weaver.Term | undefined {
   const standing = system.standingOf(key);
   return standing && leadingTerm(standing);
 }
 
-/** How many more devices of this node's person would get sessions. From level 4 on, recovery keys take places too. */
+/**
+ * How many more devices of this node's person would get sessions. From level 4 on, which is what `hasTickets` tests,
+ * recovery keys count towards that limit too.
+ */
 export function freePlaces({ system, author }: { system: SystemState; author: PubKey }): number {
   const phraseCount = system.hasTickets() ? system.recoveryKeysOf(author).length : 0;
   return DEVICES_MAX - system.devicesOf(author).length - phraseCount;

@@ -5,7 +5,7 @@
  *
  * A key loses its role by a `Revoke` from another key, or by its own step down. The system table lists both as a
  * `Revocation` of one of the key's grants, which it calls terms. This file calls those that leave no role *endings*. A
- * recovery key is a *phrase* here.
+ * recovery key is a *phrase* here. Ids sort by their dates, so comparing two says which op is earlier.
  */
 import { compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
@@ -18,8 +18,8 @@ interface Change {
 }
 
 /**
- * The keys that the readmission of this member brings back. A key that has gone alone returns only if it is the one
- * that is named.
+ * The keys that the readmission of this member brings back. A key that has gone alone returns only if `member` is that
+ * very key, and then brings no other back.
  */
 export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
   if (hasGoneAlone(system, member)) return [member];
@@ -41,9 +41,11 @@ export function returningKeyOf(system: SystemState, member: PubKey): PubKey | un
 /** Whether the key has left or was removed without its person. */
 export function hasGoneAlone(system: SystemState, key: PubKey): boolean {
   const change = system.isFormerMember(key) ? system.lastChangeOf(key) : undefined;
+  // A key can also be former because its admission is cut. It has then neither left nor been removed.
   if (change?.kind !== "revocation") return false;
 
-  // Every ending counts, because a device may be reported stolen after its person was removed.
+  // `isOfDevice` marks the removal of a single key of any kind. Every ending counts, and not only `change`, because a
+  // device may be reported stolen after its person was removed.
   const removesItAlone = (each: Change): boolean =>
     revokeOf(system, each)?.isOfDevice === true && !isBinding(system, key, each);
   if ([change, ...endingsOf(system, key)].some(removesItAlone)) return true;
@@ -57,6 +59,8 @@ export function hasLeft(system: SystemState, member: PubKey): boolean {
   if (endingsOf(system, member).length === 0 || hasGoneAlone(system, member)) return false;
 
   const person = system.personOf(member);
+  // A person that leaves revokes most of its keys itself. A binding may come from anybody, but only repeats a step
+  // down.
   const isOwnWill = (key: PubKey, ending: weaver.Revocation): boolean =>
     isStepDown(system, ending) ||
     isBinding(system, key, ending) ||
@@ -76,18 +80,19 @@ export function hasLeftOn(system: SystemState, device: PubKey): boolean {
 
 /**
  * Whether a key that has stepped down did so without its person. When a person leaves, the last two keys step down: the
- * phrase, and then one device. So a phrase that another phrase has outlasted was replaced, and a device that any key
- * has outlasted has signed out.
+ * phrase, and then one device. So a device that any key has outlasted has signed out, and a phrase that another phrase
+ * has outlasted was replaced. A key that is still present outlasts either.
  */
 function isOutlasted(system: SystemState, key: PubKey): boolean {
   const [end] = endingsOf(system, key);
   const outlasts = (other: PubKey): boolean => {
     const isPresent = !system.isFormerMember(other);
+    // The caller has found an ending, so the first test is only defensive.
     if (end === undefined || isPresent) return true;
     if (isPhrase(system, key) && !isPhrase(system, other)) return false;
 
-    // A former key without an ending has no grant that counts. A backdated step down can cancel the admission of the
-    // next phrase.
+    // A former key without an ending has no grant that counts, so it has outlasted no device. But it has replaced a
+    // phrase: a thief with the old phrase can backdate a step down, and so cancel the admission of the next one.
     const [otherEnd] = endingsOf(system, other);
     if (otherEnd === undefined) return isPhrase(system, key);
     return compareBytes(otherEnd.id, end.id) > 0;
@@ -97,8 +102,8 @@ function isOutlasted(system: SystemState, key: PubKey): boolean {
 
 /**
  * Whether a revocation is a *binding*. Nodes write one after a phrase has stepped down, with the cut at that step down,
- * so that the phrase cannot backdate an admission. It looks like the removal of a single key, but nobody has decided
- * anything by it.
+ * so that the phrase cannot backdate an admission. It has `isOfDevice` like the removal of a single key, but nobody has
+ * decided anything by it.
  */
 export function isBinding(system: SystemState, key: PubKey, revocation: Change): boolean {
   const revoke = revokeOf(system, revocation);

@@ -1,6 +1,6 @@
 /**
- * What a caller asks of a new invite, and what it gets. Joining makes invites, and `People` asks it for one to add a
- * device.
+ * What a caller asks of a new invite, and what it gets. The feature `joining` makes invites, and `People` asks it for
+ * one to add a device. The types are here because `people` is the lower feature, and cannot import from it.
  */
 import type { Hash, PubKey } from "@lattice/model";
 import type { Scope } from "@lattice/net";
@@ -19,18 +19,21 @@ export interface NewInvite {
 export interface MadeInvite {
   /** The text that the newcomer needs. It has the secret, so it cannot be made again. */
   readonly token: string;
-  /** The id of the invite in the log. */
+  /** The id of the invite in the log, which is a hash that follows from the secret. */
   readonly secretHash: Hash;
+  /** The time at which it expires. */
   readonly expiresMs: number;
   /** The token has private addresses, but no public one. */
   readonly isLocal: boolean;
   /** The token has an address that a page can dial. */
   readonly isForPages: boolean;
-  /** The widest scope of the addresses in the token. Undefined if it has none. */
+  /**
+   * How far the best of the token's addresses reaches, such as this machine or the internet. Undefined if it has none.
+   */
   readonly scope?: Scope | undefined;
   /**
-   * The other members that fit in the token. One with `canAdmit` admits the newcomer once it has the invite. The rest
-   * only relay.
+   * The other members that the token names, in case the inviter cannot be reached. One with `canAdmit` can admit the
+   * newcomer as soon as the invite has synced to it. The rest only relay.
    */
   readonly helpers: readonly { peer: PubKey; addresses: readonly string[]; canAdmit: boolean }[];
 }

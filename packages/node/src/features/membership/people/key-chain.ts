@@ -2,8 +2,8 @@
  * Writes to a root store with a key that is not this node's: that of an invite, or a recovery key (people.md §3, §4).
  *
  * The kernel signs only with the node's own key. So these functions find the end of the other key's chain, sign
- * intentions that continue it, and add them to the log as if a peer had sent them. In a join, the member does the first
- * and the last, and the newcomer signs.
+ * intentions that continue it, and add them to the log as if a peer had sent them. In a join, only the newcomer has the
+ * key: the member finds the end, the newcomer signs, and the member adds the result to its log.
  */
 import type { Offered, Store } from "@lattice/kernel";
 import {
@@ -30,17 +30,19 @@ export interface Step {
   readonly cites?: readonly IntentionId[];
 }
 
+/** `schema` is the version of the format of system ops, which is always 1. */
 export function systemStep(op: weaver.SystemOp["op"], cites: readonly IntentionId[] = []): Step {
   return { op: { oneofKind: "system", system: { schema: 1, op } }, cites };
 }
 
 /** Says where the key's next intention goes. */
 export function chainEndOf({ history, system }: Store, key: PubKey, nowMs: number): sync.ChainEnd {
-  // A chain begins at the genesis. If it has forked, the latest branch goes on.
+  // A chain begins at the genesis. If it has forked, the latest branch goes on, which has the greatest id.
   const genesis = history.genesis.intention;
   const last = history.local.tips(key).reduce((a, b) => (compareBytes(a.id, b.id) > 0 ? a : b), genesis);
 
-  // Changes of the members take effect in the order of their dates, so the new ones must follow all that this node has.
+  // Changes of the members take effect in the order of their dates, so the new ones must follow all that this node has,
+  // including its unsent writes.
   const latest = history.local
     .tips()
     .reduce((most, { id }) => (idTimestamp(id) > most ? idTimestamp(id) : most), hlcFromMs(nowMs));
@@ -63,7 +65,7 @@ export function signChain(
   let storePrev = end.prev as IntentionId;
   return steps.map(({ op, cites = [] }, at) => {
     const parents = [...(at === 0 ? (end.grants as IntentionId[]) : []), ...cites];
-    // The format wants the other parents in ascending order, each once.
+    // The `condition` lists the parents other than `storePrev`. The format wants them in ascending order, each once.
     const distinct = [...new Map(parents.map((id) => [bytesKey(id), id])).values()];
     const condition = distinct.filter((each) => !equalBytes(each, storePrev)).sort(compareBytes);
     const { id, hash, body } = encodeIntention({
@@ -99,7 +101,8 @@ export function assertMayDateChain({ history: { unsent }, gate }: Store): void {
  * disk.
  */
 export async function ingestChain(root: Store, chain: readonly Offered[]): Promise<IntentionId[]> {
-  // The chain may cite unsent writes of this node. They are released, because redating them would change their ids.
+  // The chain may cite unsent writes of this node. They are released, because redating them would change their ids. The
+  // release is not awaited first, so that the chain is in the log before this returns.
   const [, { witnessed }] = await Promise.all([root.history.unsent.releaseAll(), root.ingest(chain)]);
   return witnessed.map(({ id }) => id);
 }

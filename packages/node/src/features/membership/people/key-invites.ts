@@ -29,12 +29,16 @@ export function inviteStep(
   const fields = {
     kind: KeyKind.INVITE,
     expiresMs: BigInt(invite.expiresMs),
+    // The field makes a ticket, so it must be absent otherwise.
     ...(invite.uses && { uses: invite.uses }),
   };
   return admission(signer, { genesisHash, person, role: invite.role }, fields);
 }
 
-/** The key must be that of an invite which the system table lists. */
+/**
+ * Returns the consent in the invite's admission, which tells a newcomer the person that it joins. The key must be that
+ * of an invite which the system table lists.
+ */
 export function consentOfInvite(system: SystemState, key: PubKey): weaver.Consent {
   const { id } = defined(system.inviteTermOf(key), "a listed invite has a grant");
   const { op } = defined(system.op(id as IntentionId)?.op, "the op of a grant is kept");
@@ -52,9 +56,11 @@ export function isForDevice(system: SystemState, { key }: Pick<InviteState, "key
 
 /**
  * The unused invites that have expired, and must still be withdrawn. Below level 4, such an invite gets the new keys of
- * an encrypted store until then.
+ * an encrypted store until then. From level 4 on, that ends with its expiry. An invite that is not a key never gets
+ * any.
  */
 export function expiredInvites(system: SystemState, nowMs: number): InviteState[] {
+  // `hasTickets` means level 4. `usedBy` is a key, which is empty until the invite is used up.
   if (system.hasTickets()) return [];
   return system
     .invites()

@@ -6,6 +6,9 @@
  * the phrase itself. A phrase *covers* a store while it has a recovery key there. Without being asked, this feature
  * also writes the name and a recovery key to stores that lack them, and ends the invites that are over. The rules
  * depend on a store's level: it has people from level 3 on, and *tickets*, a safer kind of invite, from level 4 on.
+ *
+ * An invite is a key too. To *withdraw* it only makes members refuse it. To *close* it is to revoke its key, with a
+ * cut.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
@@ -103,7 +106,10 @@ export class People implements NodeFeature {
     return { signer, random, name: name.value, personName: this.name, phraseKey: this.#phraseKey };
   }
 
-  /** Draws a phrase. The node does not use it until it is given to `create`. */
+  /**
+   * Draws a phrase. The node does not use it until it is given to `create`. It awaits nothing, and could be
+   * synchronous.
+   */
   async newPhrase(): Promise<string> {
     return newPhrase(this.#options.random);
   }
@@ -154,6 +160,8 @@ export class People implements NodeFeature {
 
   /** Adds this node's phrase, which must exist, to its person. Returns false if the store does not allow that. */
   async cover(root: Store): Promise<boolean> {
+    // `gate.check` returns the block that stops an action, if any. A "device-write" is an op about this node's own
+    // person.
     if (!mayAddPhrase(root) || !root.system.isMember(root.author) || root.gate.check("device-write"))
       return false;
     await addPhrase(root, {
@@ -219,6 +227,7 @@ export class People implements NodeFeature {
     return findings;
   }
 
+  /** Invites may have expired while the node was off. */
   onStarted(): Promise<unknown> {
     return this.onTick();
   }
@@ -227,7 +236,10 @@ export class People implements NodeFeature {
     return Promise.all(this.roots().map((root) => this.#withdrawExpired(root)));
   }
 
-  /** This node has let a newcomer in, which may have used up an invite. */
+  /**
+   * This node has let a newcomer in, which may have used up an invite. If this node has made that invite, it closes it
+   * without a sync.
+   */
   onAdmitted(root: Store): Promise<unknown> {
     return this.#closeInvites(root, { isSynced: false });
   }
@@ -240,8 +252,8 @@ export class People implements NodeFeature {
   async onSystemChanged(store: Store): Promise<void> {
     if (!mayWriteUnasked(store)) return;
 
-    // Both checks come before the first write. If one threw between two writes, nobody would handle an error of the
-    // first. A store lacks the person's name if it had no people before, or if a revocation has cut the op that set it.
+    // A store lacks the person's name if it had no people before, or if a revocation has cut the op that set it. Both
+    // checks come before the first write: if one threw between two writes, nobody would handle an error of the first.
     const lacksName = !store.system.isPersonNamed(store.author);
     const lacksPhrase = this.#lacksPhrase(store);
     await Promise.all([
@@ -264,24 +276,30 @@ export class People implements NodeFeature {
 
   /**
    * Revokes the keys of the invites that are over, so that no holder of a token can backdate a use. That cuts the uses
-   * which this node has not seen, so most invites wait until it has just synced. So do replaced phrases, which are
-   * revoked for the same reason.
+   * which this node has not seen, so most invites wait until it has just synced.
+   *
+   * After a sync, it also *binds* the recovery keys that have given up their role, such as those of replaced phrases.
+   * That is a revocation too, against backdating, and waits for the same reason.
    */
   async #closeInvites(root: Store, { isSynced }: { isSynced: boolean }): Promise<unknown> {
     const { clock, random, connector, membership } = this.#options;
     if (!mayWriteUnasked(root)) return;
 
+    // A keeper admits newcomers too, so one that is not in sync may have uses that this node has not seen. The closing
+    // of a withdrawn ticket then waits.
     const lacksKeeper = membership
       .keepersOf(root)
       .some((key) => connector.session(root, key)?.isSame !== true);
     const due = dueInvites(root, isSynced ? clock.now() : undefined, { lacksKeeper });
+    // An empty list writes nothing.
     const closing = ownActor(root).write(due.flatMap((key) => closingSteps(root, key, random)));
     return await Promise.all([closing, isSynced && bindRetiredPhrases(root, random)]);
   }
 
   /**
-   * Whether the store allows adding a phrase, and this node's person has never had one there. That happens after an
-   * upgrade.
+   * Whether to add the phrase unasked, as after an upgrade. That needs level 4, from which any device can add one. A
+   * phrase that was removed may have leaked. So this is false if the person has ever had any phrase in the store, or if
+   * any person has ever had this one.
    */
   #lacksPhrase(root: Store): boolean {
     const { system, author } = root;
@@ -295,6 +313,7 @@ export class People implements NodeFeature {
   async #publishName(root: Store): Promise<void> {
     const { system, gate } = root;
     const { name } = this;
+    // A store without people has only names of devices.
     if (name === "" || !system.hasPeople() || gate.check("device-write") || hasName(root, name)) return;
     await root.submitSystem({ oneofKind: "setMemberName", setMemberName: { name, isOfPerson: true } });
   }
@@ -336,6 +355,7 @@ function assertMayAddDevice(root: Store): void {
 function devicesWithLowerRole({ system, roster, author }: Store): Reason[] {
   if (!roster.can(author, "admin")) return [];
   return system.members().flatMap(({ key, name, role }) => {
+    // A device has a lower role if giving that role to the first device would lower it.
     const firstDevice = system.devicesOf(key)[0]!;
     if (roster.changeTo(firstDevice, role) !== "lower") return [];
     const person = system.personName(key);
@@ -345,7 +365,7 @@ function devicesWithLowerRole({ system, roster, author }: Store): Reason[] {
 
 /**
  * The invites that had expired at this time, but still get the new keys of an encrypted store. That happens only at
- * level 3.
+ * level 3. A store without a cipher has no such keys.
  */
 function leakingInvites(root: Store, atMs: number): InviteState[] {
   return cipherOf(root) === undefined ? [] : expiredInvites(root.system, atMs);
@@ -362,7 +382,10 @@ function hasName({ system, author }: Store, name: string): boolean {
   return counts && system.personName(author) === name;
 }
 
-/** After the restore of a backup, the node may lack some of its own writes, and a new one would fork its chain. */
+/**
+ * Only a root has people, so this is false for a child store. After the restore of a backup, the node may lack some of
+ * its own writes, and a new one would fork its chain.
+ */
 function mayWriteUnasked({ system, gate, author }: Store): boolean {
   return (
     system.hasPeople() && system.isMember(author) && !gate.check("device-write") && !gate.find("restored")

@@ -3,7 +3,8 @@
  *
  * A phrase has a *recovery key* in each store, and *covers* the store while that key has a role. In each store, the new
  * phrase gets a key first, and then the old keys end. This node can revoke only a key that it outranks. Any other must
- * step down itself, which needs the old phrase. A store in which that fails does not stop the others.
+ * *step down*: give up its role with an op of its own, which needs the old phrase. A store in which that fails does not
+ * stop the others.
  */
 import { writeRevocation, type Store } from "@lattice/kernel";
 import {
@@ -55,6 +56,7 @@ export class PhraseReplacement {
     if (old && !ownRoots.some((root) => isCovered(root, old.phraseKey)))
       throw new LatticeError("permission-denied", "the old phrase covers none of this node's stores");
 
+    // From now on, new stores get the new phrase, even if some of the present ones fail below.
     await people.usePhrase(phraseKey);
 
     const mayKeepOld = (why: Reason): Reason[] => [reason`it may keep the old phrase: ${why}`];
@@ -62,8 +64,8 @@ export class PhraseReplacement {
     const leftToDo: Reason[] = [];
     for (const entry of rootEntries) {
       const { store, problem } = entry;
-      // This node has no role in such a store. A store that is not open is reported, because the node may have one
-      // there.
+      // An open store in which this node has no role is skipped. A store that is not open is reported with its
+      // `problem`, because the node may have a role there.
       if (store !== undefined && !ownRoots.includes(store)) continue;
       const lines = store
         ? await this.#replaceIn(store, phraseKey, old).catch((error: unknown) => mayKeepOld(reasonOf(error)))
@@ -75,11 +77,12 @@ export class PhraseReplacement {
 
   async #replaceIn(root: Store, phraseKey: Uint8Array, old: OldPhrase | undefined): Promise<Reason[]> {
     const { clock, random } = this.#options;
-    // Below level 4, a person cannot have a second recovery key.
+    // Below level 4, the level of tickets, a person cannot have a second recovery key.
     if (!root.system.hasTickets())
       return isCovered(root, phraseKey) ? [] : [reason`it keeps its phrase, if it has one: ${UPGRADE}`];
 
     root.gate.assert("device-write");
+    // The old phrase signs if it can, because only its own key can step down. Otherwise this node signs.
     const isOldUsable = old !== undefined && isCovered(root, old.phraseKey);
     const actor = actorOf(root, isOldUsable ? old.phrase : undefined, clock);
     await addPhrase(root, { actor, phraseKey, random });
@@ -101,13 +104,17 @@ async function retirePhrases(root: Store, { actor, phraseKey, random }: Adding):
   const leftToDo: Reason[] = [];
   for (const key of oldKeys) {
     const ending = { member: key, role: Role.UNSPECIFIED, nonce: random.bytes(NONCE_BYTES) };
+    // A revocation is preferred, because it has a cut, and a step down has none.
     if (roster.mayRevoke(author, key)) {
-      // `isOfDevice` says that the key goes alone, and stays out if its person is ever readmitted.
+      // `isOfDevice` says that the key goes alone, and stays out if its person is ever readmitted. A recovery key has
+      // no role in child stores, so they need no cuts.
       await writeRevocation(root, { ...ending, children: [], isOfDevice: true });
     } else if (equalBytes(actor.key, key)) {
+      // Only a step down that another member writes for a key needs a signature of its own.
       const stepDown = { ...ending, signature: new Uint8Array(0) };
       await actor.write([systemStep({ oneofKind: "stepDown", stepDown })]);
-      // Only a revocation keeps a key from backdating its ops, and no key outranks the one that has signed the genesis.
+      // Only a revocation keeps a key from backdating its ops. A higher key writes that later, without being asked. But
+      // no key outranks the one that has signed the genesis.
       if (equalBytes(key, root.history.genesis.intention.author))
         leftToDo.push(
           reason`the old phrase has created the store, so modified software can still use it: if it has leaked, ${advice("copy-store", "copy the store")}`,

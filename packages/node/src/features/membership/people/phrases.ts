@@ -26,8 +26,9 @@ export interface Adding {
 }
 
 /**
- * From level 4 on, any device can add a phrase. At level 3, only the first key of a person can, and only one: release
- * 0.3 would take any other recovery key for a device.
+ * From level 4 on, the level of tickets, any device can add a phrase. At level 3, only the first key of a person can,
+ * and only one: release 0.3 would take any other recovery key for a device. Below level 3, a store has no people, and
+ * so no phrases.
  */
 export function mayAddPhrase({ system, author }: Store): boolean {
   if (system.hasTickets()) return true;
@@ -50,7 +51,7 @@ export function recoveryKeysFor({ system, author, genesisHash }: Store, phraseKe
  */
 export function isKnownPhrase({ system, genesisHash }: Store, phraseKey: Uint8Array): boolean {
   const tag = boxTag(phraseKey, genesisHash);
-  // Most keys have no tag. The key itself then fills in, as bytes that differ from the tag.
+  // Most keys have no tag. The key itself is then compared, only because it is some bytes that differ from the tag.
   return system.allKeys().some((key) => equalBytes(recoveryOf(system, key)?.tag ?? key, tag));
 }
 
@@ -63,10 +64,12 @@ export function isCovered(root: Store, phraseKey: Uint8Array): boolean {
  * any higher rank too.
  */
 export async function addPhrase(root: Store, { actor, phraseKey, random }: Adding): Promise<void> {
+  // The order of these two lines has no special reason.
   const recovery = newRecoveryKey(phraseKey, random);
   if (isCovered(root, phraseKey)) return;
 
   const { genesisHash, system, author } = root;
+  // A key can give no higher role than its own, so the new one gets that of the actor.
   const seat = { genesisHash, person: system.personOf(author), role: system.roleNow(actor.key) };
   const ids = await actor.write([recoveryAdmission(recovery, seat, phraseKey)]);
   for (const id of ids) assertEffect(root, { id });

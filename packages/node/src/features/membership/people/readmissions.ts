@@ -4,6 +4,9 @@
  * A former member may ask to join on a device that the store has never seen. It is then known only by the *tag* of its
  * recovery phrase: a hash that the request carries, and that the log has beside each recovery key. A `Term` is one
  * grant of a role to a key.
+ *
+ * The code that answers a join asks all three questions. A *readmission* is an admin's grant that brings a former key
+ * back.
  */
 import { equalBytes, type PubKey } from "@lattice/model";
 import { KeyKind, remainingRole, Role, type SystemState } from "@lattice/systemstore";
@@ -11,24 +14,33 @@ import { recoveryKeysWith, recoveryOf } from "./boxes.ts";
 import { hasGoneAlone } from "./has-gone-alone.ts";
 
 /**
- * The recovery key with this tag that a readmission of its person would bring back. Undefined if a present key has the
- * tag. Anybody can copy a tag, so it proves nothing.
+ * The recovery key with this tag that a readmission of its person would bring back. Anybody can copy a tag, so the
+ * caller only asks an admin for that readmission. The newcomer proves later that it has the phrase, by opening the key.
  */
 export function formerPhraseWith(system: SystemState, tag: Uint8Array): PubKey | undefined {
+  // If a present key has the tag, the phrase can recover already, and needs no readmission.
   if (recoveryKeysWith(system, tag).length > 0) return undefined;
   return system.allKeys().find((key) => {
     const isFormerPhrase = system.kindOf(key) === KeyKind.RECOVERY && system.isFormerMember(key);
+    // A key whose only admission is cut is former too. But it was never in a person, so it has none to return to.
     if (!isFormerPhrase || grantCountOf(system, key) === 0) return false;
 
     const recovery = recoveryOf(system, key);
     if (recovery === undefined || !equalBytes(recovery.tag, tag)) return false;
 
-    // A phrase that was replaced or removed on its own stays out, and a person with a device has not gone.
+    // A phrase that was replaced or removed without its person may have leaked, so it stays out. A person that still
+    // has a device has not gone.
     return !hasGoneAlone(system, key) && system.devicesOf(key).length === 0;
   });
 }
 
-/** The id of the grant that has last brought the key back after all its earlier grants had ended. */
+/**
+ * The id of the key's last readmission, if it has had one.
+ *
+ * Such a grant has `isReturn`, which says that it lifts earlier revocations. A grant without that ends as the earlier
+ * ones have, and brings nobody back. But a promotion after a lower role has `isReturn` too, so all earlier grants must
+ * also have left no role, which is `Role.UNSPECIFIED`.
+ */
 export function readmissionOf(system: SystemState, key: PubKey): Uint8Array | undefined {
   const terms = system.standingOf(key)?.terms ?? [];
   const wasOutBefore = (at: number): boolean =>
@@ -36,7 +48,10 @@ export function readmissionOf(system: SystemState, key: PubKey): Uint8Array | un
   return terms.findLast(({ isReturn }, at) => isReturn && wasOutBefore(at))?.id;
 }
 
-/** The number of the key's grants, including those that have ended. A grant that lies beyond a cut does not count. */
+/**
+ * The number of the key's grants, including those that have ended. A grant that lies beyond a cut does not count. If
+ * the number rises after a request to come back, an admin has answered that request.
+ */
 export function grantCountOf(system: SystemState, key: PubKey): number {
   return system.standingOf(key)?.terms.length ?? 0;
 }

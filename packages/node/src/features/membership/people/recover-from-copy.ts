@@ -13,7 +13,10 @@ import { boxTag, recoveryKeysOf, recoveryKeysWith } from "./boxes.ts";
 import { admission, type Newcomer } from "./enrolment.ts";
 import { keysOfPhrase, openBox } from "./phrase/phrase.ts";
 
-/** Resolves with whether the caller should go on, and take the keys of the store with the phrase. */
+/**
+ * Resolves with true if this node is admitted, and the caller must now fetch an encrypted store's keys with the phrase.
+ * Resolves with false if the copy does not help.
+ */
 export async function recoverFromCopy(
   root: Store,
   phrase: string,
@@ -23,21 +26,24 @@ export async function recoverFromCopy(
   const keys = keysOfPhrase(phrase);
   const isKnown = system.admissionOf(root.author) !== undefined;
   if (isKnown) {
-    // Nothing is left to do, unless an earlier recovery crashed after the admission, and left an encrypted store
-    // without its keys.
+    // A node that the copy knows is not admitted again, even if it was removed. But an earlier recovery may have
+    // crashed after the admission, and left an encrypted store `locked`, without its keys. The caller then goes on if
+    // the phrase belongs to this node's person.
     if (!root.gate.find("locked")) return false;
     return recoveryKeysOf(system, root.author).some(
       ({ sealed }) => openBox(keys, sealed, genesisHash) !== undefined,
     );
   }
 
-  // Anybody can copy the tag of a phrase, so each key with that tag is tried.
+  // The log has a *tag* beside each recovery key, which is a hash of the phrase's public key. Anybody can copy a tag,
+  // or seal a seed for that public key. So each key with the tag is tried, and the seed must be that of this very key.
   for (const { key, consent, sealed } of recoveryKeysWith(system, boxTag(keys.publicKey, genesisHash))) {
     const recovery = openBox(keys, sealed, genesisHash);
     if (recovery === undefined || !equalBytes(recovery.publicKey, key)) continue;
 
     const seat = { genesisHash, person: consent.person, role: system.roleNow(key) };
     await keyActor(root, recovery, clock).write([admission(signer, seat, { name })]);
+    // The admission may not be enough, as when the person has too many devices.
     return system.isMember(root.author);
   }
   return false;

@@ -13,9 +13,12 @@ import { KeyKind, type SystemOpAt } from "@lattice/systemstore";
 import { FOUNDING_MS } from "../../../limits.ts";
 import { writeOf } from "./write-of.ts";
 
-/** The kinds of op that a founding may have once. */
+/** The kinds of op that a founding may have once: the store's name, a child store and a keeper. */
 const ONCE = new Set(["setName", "childAdd", "keeper"]);
-/** The kinds that it may have several times. Only the first of each kind moves its end. */
+/**
+ * The kinds that it may have several times: encryption keys, an account's notes, raises and names of members. Only the
+ * first of each kind moves its end, so that a thief cannot extend the founding with more of them.
+ */
 const REPEATED = new Set(["key", "note", "setSchema", "setMemberName"]);
 
 /**
@@ -28,6 +31,7 @@ export function spareFounding(
   sinceMs: number | undefined,
 ): number | undefined {
   if (sinceMs === undefined) return undefined;
+  // The ops come in the order of their dates.
   const ops = [...root.system.ops()];
   // A recovery key may have written before the first device. A device is a key of no special kind.
   const firstDevice = ops.find(({ author }) => root.system.kindOf(author) === KeyKind.UNSPECIFIED)?.author;
@@ -58,6 +62,7 @@ function foundingEndMs(root: Store, ops: readonly SystemOpAt[], device: PubKey):
     const followsOtherWrite = seq > nextSeq;
     if (!belongs || followsOtherWrite || atMs > deadlineMs) break;
 
+    // A cut keeps the writes before its time, so the end is just after the op.
     if (isFirstOfKind) endMs = Math.max(endMs, atMs + 1);
     seenKinds.add(kind);
     // The first raise of the level also writes the fence, which takes a sequence number but is not a system op.
@@ -68,7 +73,7 @@ function foundingEndMs(root: Store, ops: readonly SystemOpAt[], device: PubKey):
 
 /**
  * Ops for encryption keys, keepers and the notes of an account are unknown fields of a `SystemOp`, so it is decoded
- * again as each.
+ * again as each. The kinds "unknown" and "malformed" are in neither set, and so end the founding.
  */
 function kindOf(op: weaver.SystemOp): string {
   if (op.op.oneofKind !== undefined) return op.op.oneofKind;

@@ -3,7 +3,8 @@
  *
  * At level 3, an invite is a key that becomes the first key of its user's person. So everybody who has seen the token
  * can admit keys to that person. Level 4 closes that hole, but existing logs must give the same members as before. So
- * such keys count, and nodes can only warn. A `Term` is one grant of a role to a key, if that grant counts.
+ * such keys count, and nodes can only warn. A `Term` is one grant of a role to a key, if that grant counts. `People`
+ * shows the warnings among a store's findings.
  */
 import type { Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
@@ -47,6 +48,7 @@ function isPlantedPhrase(root: Store, key: PubKey): boolean {
   const { system } = root;
   const grant = defined(system.standingOf(key)?.terms[0], "a present recovery key has a grant");
   const invite = level3InviteOf(system, key);
+  // Only a grant from the invite itself is suspect. If that one is cut, the key has its role from another.
   if (invite === undefined || !equalBytes(grant.by, invite)) return false;
 
   const followsGrant = (term: weaver.Term): boolean => {
@@ -55,6 +57,7 @@ function isPlantedPhrase(root: Store, key: PubKey): boolean {
   };
   const isItsDevice = (other: PubKey): boolean =>
     system.kindOf(other) === KeyKind.UNSPECIFIED && system.standingOf(other)!.terms.some(followsGrant);
+  // The warning compares the key with its person's first device, so a person without a present device gets none.
   return system.devicesOf(key).length > 0 && !system.keysOf(key).some(isItsDevice);
 }
 
@@ -67,10 +70,12 @@ function isPlantedDevice(root: Store, key: PubKey): boolean {
   const { system } = root;
   const person = system.personOf(key);
   const isOfPerson = (other: Uint8Array): boolean => equalBytes(system.personOf(other as PubKey), person);
+  // The first key of a person is not suspect, and neither is one that another key of that person has given a role.
   if (equalBytes(person, key) || system.standingOf(key)!.terms.some(({ by }) => isOfPerson(by))) return false;
 
-  // An admin that has used the invite for itself passes for a key of the person, although none of its grants there
-  // counts.
+  // An admin that has used the invite for itself can admit keys to the person, even if that use is cut. So the first
+  // admission is suspect if its author has grants, but none in this person. A grant without a `person` makes the key
+  // its own. An author without any grant that counts shows nothing either way.
   const admissionId = system.admissionOf(key)!;
   const admitter = system.op(admissionId)!.author as PubKey;
   const admitterPeople = system.standingOf(admitter)!.terms.map((term) => term.person ?? admitter);
@@ -78,8 +83,8 @@ function isPlantedDevice(root: Store, key: PubKey): boolean {
 
   const invite = level3InviteOf(system, key);
   if (invite === undefined) return false;
-  // A revocation closes an invite, and keeps one use. If an outsider's closing keeps none, it may just not have seen
-  // the honest one.
+  // The first admission is also suspect if the invite's *closing* leaves it out. That is a revocation, whose cut keeps
+  // one use. If a closing by another person keeps none, it may just not have seen the honest one.
   const rejectsDevice = ({ cut, by }: weaver.Revocation): boolean =>
     cut !== undefined &&
     (cut.tips.length > 0 || isOfPerson(by)) &&

@@ -43,7 +43,7 @@ interface Use {
 
 /**
  * Keeps the uses that have arrived first on this node, up to the ticket's limit, because their dates could be false. It
- * also keeps those that admit the `spared` keys.
+ * also keeps those that admit the `spared` keys, because a thief's use may have arrived before them.
  */
 export function ticketClosing(
   root: Store,
@@ -61,18 +61,20 @@ export function ticketClosing(
     const allowed = allowedUses(root, { ticket, term, uses, counting });
     return counting.filter((use) => allowed.includes(use) || isSpared(use));
   });
+  // One use can fit several grants of the ticket.
   const ids = [...new Set(kept)].map(({ id }) => id);
   return closingThatKeeps(root, ticket, { ids, random });
 }
 
+/** A key that has used the ticket twice takes only one of its places. */
 function firstOfEachMember(uses: readonly Use[]): Use[] {
   const usesByMember = Map.groupBy(uses, ({ member }) => bytesKey(member));
   return [...usesByMember.values()].map(([first]) => first!);
 }
 
 /**
- * `uses` are all under this grant of the ticket. `counting` are those that count now, one for each key. Both are in the
- * order of arrival.
+ * Chooses the uses to keep under one grant of the ticket. `uses` are all that fit this grant. `counting` are those that
+ * count now, one for each key. Both are in the order of arrival.
  */
 function allowedUses(
   root: Store,
@@ -82,12 +84,13 @@ function allowedUses(
   const closings = term.revocations.filter(({ role }) => role === Role.UNSPECIFIED);
   const { uses: limit } = defined(system.invite(keyInviteId(ticket)), "a ticket is listed as an invite");
   const isForDevice = term.person !== undefined;
+  // A ticket for a device admits only one, whatever limit it claims.
   if (closings.length === 0) return counting.slice(0, isForDevice ? 1 : limit);
   // The earlier closings have chosen the uses that count.
   if (!owesClosing(root, term)) return counting;
 
-  // This closing confirms the device, so no single admin may have chosen it. It must be the first valid use, and all
-  // must have kept it.
+  // This closing confirms the device. An admin that has seen the token could have added a device of its own, and closed
+  // the ticket on that. So the use must be the first valid one, and all earlier closings must have kept it.
   const first = uses.find(({ id, admit }) => verifyUse(admit, { genesisHash, ticket, id }));
   if (first === undefined) return [];
   const keepsFirst = ({ cut }: weaver.Revocation): boolean =>
@@ -108,9 +111,12 @@ export function closingThatKeeps(
       member: ticket,
       role: Role.UNSPECIFIED,
       nonce: random.bytes(NONCE_BYTES),
+      // A ticket has no role in child stores, so they need no cuts.
       children: [],
+      // With this flag, the revocation ends only the key's grants as a ticket, and its tips name single uses.
       isClosing: true,
     };
+    // A revocation counts only if its tips are also parents of its intention, so the step cites them.
     return systemStep(revocationOp(root, closing, tips), tips);
   });
 }
@@ -136,7 +142,10 @@ function admitterIfCut(system: SystemState, key: PubKey): PubKey | undefined {
   return id && (system.op(id)?.author as PubKey | undefined);
 }
 
-/** There can be several, because a holder that is a member can make the key a ticket of its own too. */
+/**
+ * The key's grants as a ticket. There can be several, because a holder that is a member can make the key a ticket of
+ * its own too.
+ */
 export function ticketTermsOf(system: SystemState, key: PubKey): weaver.Term[] {
   return system.standingOf(key)!.terms.filter(({ isTicket }) => isTicket);
 }
@@ -154,7 +163,10 @@ export function owesClosing({ system, author }: Store, ticket: weaver.Term): boo
   return lacksOwnClosing(system, ticket) && isSenior(system, author, ticket);
 }
 
-/** Whether the key has a grant in the ticket's person that is older than the ticket, and at least as high. */
+/**
+ * Whether the key has a grant in the ticket's person that is older than the ticket, and at least as high. Ids sort by
+ * their dates. The ticket must be one for a device.
+ */
 function isSenior(system: SystemState, key: PubKey, { person, id, role }: weaver.Term): boolean {
   const isOlder = (term: weaver.Term): boolean =>
     equalBytes(term.person ?? key, person!) && compareBytes(term.id, id) < 0 && term.role >= role;
@@ -174,6 +186,7 @@ function usesOf(system: SystemState, ticket: PubKey): Use[] {
     if (!equalBytes(author, ticket) || op.oneofKind !== "admit" || !op.admit.useSignature) return [];
     const { admit } = op;
     return {
+      // These bytes are views of the storage's buffer, so they are copied.
       id: id.slice() as IntentionId,
       member: admit.member.slice() as PubKey,
       admit,

@@ -2,9 +2,9 @@
  * Tells admins that the invite for a group has ended without their doing (people.md §3). Users know such an invite as a
  * link for a group.
  *
- * Every removal of a key ends all those invites, because the removed could use one to return under new keys. An admin
- * that removes somebody has done that itself. But a member also causes it, by leaving or by removing an old device.
- * Newcomers are then refused, and nobody would know why.
+ * Every removal of a device or a recovery key ends all those invites, because the removed member could use one to
+ * return under new keys. An admin that removes somebody has done that itself. But a member also causes it, by leaving
+ * or by removing an old device. Newcomers are then refused, and nobody would know why.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, compareBytes, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
@@ -20,8 +20,8 @@ import { isBinding } from "../people/has-gone-alone.ts";
 export function endedLinks({ system, roster, author }: Store, nowMs: number): Reason[] {
   if (!roster.can(author, "admin")) return [];
 
-  // These invites are for groups, have places left, and have not expired. While one of them is open, nobody lacks a
-  // link.
+  // These invites are for groups, have not expired, and have places left: `usedBy` is empty until the last one is
+  // taken. `revoked` also shows that a removal has ended one. While one of them is open, nobody lacks a link.
   const links = system
     .invites()
     .filter(({ uses = 1, usedBy, expiresMs }) => uses > 1 && usedBy.length === 0 && expiresMs > nowMs);
@@ -39,23 +39,30 @@ export function endedLinks({ system, roster, author }: Store, nowMs: number): Re
   return [coded("group-link-ended", { member }, text)];
 }
 
-/** The recent removals of a device or a recovery key that its own person has caused. */
+/**
+ * The recent removals of a device or a recovery key that its own person has caused. The warning ends with
+ * `CUT_WARNING_MS`.
+ */
 function recentOwnRemovals(system: SystemState, key: PubKey, nowMs: number): weaver.Revocation[] {
-  // The revocation of an invite only closes it, and a step down has no cut. Neither ends a link.
+  // The `terms` are the key's grants. The revocation of an invite only closes it. A *step down*, with which a key gives
+  // up its own role, is listed as a revocation without a cut. Neither ends a link.
   const removals = system
     .standingOf(key)!
     .terms.flatMap(({ kind, revocations }) => (kind === KeyKind.INVITE ? [] : revocations))
     .filter(({ cut, role }) => cut !== undefined && role === Role.UNSPECIFIED);
 
-  // After a recovery key has stepped down, any node may revoke it to make that binding. The cause is still the key's
-  // own person.
+  // After a recovery key has stepped down, any higher key revokes it, so that it cannot backdate an op. That is a
+  // *binding*. The cause is still the key's own person.
   const isOwnWill = (removal: weaver.Revocation): boolean =>
     equalBytes(system.personOf(removal.by as PubKey), system.personOf(key)) ||
     isBinding(system, key, removal);
   return removals.filter((removal) => nowMs - timeOf(removal.id) < CUT_WARNING_MS && isOwnWill(removal));
 }
 
-/** Whether the invite with this key was made before the op with this id, and was not closed before it. */
+/**
+ * Whether the invite with this key was made before the op with this id, and was not closed before it. Ids sort by their
+ * dates.
+ */
 function wasOpenAt(system: SystemState, invite: PubKey, id: Uint8Array): boolean {
   const grant = system.inviteTermOf(invite);
   const isMadeBefore = grant !== undefined && compareBytes(grant.id, id) < 0;

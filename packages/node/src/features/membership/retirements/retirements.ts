@@ -5,7 +5,8 @@
  * A recovery adds a device with the person's recovery phrase, and often leaves a dead one behind, such as a browser
  * whose data was cleared. Only `DEVICES_MAX` keys of a person get sessions, so a device beyond that limit cannot sync,
  * not even to remove another. Therefore each recovery makes room for the next ones, while the user has given the
- * phrase. This feature also warns a person who has many devices.
+ * phrase. This feature also warns a person who has many devices. And it tells admins when a removal has ended the
+ * invite for a group.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
@@ -44,13 +45,13 @@ interface Round {
   readonly syncedRoots: readonly Store[];
   /** What to tell the user about each removed device, by its key in hex. */
   readonly lineByDevice: Map<string, Reason>;
-  /** Logs an error, unless the caller has aborted. */
+  /** Logs an error, so that the round goes on. If the caller has aborted, it throws instead. */
   readonly failed: (error: unknown) => undefined;
 }
 
 interface HeardDevice {
   readonly key: PubKey;
-  /** When it was admitted, wrote or signed a receipt last. */
+  /** The latest of three times: its admission, its last write and its last receipt. */
   readonly heardMs: number;
 }
 
@@ -94,6 +95,7 @@ export class Retirements implements NodeFeature {
   crowding(root: Store): Reason[] {
     const devices = root.system.devicesOf(root.author);
     const count = devices.length;
+    // A node that was removed, or is beyond the limit itself, could not sync a removal. It gets no warning.
     if (count < MANY_DEVICES || !root.system.isMember(root.author)) return [];
 
     // If a team has only devices of the account, the account's own warning is enough.
@@ -102,8 +104,10 @@ export class Retirements implements NodeFeature {
     if (root !== account && devices.every(isInAccount)) return [];
 
     const others = this.#bySilence(root, devices);
+    // Removing a device also removes the keys that it has added, so one without any is the better suggestion.
     const { key } = others.find((each) => !hasAddedKeys(root, each.key)) ?? others[0]!;
     const kind = isInAccount(key) ? "remove-from-account" : "remove-device";
+    // A recovery key counts towards `DEVICES_MAX` too.
     const outlook =
       freePlaces(root) > 0 ? `only ${DEVICES_MAX - 1} fit beside a phrase` : "a recovery has no room";
     const text = reason`you have ${String(count)} devices, and ${outlook}: for those that you no longer use, ${advice(kind, "remove the device", shortForm(key))}`;
@@ -114,12 +118,14 @@ export class Retirements implements NodeFeature {
     const { phrase, signal, syncedRoots, lineByDevice, failed } = round;
     while (isCrowded(root)) {
       const member = this.#leastUsed(root, round);
-      // A device that has a line already was removed elsewhere, so its removal here has failed.
+      // A device that has a line already was removed from all roots that allowed it. It is still in this one, so its
+      // removal here has failed, and is not repeated.
       if (member === undefined || lineByDevice.has(toHex(member))) return;
 
+      // The line is kept only if a removal succeeds.
       const line = retirementNotice(root, member);
       // A file that the device has never sent would block the removal. The device is silent and cannot send it, so this
-      // needs force.
+      // needs force. Such a removal keeps no state in `RoleChanges`, so a new one serves.
       const request = { member, device: { keep: [] }, phrase, force: true, signal };
       const rootsWithDevice = syncedRoots.filter((each) => isOwnDevice(each, member));
       for (const each of rootsWithDevice) {
@@ -136,21 +142,22 @@ export class Retirements implements NodeFeature {
   #leastUsed(root: Store, { roots, phrase }: Round): PubKey | undefined {
     const { system, author } = root;
     const { clock, connector } = this.#options;
-    // Only the devices that the phrase has admitted count. A thief could add many others, and so push the honest ones
-    // out.
+    // Only the devices that have their first grant from the phrase count. A thief could add many others, and so push
+    // the honest ones out.
     const recoveryKey = actorOf(root, phrase, clock).key;
     const recovered = system
       .devicesOf(author)
       .filter((key) => equalBytes(system.standingOf(key)!.terms[0]!.by, recoveryKey));
 
-    // The devices that were heard last are spared, and so are connected ones, and those whose removal would take others
-    // along.
+    // The devices that were heard last are spared, and so are connected ones, and those whose removal would take other
+    // keys along in any root. Of the rest, only the longest silent are candidates.
     const isDispensable = ({ key }: HeardDevice): boolean =>
       connector.sessionsWith(key).length === 0 && !roots.some((each) => hasAddedKeys(each, key));
     const notRecent = this.#bySilence(root, recovered).slice(0, -RECENT_DEVICES);
     const candidates = notRecent.filter(isDispensable).slice(0, QUIET_DEVICES);
 
-    // A laptop that was used for a year is more likely to return than a browser that was used once.
+    // The candidate that was in use for the shortest time goes. A laptop that was used for a year is more likely to
+    // return than a browser that was used once.
     const usedMs = ({ key, heardMs }: HeardDevice): number => heardMs - timeOf(system.admissionOf(key)!);
     return candidates.sort((a, b) => usedMs(a) - usedMs(b))[0]?.key;
   }
@@ -175,6 +182,7 @@ export class Retirements implements NodeFeature {
   }
 }
 
+/** `SPARE_PLACES` is more than one, because some recoveries break off before they can remove a device. */
 function isCrowded(root: Store): boolean {
   return root.isOpen && freePlaces(root) < SPARE_PLACES;
 }
@@ -191,6 +199,7 @@ function isOwnDevice({ system, author }: Store, key: PubKey): boolean {
 
 /** Whether the device has admitted keys that still have a role, directly or not. Removing it would remove them too. */
 function hasAddedKeys({ system, roster }: Store, device: PubKey): boolean {
+  // The list begins with the device itself.
   const [, ...added] = deviceAndOffspring(system, device, []);
   return added.some((key) => roster.can(key, "read"));
 }

@@ -70,6 +70,7 @@ export function entropyOfPhrase(text: string): Uint8Array {
 
 /** Splits a text into its runs of letters, and completes those that are the stem of a word. */
 function wordsOf(text: string): string[] {
+  // The normal form turns ligatures and full-width letters into plain ones, as in text that was copied from a document.
   const normal = text.normalize("NFKC").toLowerCase();
   const typed = normal.match(/\p{L}+/gu) ?? [];
   return typed.map((word) => {
@@ -78,7 +79,10 @@ function wordsOf(text: string): string[] {
   });
 }
 
-/** Makes a recovery key, and a function that seals its seed once the store has a genesis. */
+/**
+ * Makes a recovery key, and a function that seals its seed. The box is bound to the genesis hash, which does not exist
+ * yet if this key is to sign the genesis. Only an account gives a `seed`, since it derives its key from the phrase.
+ */
 export function newRecoveryKey(
   phraseKey: Uint8Array,
   random: Random,
@@ -102,12 +106,13 @@ export function openBox(keys: KeyPair, sealed: Uint8Array, genesisHash: Hash): S
 
 export function seedInBox(keys: KeyPair, sealed: Uint8Array, genesisHash: Hash): Uint8Array | undefined {
   const seed = open(keys, sealed, { info: concatBytes(BOX_CONTEXT, genesisHash) });
+  // Anybody who knows the phrase key can seal a box, with any content.
   return seed?.length === SEED_BYTES ? seed : undefined;
 }
 
 /**
  * Guesses what was meant by the unknown word at this position. It prefers a word that gives the phrase a right
- * checksum.
+ * checksum. If another word is wrong too, none may fit, so the whole list is the fallback.
  */
 function guessWord(words: readonly string[], at: number): string | undefined {
   const word = words[at]!;
