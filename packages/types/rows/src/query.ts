@@ -1,19 +1,23 @@
 /**
  * What a query means: which rows match it, and in which order they come. Core; no I/O.
  *
- * Nodes select rows with these rules. Apps run the same code to place their own writes in a live list before a node has answered,
- * so the two agree. A query's conditions look like this:
+ * Nodes select rows with these rules. Apps run the same code to place their own writes in a live list before a node has
+ * answered, so the two agree. A query's conditions look like this:
  *
  *   { status: "todo", rank: { gte: 2 }, $or: [{ owner: "ann" }, { labels: { has: "bug" } }] }
  *
- * Every export of this file is public. The functions expect conditions that have been checked.
+ * The entry `@lattice/rows/client` passes on every export of this file, so all are public. The functions expect
+ * conditions that have been checked.
  */
 import { foldForSearch } from "./fold-for-search.ts";
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 export type Scalar = null | boolean | number | string;
 
-/** All operators that are given must hold. A range takes only values of the type of its bound. */
+/**
+ * All operators that are given must hold.
+ * `gt`, `gte`, `lt` and `lte` hold only for values of the same type as their bound.
+ */
 export interface Operators {
   readonly in?: readonly Scalar[];
   readonly not?: Scalar;
@@ -35,14 +39,14 @@ export interface Operators {
 export type Condition = Scalar | Operators;
 
 /**
- * A condition for each field. Besides its fields, a row has `id`, `$author`, `$created` and `$updated`. The key `$or` has a list
- * instead of a condition, which this type does not express; see `alternativesIn`.
+ * A condition for each field. Besides its fields, a row has `id`, `$author`, `$created` and `$updated`. The key `$or`
+ * has a list instead of a condition, which this type does not express; see `alternativesIn`.
  */
 export type Where = Readonly<Record<string, Condition>>;
 
 /**
- * A row as a query sees it. It returns the value of a field, the `id`, the first 32 hex digits of the `$author`, or the time
- * `$created` or `$updated` in milliseconds.
+ * A row as a query sees it. It returns the value of a field, the `id`, the first 32 hex digits of the `$author`, or the
+ * time `$created` or `$updated` in milliseconds.
  */
 export type FieldReader = (name: string) => Json | undefined;
 
@@ -66,7 +70,10 @@ export function allConditions(where: Where): [name: string, condition: Condition
   return [where, ...(alternativesIn(where) ?? [])].flatMap(requiredConditions);
 }
 
-/** Returns a copy in which each author that a condition names is replaced, for example a person by the keys of their devices. */
+/**
+ * Returns a copy in which each author that a condition names is replaced, for example a person by the keys of their
+ * devices. A checked condition for `$author` is one author, or has only the operator `in`.
+ */
 export function withAuthors(where: Where, replace: (author: string) => string | string[]): Where {
   const replaced = { ...where };
   const author = where["$author"] as string | { in: string[] } | undefined;
@@ -99,6 +106,9 @@ export function holds(condition: Condition, value: Json): boolean {
   );
 }
 
+/**
+ * A value that is not a text counts as empty. It then passes only if there are no words, as when a search box is empty.
+ */
 function hasWords(value: Json, words: string): boolean {
   const text = typeof value === "string" ? foldForSearch(value) : "";
   return wordsIn(words).every((word) => text.includes(word));
@@ -114,7 +124,11 @@ function compareToBound(value: Json, bound: number | string): number {
   return typeof value === typeof bound ? compareValues(value, bound) : NaN;
 }
 
-/** Negative if `a` comes first. A "-" before a name reverses its order. The id decides last, in the direction of the first name. */
+/**
+ * Negative if `a` comes first. A "-" before a name reverses its order. The id decides last, in the direction of the
+ * first name. So the order by "-rank" is exactly the reverse of that by "rank",
+ * and a node can walk its index backwards.
+ */
 export function compareRows(orderBy: readonly string[], a: FieldReader, b: FieldReader): number {
   for (const each of orderBy) {
     const isReversed = each.startsWith("-");
@@ -126,9 +140,12 @@ export function compareRows(orderBy: readonly string[], a: FieldReader, b: Field
   return orderBy[0]?.startsWith("-") === true ? -order : order;
 }
 
-/** Null, then booleans, numbers and texts. Arrays and objects come last, and are all equal. Texts sort by UTF-16 code units. */
+/**
+ * Null, then booleans, numbers and texts. Arrays and objects come last, and are all equal.
+ * Texts sort by UTF-16 code units.
+ */
 export function compareValues(a: Json, b: Json): number {
-  // The type "object" includes null.
+  // Two values of the type "object" also go by their rank, which puts null before arrays and objects.
   if (typeof a !== typeof b || typeof a === "object") return rankOfType(a) - rankOfType(b);
   if (a < (b as typeof a)) return -1;
   return a > (b as typeof a) ? 1 : 0;

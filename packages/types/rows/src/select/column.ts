@@ -1,13 +1,13 @@
 /**
- * The values that the rows of a table have in one field, in memory, and their order. Queries filter and sort by it without
- * reading the rows. Core; no I/O.
+ * The values that the rows of a table have in one field, in memory, and their order. Queries filter and sort by it
+ * without reading the rows. Core; no I/O.
  *
- * A *slot* is the number of a row in the index of its table. For each slot, a column keeps a *key*: the value, or a shortened
- * form if that is large. `order` lists the slots sorted by key, and then by id. For example:
+ * A *slot* is the number of a row in the index of its table. For each slot, a column keeps a *key*: the value, or a
+ * shortened form if that is large. `order` lists the slots sorted by key, and then by id. For example:
  *
  *   ids    "a"  "b"  "c"
  *   keys    7    2    7
- *   order   1    0    2     so the rows with the key 7 are at the positions from 1 to 3
+ *   order   1    0    2     so the rows with the key 7 are in the interval { from: 1, to: 3 }
  *
  * The table's index fills in the keys. Sorting is done on demand, in steps between which a search can pause.
  */
@@ -23,7 +23,7 @@ export interface Interval {
   readonly to: number;
 }
 
-/** The key of any object, and of an array that is too large to keep. */
+/** The key of any object, and of an array that is too large to keep. `isExact` recognizes it by its identity. */
 const LARGE: Json = Object.freeze({});
 const SLOTS_PER_SORT_STEP = 2048;
 
@@ -34,10 +34,11 @@ const LOWEST_TEXT = "";
 /** What a column keeps of a value. Keys sort as their values do, but several values can share one. */
 export function keyOf(value: Json): Json {
   if (typeof value === "string") {
-    // A slice alone would keep the whole text in memory, so it is copied.
+    // The engine would let a slice share, and so keep alive, the memory of the whole text. `structuredClone` copies it.
     return isExact(value) ? value : structuredClone(value.slice(0, INDEXED_UNIT_COUNT_MAX));
   }
   if (typeof value !== "object" || value === null) return value;
+  // A short, flat array is kept whole, so that the operator `has` need not read the row.
   const isSmallArray =
     Array.isArray(value) &&
     value.length <= INDEXED_ELEMENT_COUNT_MAX &&
@@ -50,7 +51,10 @@ export function isExact(key: Json): boolean {
   return typeof key === "string" ? key.length < INDEXED_UNIT_COUNT_MAX : key !== LARGE;
 }
 
-/** Whether a condition names values or bounds, so that the rows which meet it lie side by side in the order. */
+/**
+ * Whether a condition names values or bounds, so that the rows which meet it lie in a few intervals of the order. A
+ * plain value means "equal".
+ */
 export function isNarrow(condition: Condition): boolean {
   if (typeof condition !== "object" || condition === null) return true;
   const { in: among, gt, gte, lt, lte } = condition;
@@ -66,9 +70,15 @@ export class Column {
   readonly keys: Json[] = [];
   /** The part of the table that the index has yet to scan for this column. Undefined when that is done. */
   unread: StateRange | undefined;
-  /** The slots that are sorted so far, which are the first. It is replaced and never changed, so a paused search can keep it. */
+  /**
+   * The slots that are sorted so far: always those with the lowest numbers. The array is replaced and never changed, so
+   * a paused search can keep it.
+   */
   order: Int32Array = new Int32Array();
-  /** Whether the ids of the slots that are sorted so far rise with their numbers, as they do after a scan. */
+  /**
+   * Whether the ids of the slots that are sorted so far rise with their numbers, as they do after a scan. Once it is
+   * false, it stays so.
+   */
   #hasRisingIds = true;
 
   /** `fallback` is the value that counts for the rows that lack the field. */
@@ -79,23 +89,27 @@ export class Column {
     this.unread = options.unread;
   }
 
+  /** A stored null is a value, so only a missing field gets the fallback. */
   keyIn(row: Pick<StoredRow, "value">): Json {
     const value = row.value(this.field);
     return keyOf(value === undefined ? this.#fallback : value);
   }
 
   set(slot: number, key: Json): void {
-    // For speed: a gap would make the engine turn the array into a slow dictionary.
+    // For speed, this fills the slots before it: a gap would make the engine turn the array into a slow dictionary.
     while (this.keys.length < slot) this.keys.push(null);
     this.keys[slot] = key;
   }
 
-  /** Merges some of the slots that the order lacks into it. Returns their number, which is 0 once the order is complete. */
+  /**
+   * Merges some of the slots that the order lacks into it. Returns their number, which is 0 once the order is complete.
+   */
   sortSome(): number {
     const old = this.order;
     const newCount = Math.min(SLOTS_PER_SORT_STEP, this.#ids.length - old.length);
     if (newCount === 0) return 0;
-    // A slot has no key if its row changed or was deleted before this column was filled. Searches skip such a slot.
+    // A slot has no key if its row changed or was deleted before this column was filled. It gets null, only so that it
+    // can be sorted. Searches skip such a slot.
     while (this.keys.length < this.#ids.length) this.keys.push(null);
 
     // For each run of new slots, copy the old ones that come before it, and then the run.
@@ -104,6 +118,7 @@ export class Column {
     let newCopied = 0;
     for (const run of this.#sortedRuns(old.length, newCount)) {
       const position = this.#placeOf(run[0]!, oldCopied);
+      // The test only saves creating an empty view.
       if (position > oldCopied) order.set(old.subarray(oldCopied, position), oldCopied + newCopied);
       order.set(run, position + newCopied);
       oldCopied = position;
@@ -115,18 +130,20 @@ export class Column {
   }
 
   /**
-   * Returns where the slots that meet a narrow condition are, in order and without overlaps. The intervals may have other slots
-   * too. For example, `gt` includes its bound, because a longer text can have the same key.
+   * Returns where the slots that meet a narrow condition are, in order and without overlaps. The intervals may have
+   * other slots too. For example, `gt` includes its bound, because a longer text can have the same key.
    */
   intervalsOf(condition: Condition): Interval[] {
     const operators: Operators =
       typeof condition === "object" && condition !== null ? condition : { in: [condition] };
     if (operators.in !== undefined) {
+      // Long texts can share a key, and its interval must come only once.
       const keys = [...new Set(operators.in.map(keyOf))].sort(compareValues);
       return keys.map((key) => this.intervalOf(key));
     }
 
-    // A range takes only values of the type of its bound. So an open end stops where that type does.
+    // A range takes only values of the type of its bound. So an open end stops where that type does. If one side has
+    // two bounds, either will do, because the caller checks each slot.
     const lower = operators.gt ?? operators.gte;
     const upper = operators.lt ?? operators.lte;
     const isOfNumbers = typeof (lower ?? upper) === "number";
@@ -135,10 +152,14 @@ export class Column {
     const { from } = this.intervalOf(lower === undefined ? lowestOfType : keyOf(lower));
     const to =
       upper === undefined ? this.intervalOf(lowestOfNextType).from : this.intervalOf(keyOf(upper)).to;
+    // If the lower bound is above the upper one, the interval is empty.
     return [{ from, to: Math.max(from, to) }];
   }
 
-  /** Returns where the slots with this key are, or would be. With an id, only those of that row. */
+  /**
+   * Returns where the slots with this key are, or would be. With an id, it returns only those of that row, which can
+   * have several because old slots stay.
+   */
   intervalOf(key: Json, id?: string): Interval {
     const orderOf = (slot: number): number =>
       compareValues(this.keys[slot]!, key) || (id === undefined ? 0 : compareValues(this.#ids[slot]!, id));
@@ -149,8 +170,9 @@ export class Column {
   /**
    * Sorts new slots into *runs*, within which no other slot belongs. In general, each slot is a run of its own.
    *
-   * The rest is for speed. A scan adds slots in the order of their ids, so those with one key are sorted already, and all come
-   * after the older ones with that key. Most fields have few distinct keys, and then only those need sorting.
+   * Longer runs are only for speed. A scan adds slots in the order of their ids, so those with one key are sorted
+   * already, and all come after the older ones with that key. Most fields have few distinct keys, and then only those
+   * need sorting. This holds only while all ids rise.
    */
   #sortedRuns(firstSlot: number, length: number): number[][] {
     const slots = Array.from({ length }, (_, at) => firstSlot + at);
@@ -173,7 +195,10 @@ export class Column {
   }
 }
 
-/** Returns the first place in `order` at whose slot `holds` is true. It must be true at all later places too. */
+/**
+ * Returns the first position in `order`, from `from` on, at whose slot `holds` is true. It must be true at all later
+ * positions too.
+ */
 function firstWhere(order: Int32Array, holds: (slot: number) => boolean, from: number): number {
   return partitionPoint(from, order.length, (place) => !holds(order[place]!));
 }

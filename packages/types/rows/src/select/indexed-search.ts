@@ -1,15 +1,18 @@
 /**
- * Counts or lists the candidates of a query with the index of its table, which is in memory. Core; no I/O.
+ * Counts or lists the candidates of a query with the index of its table, which is in memory. A *candidate* is a row
+ * that meets the conditions which the index checks. The caller checks it against the whole query. Core; no I/O.
  *
- * The index gives each row a *slot*, and has a *column* for each field. A column keeps a *key* for each slot, and the slots in the
- * order of their keys. A key is the value, unless that is large: then it is shortened and not *exact*, and the row must be read.
- * A condition is *narrow* if it names values or bounds, so that its rows lie in a few intervals of that order.
+ * The index gives each row a *slot*, and has a *column* for each field. A column keeps a *key* for each slot, and the
+ * slots in the order of their keys. A key is the value, unless that is large: then it is shortened and not *exact*, and
+ * the row must be read. A condition is *narrow* if it names values or bounds, so that its rows lie in a few intervals
+ * of that order.
  *
- * There are two plans for a list. If few rows meet one narrow condition, it sorts those. Otherwise it walks along the order of
- * the first field in `orderBy`, and sorts only the rows that have equal keys there.
+ * There are two plans for a list. If few rows meet one narrow condition, it sorts those. Otherwise it walks along the
+ * order of the first field in `orderBy`, and sorts only the rows that have equal keys there.
  *
- * The generators yield undefined when it is time for a pause. Writes can happen then, but a changed row gets a new slot. So a
- * search goes on with the slots and orders from its start.
+ * The generators yield undefined when it is time for a pause. Writes can happen then, but they change no slot: that of
+ * a changed or deleted row *ends*, and a changed row gets a new one. So a search goes on with the slots and orders from
+ * its start. A *cost* is an estimate of work, which a `Turn` adds up to know when to pause.
  */
 import { INDEXED_CONDITION_COUNT_MAX } from "../limits.ts";
 import {
@@ -43,14 +46,23 @@ interface ColumnPart {
 
 /** The work of sorting one row, in an index or in a search. */
 const SORT_COST = 1 / 2;
-/** A search gives up if it has had to start its columns more often than this. */
+/** A search gives up if its columns were dropped so often that it has had to build them more often than this. */
 const BUILD_COUNT_MAX = 2;
-/** When a plan is chosen, the limit of a query counts as at most this part of the table. */
+/**
+ * When a plan is chosen, the limit of a query counts as at most this part of the table. A walk passes each slot only
+ * once, however high the limit is, and the formula in `#isCheaperToSort` ignores that. Without this cap, a query
+ * without a limit would always sort. With it, that plan takes at most a sixteenth of the table. The exact number
+ * affects only speed.
+ */
 const LIMIT_PART_MAX = 1 / 32;
 
 const TEXT_OPERATORS = ["contains", "search", "words"];
 
-/** Returns the conditions that the index checks. It keeps only the start of a long text, so it does not help to search in texts. */
+/**
+ * Returns the conditions that the index checks. It keeps only the start of a long text, so it does not help to search
+ * in texts. Each condition needs a column, and a table keeps only a limited number. So this takes only the first few,
+ * or a query would drop its own columns. The caller checks the rest.
+ */
 export function indexedConditions({ where }: Selection): [field: string, condition: Condition][] {
   return requiredConditions(where)
     .filter(([, condition]) => !onlySearchesText(condition))
@@ -65,8 +77,8 @@ function onlySearchesText(condition: Condition): boolean {
 /**
  * Brings the columns that a query needs up to date, and returns its search. Without `isOrdered`, that can only count.
  *
- * During a pause, columns can be dropped: by searches for other fields, or because a revocation has changed the past. If that
- * keeps happening, this returns undefined, and the caller must scan the table.
+ * During a pause, columns can be dropped: by searches for other fields, or because a revocation has changed the past.
+ * If that keeps happening, this returns undefined, and the caller must scan the table.
  */
 export function* indexedSearch(
   context: IndexContext,
@@ -80,6 +92,7 @@ export function* indexedSearch(
   const narrowFields = conditions.filter(([, condition]) => isNarrow(condition)).map(([field]) => field);
   const sortedFields = [...orderFields.slice(0, 1), ...narrowFields];
 
+  // A dropped column comes back as a new object, so the size of this set counts the builds.
   const startedColumns = new Set<Column>();
   for (;;) {
     // Asking for the index again is what tells it of the writes during a pause.
@@ -121,7 +134,8 @@ interface IndexedSearchOptions {
 
 class IndexedSearch {
   readonly #options: IndexedSearchOptions;
-  // Slots are only added and ended. So these two counts say which were current at the start of the search.
+  // Slots are only added and ended, and each end has a number. So these two counts say which slots were current at the
+  // start of the search.
   readonly #slotCount: number;
   readonly #endedCount: number;
   readonly #filters: Filter[] = [];
@@ -142,7 +156,10 @@ class IndexedSearch {
     this.#narrowParts.sort((a, b) => sizeOf(a) - sizeOf(b));
   }
 
-  /** Counts the rows that meet the indexed conditions. Without a narrow one, it looks at all slots, which needs no order. */
+  /**
+   * Counts the rows that meet the indexed conditions.
+   * Without a narrow one, it looks at all slots, which needs no order.
+   */
   *count(): Steps<never, number> {
     const [smallest] = this.#narrowParts;
     const order = smallest?.order;
@@ -157,15 +174,19 @@ class IndexedSearch {
     return count;
   }
 
-  /** Yields the rows that meet the indexed conditions, in the query's order. Each has only its id and the fields of that order. */
+  /**
+   * Yields the rows that meet the indexed conditions, in the query's order.
+   * Each has only its id and the fields of that order.
+   */
   candidates(): Steps<FieldReader> {
     const { selection, columns } = this.#options;
     const column = columns.get(orderedField(selection.orderBy[0]!))!;
     const [smallest] = this.#narrowParts;
-    // A part of the order's own column is sorted already, so walking it is always best.
+    // If the smallest part is in the order's own column, it is sorted already, and the walk below takes just that part.
     if (smallest !== undefined && smallest.column !== column && this.#isCheaperToSort(sizeOf(smallest)))
       return this.#sorted(smallest);
 
+    // The walk leaves out what a narrow condition on its own column excludes, and what earlier pages have had.
     const { order } = column;
     const ownPart = this.#narrowParts.find((each) => each.column === column);
     const allowed = ownPart?.intervals ?? [{ from: 0, to: order.length }];
@@ -177,7 +198,10 @@ class IndexedSearch {
     return this.#walk({ column, order, intervals });
   }
 
-  /** A walk passes about limit × slots ÷ matches slots, and sorting handles each match. This solves for equal costs. */
+  /**
+   * To find `limit` matches, a walk passes about (limit × slots ÷ matches) slots. Sorting handles each match. The
+   * square root is the number of matches at which both cost the same.
+   */
   #isCheaperToSort(matchCount: number): boolean {
     const limit = Math.min(this.#options.selection.limit, this.#slotCount * LIMIT_PART_MAX);
     return matchCount <= Math.sqrt((limit * this.#slotCount * SLOT_COST) / SORT_COST);
@@ -194,6 +218,7 @@ class IndexedSearch {
         const key = column.keys[order[at]!]!;
         if (!this.#isOrderedById(key)) {
           // The column does not know the order of the rows with this key. So go to the last of them, and sort them all.
+          // Going there only compares keys, so it does not pause.
           const start = at;
           const hasSameKey = (next: number): boolean =>
             next >= from && next < to && compareValues(column.keys[order[next]!]!, key) === 0;
@@ -202,6 +227,7 @@ class IndexedSearch {
           yield* this.#sorted({ column, order, intervals: [ties] });
         } else if (this.#passes(order[at]!)) {
           const candidate = this.#candidateOf(order[at]!);
+          // `after` is the last row of the previous page, as a function that returns its values.
           if (after === undefined || compareRows(orderBy, candidate, after) > 0) yield candidate;
         }
         if (turn.isOverAfter(SLOT_COST)) yield;
@@ -209,6 +235,7 @@ class IndexedSearch {
     }
   }
 
+  /** `inOrder` also leaves out the rows of earlier pages. */
   #sorted(part: ColumnPart): Steps<FieldReader> {
     return inOrder(() => this.#unsorted(part), this.#options.selection);
   }
@@ -223,7 +250,10 @@ class IndexedSearch {
     }
   }
 
-  /** The positions that may follow the previous page. They include its last row, which later comparisons leave out. */
+  /**
+   * The positions that may follow the previous page. They include its last row, which later comparisons leave out. The
+   * caller clips `Infinity`.
+   */
   #intervalAfterCursor(column: Column): Interval {
     const { after } = this.#options.selection;
     if (after === undefined) return { from: 0, to: Infinity };
@@ -233,7 +263,9 @@ class IndexedSearch {
     return this.#isReversed ? { from: 0, to } : { from, to: Infinity };
   }
 
-  /** Whether a slot was current at the start, meets the indexed conditions, and is not hidden by a deleted parent row. */
+  /**
+   * Whether a slot was current at the start, meets the indexed conditions, and is not hidden by a deleted parent row.
+   */
   #passes(slot: number): boolean {
     if (!this.#options.index.slots.wasCurrent(slot, this.#endedCount)) return false;
     for (const filter of this.#filters) if (!filter.holds(this.#valueOf(filter.column, slot))) return false;
@@ -265,10 +297,14 @@ class IndexedSearch {
     turn.spend(row.cost);
     const value = row.exists ? (readerOf(row, selection)(field) ?? null) : null;
     // The row may have changed during a pause. It must not leave its place in the order, so its old key then counts.
+    // For a list, the caller checks the row again.
     return compareValues(keyOf(value), key) === 0 ? value : key;
   }
 
-  /** Whether the query orders the rows with this key by id, as the column does. A further field or the rest of a text may decide. */
+  /**
+   * Whether the query orders the rows with this key by id, as the column does. It does not if it sorts by a further
+   * field, or if the key is a shortened text, whose rest decides.
+   */
   #isOrderedById(key: Json): boolean {
     return this.#options.selection.orderBy.length === 1 && (typeof key !== "string" || isExact(key));
   }
@@ -282,7 +318,10 @@ function sizeOf({ intervals }: ColumnPart): number {
   return intervals.reduce((sum, { from, to }) => sum + to - from, 0);
 }
 
-/** Gives the same answers as `holds`. For speed, it looks up the values of `in`, of which there can be thousands, in a set. */
+/**
+ * Gives the same answers as `holds`.
+ * For speed, it looks up the values of `in`, of which there can be thousands, in a set.
+ */
 function testOf(condition: Condition): Filter["holds"] {
   if (typeof condition !== "object" || condition?.in === undefined) return (value) => holds(condition, value);
   const { in: values, ...otherOperators } = condition;

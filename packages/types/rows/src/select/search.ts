@@ -4,14 +4,15 @@
  * A list takes its *candidates* from the first of these sources that applies:
  *
  *   1. the ids that the query names
- *   2. the texts of a searched field, which are kept in memory, if few rows match there
+ *   2. the texts of a searched field, which are kept in memory, if few rows match there or the order is by id
  *   3. a scan of the table, if the query is ordered by id and has no condition for the index
  *   4. the table's index in memory, or a scan if that index keeps getting dropped
  *
- * A source may offer too many. Each candidate is read from the state and checked against the whole query, so all give the same rows.
+ * A source may offer too many. Each candidate is read from the state and checked against the whole query, so all
+ * sources give the same rows. A *cursor*, `selection.after`, is the last row of the previous page.
  *
- * The generators yield undefined when it is time for a pause, during which others can write. A row that changes then may be
- * missing or come twice, but all others come once.
+ * The generators yield undefined when it is time for a pause, during which others can write. A row that changes then
+ * may be missing or come twice, but all others come once.
  */
 import type { StateRange } from "@lattice/store";
 import { idProblem } from "../names.ts";
@@ -27,10 +28,11 @@ import type { IndexContext } from "./table-index.ts";
 import { textCandidates } from "./text-candidates.ts";
 import { Turn, type Steps } from "./turn.ts";
 
-// A *miss* is a candidate that was read in vain. After this many, plus this part of the table, one scan is cheaper than more.
+// A *miss* is a candidate that was read in vain, usually because of a condition that the index does not check. After
+// this many, plus this part of the table, one scan is cheaper than reading further rows one by one.
 const MISS_COUNT_BASE = 64;
 const MISS_PART_MAX = 1 / 32;
-/** Reading a row costs as much as passing this many in the index. */
+/** Reading a row from the state costs as much as passing this many rows in the index. */
 const SLOTS_PER_ROW = 64;
 // The work for each id and each candidate, besides that of reading the row. `Turn` adds it up to know when to pause.
 const ID_COST = 1;
@@ -58,6 +60,7 @@ export class Search {
     if (namedIds !== undefined) return yield* this.#sorted(namedIds);
 
     const tableSize = rowCount(context.read, selection.table);
+    // A request can name any table. This keeps one without rows from getting an index in memory.
     if (tableSize === 0) return;
 
     const textIds = yield* textCandidates(context, selection, turn);
@@ -67,6 +70,8 @@ export class Search {
     if (this.#isInOrderOfKeys) return yield* this.#readMatching(this.#scan(this.#rangeAfterCursor));
 
     const search = yield* indexedSearch(context, selection, { turn, isOrdered: true });
+    // `search` is undefined if the index keeps getting dropped. If `textIds` were too many to sort, they still help
+    // below: rows that are not among them need not be read.
     const scanAll = (): Steps<FieldReader> => this.#candidatesOf(this.#scan(rangeUnder(selection.table)));
     const candidates = search?.candidates() ?? inOrder(scanAll, selection);
     yield* this.#confirmed(candidates, MISS_COUNT_BASE + tableSize * MISS_PART_MAX, textIds);
@@ -78,7 +83,9 @@ export class Search {
     const turn = this.#turn;
 
     const tableSize = rowCount(context.read, selection.table);
+    // `$or` counts as a condition here. The index never checks it, so it never counts such a query.
     const conditionCount = Object.keys(selection.where).length;
+    // All hidden rows exist and are of this table, so they can be subtracted.
     if (tableSize === 0 || conditionCount === 0) return tableSize - (selection.hidden?.size ?? 0);
 
     const ids = this.#namedIds() ?? (yield* textCandidates(context, selection, turn));
@@ -97,7 +104,10 @@ export class Search {
     return count;
   }
 
-  /** Returns the ids to which `id: …` or `id: { in: […] }` limits the query. It drops invalid ones, which no row has. */
+  /**
+   * Returns the ids to which `id: …` or `id: { in: […] }` limits the query. It drops invalid ones, which no row has,
+   * including values that are not texts. Undefined if the query has no such condition.
+   */
   #namedIds(): string[] | undefined {
     const { id } = this.#selection.where;
     if (id === undefined) return undefined;
@@ -105,12 +115,16 @@ export class Search {
     return named && [...new Set(named as string[])].filter((each) => idProblem(each) === undefined);
   }
 
-  /** Sorting must read every candidate, unless it is by id. The alternative walks the index until it has passed `limit` of them. */
+  /**
+   * Sorting must read every candidate, unless it is by id. The alternative walks the index until it has passed `limit`
+   * of them. Both are compared in rows read, and the 1 lets a single candidate always be sorted.
+   */
   #isCheaperToSort(candidateCount: number, tableSize: number): boolean {
     const walkedCount = tableSize * Math.min(1, this.#selection.limit / candidateCount);
     return this.#isOrderedById || candidateCount <= 1 + walkedCount / SLOTS_PER_ROW;
   }
 
+  /** Yields the matching rows of these ids in the query's order. An order by id is known without reading the rows. */
   #sorted(ids: Iterable<string>): Steps<StoredRow> {
     const selection = this.#selection;
     if (!this.#isOrderedById) return this.#confirmed(inOrder(() => this.#candidatesOf(ids), selection));
@@ -127,7 +141,11 @@ export class Search {
     return orderedField(this.#selection.orderBy[0]!) === "id";
   }
 
-  /** Keys sort by UTF-8 and queries by UTF-16. The orders differ only for ids that the table counts under `WIDE_IDS`. */
+  /**
+   * Whether a scan of the state gives the query's order, and the index could not skip any row. The keys of the state
+   * sort by UTF-8, and queries by UTF-16. The two differ only for ids with letters such as emoji, which the table
+   * counts under `WIDE_IDS`.
+   */
   get #isInOrderOfKeys(): boolean {
     const { table } = this.#selection;
     return (
@@ -137,7 +155,10 @@ export class Search {
     );
   }
 
-  /** The keys that follow the previous page of a query by id. A row can have several keys, so it skips all of the last row's. */
+  /**
+   * The keys that follow the previous page of a query by id.
+   * A row can have several keys, so it skips all of the last row's.
+   */
   get #rangeAfterCursor(): StateRange {
     const { table, orderBy, after } = this.#selection;
     const ofTable = rangeUnder(table);
@@ -147,7 +168,10 @@ export class Search {
     return reverse ? { ...ofTable, lt: ofLastRow.gte, reverse } : { ...ofTable, gte: ofLastRow.lt };
   }
 
-  /** Yields the ids of the rows that match. It checks a whole batch before the first `yield`, after which the state may change. */
+  /**
+   * Yields the ids of the rows that match. The rows of a batch read their values lazily, and the state may change at
+   * each `yield`. So it checks a whole batch first, and passes on only ids.
+   */
   *#scan(start: StateRange): Steps<string> {
     const selection = this.#selection;
     let range: StateRange | undefined = start;
@@ -162,7 +186,10 @@ export class Search {
     }
   }
 
-  /** Reads the rows of these ids, and yields those that match. An undefined id is a request for a pause, and is passed on. */
+  /**
+   * Reads the rows of these ids, and yields those that match.
+   * An undefined id is a request for a pause, and is passed on.
+   */
   *#readMatching(ids: Iterable<string | undefined>): Steps<StoredRow> {
     for (const id of ids) {
       if (id === undefined) {
@@ -175,7 +202,10 @@ export class Search {
     }
   }
 
-  /** Rows can be large. So while they are sorted, each is only a function that returns its id and the values of the order. */
+  /**
+   * Rows can be large. So while they are sorted,
+   * each is only a function that returns its id and the values of the order.
+   */
   *#candidatesOf(ids: Iterable<string | undefined>): Steps<FieldReader> {
     const names = ["id", ...this.#selection.orderBy.map(orderedField)];
     for (const row of this.#readMatching(ids)) {
@@ -185,16 +215,18 @@ export class Search {
       }
       const read = readerOf(row, this.#selection);
       const values = new Map(names.map((name) => [name, read(name)]));
-      // A closure could keep the row in memory.
+      // An arrow function would share this scope, and could keep the whole row in memory.
+      // A bound method holds only the map.
       yield values.get.bind(values);
     }
   }
 
   /**
-   * Reads the rows of sorted candidates. It yields those that match, and that no write has moved to another place in the order.
+   * Reads the rows of sorted candidates. It yields those that match, and that no write has moved to another place in
+   * the order: a row must still compare as equal to its candidate.
    *
-   * `knownIds` has all rows that may match, so others need not be read. If it is missing and more than `missCountMax` candidates
-   * fail, one scan provides it.
+   * `knownIds` has all rows that may match, so others need not be read. If it is missing and more than `missCountMax`
+   * candidates fail, one scan provides it.
    */
   *#confirmed(
     candidates: Steps<FieldReader>,
@@ -220,6 +252,7 @@ export class Search {
         missCount += 1;
         if (missCount > missCountMax) possibleIds ??= yield* this.#allMatchingIds();
       }
+      // The scan has found no row at all, so the remaining candidates need no look.
       if (possibleIds?.size === 0) return;
     }
   }

@@ -1,8 +1,9 @@
 /**
  * Runs a query for the methods that list, count or follow rows.
  *
- * `Search` finds the rows. It is synchronous, and yields undefined after each stretch of work. The functions here turn that into
- * a real pause, so that a long query does not keep the node from answering others.
+ * `Search` finds the rows. It is synchronous, and yields undefined after each stretch of work. The functions here turn
+ * that into a real pause, so that a long query does not keep the node from answering others. A context without `pause`
+ * cannot be interrupted, and the work then simply goes on.
  */
 import type { QueryContext } from "@lattice/store";
 import type { RowsOp } from "../gen/lattice/rows/v1/rows.ts";
@@ -12,7 +13,9 @@ import type { Selection } from "./selection.ts";
 
 type Context = Pick<QueryContext<RowsOp>, "read" | "cached" | "pause">;
 
-/** Goes on beyond the limit, so that the caller can tell whether there are more rows. Ends early if `signal` is aborted. */
+/**
+ * Goes on beyond the limit, so that the caller can tell whether there are more rows. Ends early if `signal` is aborted.
+ */
 export async function* selectRows(
   context: Context,
   selection: Selection,
@@ -31,6 +34,7 @@ export async function* selectRows(
 }
 
 export async function countRows(context: Context, selection: Selection): Promise<number> {
+  // The count is the generator's return value, which `for…of` would drop.
   const counting = new Search(context, selection).count();
   for (;;) {
     const step = counting.next();

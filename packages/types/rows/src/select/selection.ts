@@ -1,8 +1,8 @@
 /**
  * Checks and parses the query in a request. The result is a `Selection`, which the search can trust. Core; no I/O.
  *
- * A query has its conditions as JSON, such as `{"status":"todo","rank":{"gte":2}}`. A plain value means "equal", and an object
- * has operators. `$or` is a list of such objects, of which one must match. What they mean is in query.ts.
+ * A query has its conditions as JSON, such as `{"status":"todo","rank":{"gte":2}}`. A plain value means "equal", and an
+ * object has operators. `$or` is a list of such objects, of which one must match. What they mean is in query.ts.
  */
 import { didYouMean, LatticeError } from "@lattice/model";
 import type { Query } from "../gen/lattice/rows/v1/rows.ts";
@@ -22,7 +22,10 @@ export interface Selection {
   readonly limit: number;
   /** The values that count for the fields that a row lacks. They come from the app's schema. */
   readonly defaults: ReadonlyMap<string, Json>;
-  /** The ids of the rows that count as deleted because a parent row is. */
+  /**
+   * The ids of the rows that count as deleted because a parent row is.
+   * Callers add this and `after` to the parsed query.
+   */
   readonly hidden?: ReadonlySet<string> | undefined;
   /** The last row of the previous page. Only rows that sort after it are selected. */
   readonly after?: FieldReader | undefined;
@@ -79,6 +82,7 @@ export function selectionOf(query: Partial<Query> & Pick<Query, "table">): Selec
     );
 
   const conditions = allConditions(where as Where);
+  // An alternative can be empty, and so add no condition. That is why their number has a limit too.
   const hasTooManyConditions = Math.max(conditions.length, alternatives.length) > CONDITION_COUNT_MAX;
   if (orderBy.length > ORDER_COUNT_MAX || hasTooManyConditions)
     throw new LatticeError(
@@ -123,8 +127,10 @@ function checkCondition(field: string, condition: Json): void {
     new LatticeError("invalid-argument", `the condition for "${field}" ${problem}`);
   if (Array.isArray(condition))
     throw invalid('is an array: use {"in":[…]} for one of several values, or {"has":…} for an element');
+  // The keys of authors are shortened before they are compared, which works only for equality and `in`.
   if (field === "$author" && !namesAuthors(condition))
     throw invalid('needs a whole key in hex, or {"in":[…]} with several');
+  // Any plain value is a valid condition.
   if (!isObject(condition)) return;
 
   for (const [operator, value] of Object.entries(condition)) {
@@ -137,6 +143,7 @@ function checkCondition(field: string, condition: Json): void {
 function unknownOperatorProblem(operator: string): string {
   const quoted = operator.slice(0, QUOTED_LENGTH_MAX);
   const known = [...OPERAND_BY_OPERATOR.keys()];
+  // `didYouMean` gives a text with its own punctuation, or an empty one if no name is close.
   const advice = didYouMean(quoted, known) || `: use ${known.join(", ")}`;
   return `has the unknown operator ${JSON.stringify(quoted)}${advice}`;
 }

@@ -1,12 +1,14 @@
 /**
  * Gives each row of a table a *slot*: its position in the arrays of the table's index in memory. Core; no I/O.
  *
- * Slots are never reused. When a row changes or is deleted, its slot *ends*, and a changed row gets a new one. Each end is
- * numbered, so a search that has paused can still tell which slots were current at its start.
+ * Slots are never reused. When a row changes or is deleted, its slot *ends*, and a changed row gets a new one. Each end
+ * is numbered, so a search that has paused can still tell which slots were current at its start.
  *
- * For speed, most slots are not in a map. The first scan adds the rows in the order of their ids, so a binary search finds those.
+ * For speed, most slots are not in a map from ids to slots. The first scan adds the rows in the order of their ids, so
+ * a binary search finds those.
  */
 
+/** Ends are numbered from 1. */
 const NOT_ENDED = 0;
 
 export class Slots {
@@ -15,11 +17,16 @@ export class Slots {
   /** By slot: the value of `endedCount` right after it ended, or `NOT_ENDED`. */
   readonly #endedAt: number[] = [];
   #endedCount = 0;
-  /** This many of the first slots have rising ids. */
+  /** This many of the first slots have rising ids. They are the *sorted* slots. */
   #sortedCount = 0;
-  /** The latest slot of each row that has one after those. It goes before a sorted slot of the same row, which has ended. */
+  /**
+   * The latest slot of each row that has one after the sorted slots. If the row also has a sorted slot, that has ended.
+   */
   readonly #others = new Map<string, number>();
-  /** The sorted slot after the one found last. It is tried first, because a later scan asks for them in order. */
+  /**
+   * The slot after the sorted one that was found last. It is only a guess that is tried first, because the scan for a
+   * further column asks for the rows in order.
+   */
   #next = 0;
 
   get endedCount(): number {
@@ -42,6 +49,7 @@ export class Slots {
   /** Requires a row without a current slot. */
   add(id: string): number {
     const slot = this.ids.length;
+    // The sorted slots must have no gap. So once a slot is in the map, all later ones go there too.
     const continuesSorted = slot === this.#sortedCount && this.#isAfterSorted(id);
     if (continuesSorted) this.#sortedCount += 1;
     else this.#others.set(id, slot);
@@ -57,8 +65,10 @@ export class Slots {
 
   #findSorted(id: string): number | undefined {
     if (this.#isAfterSorted(id)) return undefined;
+    // `#next` can lie beyond the sorted slots. It cannot match there, because `find` has found such a row in the map.
     if (this.ids[this.#next] === id) return this.#next++;
-    // This search runs for every row, and `partitionPoint` would make it slower.
+    // This binary search can run for every row,
+    // so it is written out: the callback of the shared `partitionPoint` is slower.
     let low = 0;
     for (let high = this.#sortedCount; low < high;) {
       const middle = (low + high) >>> 1;

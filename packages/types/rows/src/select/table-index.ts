@@ -1,12 +1,13 @@
 /**
- * The index of one table, with which queries filter and sort. It has a *column* for each field that they have lately needed. A
- * column keeps a *key* for each row: its value in that field, shortened if it is large. Core; no I/O.
+ * The index of one table, with which queries filter and sort. It has a *column* for each field that they have lately
+ * needed. A column keeps a *key* for each row: its value in that field, shortened if it is large. Core; no I/O.
  *
- * The index is kept in memory, because one scan builds it, and on disk each checkpoint would have to write it again. Writes do not
- * update it. The next query learns from the log which rows they have touched, and reads those again.
+ * The index is kept only in memory. One scan builds it, whereas each checkpoint would have to write an index on disk
+ * again. Writes do not update it.
+ * The next query learns from the log which rows they have touched, and reads those again.
  *
- * Each row has a *slot*, its position in all columns. If its keys change, that slot *ends* and the row gets a new one. So a search
- * that has paused still sees the keys from its start.
+ * Each row has a *slot*, its position in all columns. If its keys change, that slot *ends* and the row gets a new one.
+ * So a search that has paused still sees the keys from its start.
  */
 import type { Cache, QueryContext, StateReader } from "@lattice/store";
 import type { RowsOp } from "../gen/lattice/rows/v1/rows.ts";
@@ -21,12 +22,18 @@ import { Slots } from "./slots.ts";
 export type IndexContext = Pick<QueryContext<RowsOp>, "read" | "cached">;
 
 const REREAD_ROWS_PER_STEP = 64;
-/** If the outdated slots exceed the current ones by more than this, a new index replaces the old. */
+/**
+ * If the outdated slots exceed the current ones by more than this, a new index replaces the old. This margin keeps a
+ * small table from being scanned again after a few writes.
+ */
 const OUTDATED_SURPLUS_MAX = 4096;
 /** Decoding this many written rows takes about as long as a small write. */
 const ROWS_PER_WEIGHT = 16;
 
-/** The indexes of a store, by table. */
+/**
+ * Describes a cache that each store has for itself: its indexes, by table.
+ * `cached` passes it the writes since the last call.
+ */
 const indexes: Cache<RowsOp, Map<string, TableIndex>> = {
   build: () => new Map(),
   update(byTable, { payload }) {
@@ -35,7 +42,10 @@ const indexes: Cache<RowsOp, Map<string, TableIndex>> = {
   weightOf,
 };
 
-/** For how many small writes an op counts. A cache that is too many writes behind is built again instead of being updated. */
+/**
+ * For how many small writes an op counts.
+ * A cache that is too many writes behind is built again instead of being updated.
+ */
 export function weightOf({ payload }: { readonly payload: RowsOp }): number {
   return Math.max(1, payload.rows.length / ROWS_PER_WEIGHT);
 }
@@ -73,21 +83,28 @@ export class TableIndex {
     this.#touched.add(id);
   }
 
-  /** A new column is empty until `fillSome` fills it. `fallback` counts for the rows that lack the field, so each has its own. */
+  /**
+   * Returns the column of a field. A new one is empty until `fillSome` fills it. `fallback` is the key of the rows that
+   * lack the field, so a query with another fallback needs another column.
+   */
   column(field: string, fallback: Json): Column {
     const name = `${field}\0${JSON.stringify(fallback)}`;
     const column =
       this.#columns.get(name) ??
       new Column({ field, fallback, ids: this.slots.ids, unread: rangeUnder(this.#table) });
 
-    // A map keeps the order of insertion. So this moves the column to the end, and drops the one that was used longest ago.
+    // A map keeps the order of insertion.
+    // So this moves the column to the end, and drops the one that was used longest ago.
     this.#columns.delete(name);
     this.#columns.set(name, column);
     if (this.#columns.size > INDEX_COUNT_MAX) this.#columns.delete(this.#columns.keys().next().value!);
     return column;
   }
 
-  /** Does some of the work that brings these columns up to date. Returns an estimate of it, which is 0 only if none was left. */
+  /**
+   * Does some of the work that brings these columns up to date. Returns an estimate of it, which is 0 only if none was
+   * left. Touched rows come first, so the scan finds no slot that is outdated.
+   */
   fillSome(columns: readonly Column[]): number {
     return this.#touched.size > 0 ? this.#rereadSome() : this.#scanSome(columns);
   }
@@ -95,13 +112,15 @@ export class TableIndex {
   #scanSome(columns: readonly Column[]): number {
     const range = columns.find(({ unread }) => unread)?.unread;
     if (range === undefined) return 0;
-    // Columns that are at the same point share the batch. They have no `gt` yet, or the very same one from their last batch.
+    // `unread` is the range of the state that a column has yet to scan. Columns that are at the same point share the
+    // batch. They have no `gt` yet, or the very same array from their last batch, so `===` is enough.
     const filled = columns.filter(({ unread }) => unread !== undefined && unread.gt === range.gt);
 
     const batch = scanBatch(this.#read, range);
     for (const row of batch.rows) {
       if (!row.exists) continue;
       const { id } = row;
+      // The row has a slot already if another column was filled before, or if it was read as a touched row.
       const slot = this.slots.find(id) ?? this.slots.add(id);
       for (const column of filled) column.set(slot, column.keyIn(row));
     }
@@ -123,6 +142,8 @@ export class TableIndex {
       cost += row.cost;
 
       if (slot !== undefined) {
+        // A write to other fields leaves the slot in place. With `===`, an array or a key that is not yet filled in
+        // counts as changed, which only costs a new slot.
         const hasSameKeys = keys?.every((key, at) => key === columns[at]!.keys[slot]) === true;
         if (hasSameKeys) continue;
         this.slots.end(slot);

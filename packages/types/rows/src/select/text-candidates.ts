@@ -1,9 +1,11 @@
 /**
- * Narrows down the rows of a query that searches in texts, with the operator `contains`, `search` or `words`. Core; no I/O.
+ * Narrows down the rows of a query that searches in texts, with the operator `contains`, `search` or `words`.
+ * Core; no I/O.
  *
- * For the fields that were searched last, the store keeps a `TextColumn` in memory. It has the texts of all rows, *folded* as the
- * operator compares them: in lower case, and for `search` and `words` also without accents. This file picks one piece of text that
- * every matching row must have, and looks for it there. The caller then checks each row against the whole query.
+ * For the fields that were searched last, the store keeps a `TextColumn` in memory. It has the texts of all rows,
+ * *folded* as the operator compares them: in lower case, and for `search` and `words` also without accents. This file
+ * picks one piece of text that every matching row must have, and looks for it there. The caller then checks each row
+ * against the whole query.
  */
 import type { Cache } from "@lattice/store";
 import { foldForSearch } from "../fold-for-search.ts";
@@ -32,7 +34,10 @@ interface Needle {
   readonly text: string;
 }
 
-/** The columns of a store, by table, field and operator. The one that was used last comes last. */
+/**
+ * Describes a cache that each store has for itself: its columns, by table, field and operator. The one that was used
+ * last comes last. `weightOf` tells the store when it is cheaper to drop them than to pass each write to `update`.
+ */
 const textColumns: Cache<RowsOp, Map<string, TextColumn>> = {
   build: () => new Map(),
   update(columns, { payload }) {
@@ -45,8 +50,8 @@ const textColumns: Cache<RowsOp, Map<string, TextColumn>> = {
 };
 
 /**
- * Returns the ids of all rows that meet the conditions, and of some others. Undefined if no column narrows them down. It yields
- * when it is time for a pause.
+ * Returns the ids of all rows that meet the conditions, and of some others. Undefined if no column narrows them down.
+ * It yields when it is time for a pause.
  */
 export function* textCandidates(
   context: IndexContext,
@@ -68,7 +73,10 @@ export function* textCandidates(
   return union ?? new Set();
 }
 
-/** Returns needles of which every matching row has at least one. With `$or`, that takes one for each alternative. */
+/**
+ * Returns needles of which every matching row has at least one, or undefined if there are none. One from a condition
+ * outside `$or` is enough. Otherwise every alternative of `$or` must give one.
+ */
 function needlesOf(selection: Selection): Needle[] | undefined {
   const required = longestNeedle(selection);
   if (required !== undefined) return [required];
@@ -86,6 +94,7 @@ function longestNeedle({ table, where, defaults }: Selection): Needle | undefine
 
     for (const operator of ["contains", "search"] as const) {
       const words = operator === "search" ? wordsIn(condition.words ?? "") : [];
+      // An operator that is not given becomes an empty text, which is never the longest.
       for (const text of [FOLDS[operator](condition[operator] ?? ""), ...words])
         if (text.length > (longest?.text.length ?? 0)) longest = { table, field, operator, text };
     }
@@ -93,6 +102,11 @@ function longestNeedle({ table, where, defaults }: Selection): Needle | undefine
   return longest;
 }
 
+/**
+ * Returns undefined if the column finds too many rows, or cannot hold all texts. Only `cached` tells a column of
+ * writes, and this does not call it again after a pause.
+ * So it may miss a row that changes meanwhile, as any search may.
+ */
 function* find(
   { read, cached }: IndexContext,
   { table, field, operator, text }: Needle,

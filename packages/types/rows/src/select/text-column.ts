@@ -1,12 +1,13 @@
 /**
- * The texts that the rows of a table have in one field, in memory, so that a search for a word need not scan the table. They are
- * *folded* as the search compares them, for example to lower case. Core; no I/O.
+ * The texts that the rows of a table have in one field, in memory, so that a search for a word need not scan the table.
+ * They are *folded* as the search compares them, for example to lower case. Core; no I/O.
  *
- * The first search fills it. From then on it only grows: a row that changes is added again, and its old text stays. So it finds
- * all rows that match, and some that once did, and the caller must check each. Because nothing moves, several searches can fill
- * and read it across their pauses.
+ * The first search fills it. From then on it only grows: a row that changes is added again, and its old text stays. So
+ * it finds all rows that match, and some that once did, and the caller must check each. Because nothing moves, several
+ * searches can fill and read it across their pauses.
  *
- * A *cost* is an estimate of work. A search adds its costs up in a `Turn`, and yields when that says it is time for a pause.
+ * A *cost* is an estimate of work.
+ * A search adds its costs up in a `Turn`, and yields when that says it is time for a pause.
  */
 import type { StateRange, StateReader } from "@lattice/store";
 import { TEXT_COLUMNS_BYTES_MAX } from "../limits.ts";
@@ -31,7 +32,8 @@ interface Chunk {
 }
 
 const REREAD_ROWS_PER_STEP = 16;
-// After this many changed rows, plus this part of the table, a new scan is cheaper than keeping the column.
+// Each changed row must be read on its own, and leaves its old text behind. After this many, plus this part of the
+// table, a new scan is cheaper than keeping the column.
 const CHANGED_COUNT_BASE = 1024;
 const CHANGED_PART_MAX = 1 / 4;
 /** The memory of a usual id and an offset. */
@@ -63,13 +65,16 @@ export class TextColumn {
 
   /** Whether its owner should drop it, so that the next search starts a new one. */
   get needsRebuild(): boolean {
-    // It has outgrown the limit with old texts of changed rows, so a new one may fit.
+    // The old texts of changed rows may be what has made it too large, so a new column may fit. Without such rows, a
+    // new one would be just as large.
     if (this.#isTooLarge && this.#rereadCount > 0) return true;
     const changedCount = this.#rereadCount + this.#touched.size;
     return changedCount > CHANGED_COUNT_BASE + this.#scannedCount * CHANGED_PART_MAX;
   }
 
-  /** Such a column keeps no texts. It stays only to save later searches from trying again. */
+  /**
+   * Such a column has dropped its texts, and so uses no memory. It stays only to save later searches from trying again.
+   */
   get #isTooLarge(): boolean {
     return this.#addedBytes > TEXT_COLUMNS_BYTES_MAX;
   }
@@ -80,8 +85,8 @@ export class TextColumn {
   }
 
   /**
-   * Returns the ids of the rows whose text has `needle`, which must be folded and not empty. Returns undefined if there are more
-   * than `countMax`, or if the column cannot hold all texts.
+   * Returns the ids of the rows whose text has `needle`, which must be folded and not empty. Returns undefined if there
+   * are more than `countMax`, or if the column cannot hold all texts.
    */
   *find(needle: string, countMax: number, turn: Turn): Steps<never, Set<string> | undefined> {
     const found = new Set<string>();
@@ -91,6 +96,7 @@ export class TextColumn {
       const chunk = this.#chunks[searchedCount];
       if (chunk !== undefined) searchedCount += 1;
       const cost = chunk === undefined ? this.#fillSome() : findInChunk(chunk, needle, found);
+      // Only `#fillSome` can return 0: all chunks are searched, and there is nothing left to add.
       const isComplete = cost === 0;
       if (isComplete) return found;
       if (turn.isOverAfter(cost)) yield;
@@ -98,7 +104,10 @@ export class TextColumn {
     return undefined;
   }
 
-  /** Adds the next rows of the first scan, or else some that were touched. Returns the cost, which is 0 if there are none. */
+  /**
+   * Adds the next rows of the first scan, or else some that were touched.
+   * Returns the cost, which is 0 if there are none.
+   */
   #fillSome(): number {
     const { read, table } = this.#source;
     if (this.#unscanned !== undefined) {
@@ -106,6 +115,7 @@ export class TextColumn {
       this.#append(batch.rows);
       this.#unscanned = batch.rest;
       this.#scannedCount += batch.rows.length;
+      // The 1 keeps an empty batch from looking like the end of all work.
       return 1 + batch.cost;
     }
 
@@ -140,7 +150,9 @@ export class TextColumn {
   }
 }
 
-/** Adds the ids of the rows that have the needle to `found`. Returns the cost: 1, and 1 more for every 2,048 letters. */
+/**
+ * Adds the ids of the rows that have the needle to `found`. Returns the cost: 1, and 1 more for every 2,048 letters.
+ */
 function findInChunk({ text, ids, ends }: Chunk, needle: string, found: Set<string>): number {
   let row = 0;
   let at = text.indexOf(needle);

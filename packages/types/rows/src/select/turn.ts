@@ -1,15 +1,18 @@
 /**
  * Tells long work, such as a scan of a large table, when to pause so that the node can answer others. Core; no I/O.
  *
- * A *turn* is the work between two pauses. It is measured by estimates, called *costs*, and not by a clock. So a query pauses at
- * the same points in every run of a simulation. Passing one small entry of the state costs 1.
+ * A *turn* is the work between two pauses. It is measured by estimates, called *costs*, and not by a clock. So a query
+ * pauses at the same points in every run of a simulation. Reading one small entry of the state in a scan costs 1.
  */
 import { TURN_COST_MAX } from "../limits.ts";
 
-/** Long work as a synchronous generator. It yields its items, and undefined when it is time for a pause. Its caller then waits. */
+/**
+ * Long work as a synchronous generator. It yields its items, and undefined when it is time for a pause.
+ * Its caller then waits.
+ */
 export type Steps<Item, Result = void> = Generator<Item | undefined, Result>;
 
-/** The cost of looking at one row in an index in memory. */
+/** The cost of looking at one *slot*, which is a row's place in an index in memory. */
 export const SLOT_COST = 1 / 16;
 
 export class Turn {

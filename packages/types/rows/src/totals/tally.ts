@@ -1,8 +1,8 @@
 /**
  * Keeps counts and sums by group for the stream `FollowTotals`, while rows come, change and go. Core; no I/O.
  *
- * The field `by` gives a row's groups, and the field `sum` its amount. Either is empty if the request does not name it. The tally
- * remembers what each row has contributed, so a change needs only the new row, and no other.
+ * The field `by` gives a row's groups, and the field `sum` its amount. Either is empty if the request does not name it.
+ * The tally remembers what each row has contributed, so a change needs only the new row, and no other.
  */
 import type { Total, TotalsRequest } from "../gen/lattice/rows/v1/rows.ts";
 import type { FieldReader, Json } from "../query.ts";
@@ -10,7 +10,10 @@ import type { FieldReader, Json } from "../query.ts";
 interface Group {
   /** The JSON of the value that its rows have in the field `by`. */
   readonly key: string;
-  /** A running sum would keep the rounding errors of deleted rows, and so differ between nodes. This keeps the amounts instead. */
+  /**
+   * How many rows have each amount.
+   * A running sum would keep the rounding errors of deleted rows, and so differ between nodes.
+   */
   readonly rowCountByAmount: Map<number, number>;
 }
 
@@ -34,6 +37,7 @@ export class Tally {
   set(id: string, read: FieldReader): void {
     const old = this.#contributionById.get(id);
     const contribution = this.#contributionOf(read);
+    // A write to other fields must not mark the groups as changed, or the stream would send them again.
     if (old !== undefined && isSame(old, contribution)) return;
     if (old !== undefined) this.#count(old, -1);
     this.#count(contribution, 1);
@@ -47,7 +51,10 @@ export class Tally {
     this.#contributionById.delete(id);
   }
 
-  /** Yields the groups that have changed since the last call. One that has lost all its rows comes once, with a count of 0. */
+  /**
+   * Yields the groups that have changed since the last call.
+   * One that has lost all its rows comes once, with a count of 0.
+   */
   *takeChanges(): Iterable<Total> {
     for (const { key, rowCountByAmount } of this.#changedGroups) {
       const total = { key, count: 0, sum: 0 };
@@ -57,12 +64,17 @@ export class Tally {
         total.count += rowCount;
         total.sum += amount * rowCount;
       }
+      // An empty group is dropped only now, so that a row which joins it before this call finds the same object.
       if (total.count === 0) this.#groupByKey.delete(key);
       yield total;
     }
     this.#changedGroups.clear();
   }
 
+  /**
+   * Without `by`, all rows are in the group null.
+   * An amount that is not a number counts as 0, and its row is still counted.
+   */
   #contributionOf(read: FieldReader): Contribution {
     const { by, sum } = this.#fields;
     const amount = sum === "" ? 0 : read(sum);
@@ -84,7 +96,10 @@ export class Tally {
   }
 }
 
-/** A row is in one group for each distinct element of an array or a set. Without a plain value, it is in the group null. */
+/**
+ * A row is in one group for each distinct element of an array or a set. A missing field, an empty array and an object
+ * give the group null, as does an element that is not a plain value.
+ */
 function groupKeysOf(value: Json = null): string[] {
   const keyOf = (each: Json): string => (typeof each === "object" ? "null" : JSON.stringify(each));
   return Array.isArray(value) && value.length > 0 ? [...new Set(value.map(keyOf))] : [keyOf(value)];
