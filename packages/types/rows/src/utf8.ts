@@ -1,8 +1,8 @@
 /**
  * Measures and decodes UTF-8. Core; no I/O.
  *
- * The limits of tables are in bytes, and keys and values are stored as UTF-8. So these functions run for each cell of an import
- * and each row of a scan. All their special cases are for speed, and give the same result as the general way.
+ * The limits of tables are in bytes, and keys and values are stored as UTF-8. So these functions run for each cell of
+ * an import and each row of a scan. All their special cases are for speed, and give the same result as the general way.
  */
 import { BEYOND_ASCII } from "./fold-for-search.ts";
 
@@ -21,9 +21,13 @@ export function fitsInBytes(text: string, bytesMax: number): boolean {
   return BYTES_PER_UNIT_MAX * text.length <= bytesMax || byteCount(text) <= bytesMax;
 }
 
-/** The length of a text in UTF-8, without encoding it. */
+/**
+ * The length of a text in UTF-8, without encoding it. It requires valid Unicode, as names and canonical JSON are: a
+ * lone surrogate counts as two bytes here, but is encoded as three.
+ */
 export function byteCount(text: string): number {
   let count = text.length;
+  // A text in ASCII has one byte for each code unit.
   if (count > SHORT_UNIT_COUNT && !BEYOND_ASCII.test(text)) return count;
 
   // Each code unit has been counted as one byte, so the loop adds only the further ones.
@@ -45,5 +49,6 @@ export function decodeUtf8(bytes: Uint8Array, from = 0, to: number = bytes.lengt
     const isAscii = text.length === to - from;
     if (isAscii) return text;
   }
+  // If all bytes are wanted, this saves creating a view.
   return decoder.decode(to - from === bytes.length ? bytes : bytes.subarray(from, to));
 }

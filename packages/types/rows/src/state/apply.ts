@@ -1,12 +1,14 @@
 /**
- * Applies the ops of core:rows to the state. Every node runs this for every write, so it must be deterministic, and give the
- * same state in any order of concurrent writes. Core; no I/O.
+ * Applies the ops of core:rows to the state. Every node runs this for every write, so it must be deterministic, and
+ * give the same state in any order of concurrent writes. Core; no I/O.
  *
- * An op writes some *cells* of each of its rows: whether the row exists, its birth if the op inserts it, fields, and elements of
- * sets. Each cell is one of kvstore's multi-value registers, which do the merging. Rich texts are passed on to `lattice:yjs`.
+ * An op writes some *cells* of each of its rows: whether the row exists, its birth if the op inserts it, fields, and
+ * elements of sets. Each cell is one of kvstore's multi-value registers, which do the merging. Rich texts are passed on
+ * to `lattice:yjs`. The *layout* is the format of the state: layout 1 has an entry for each cell, and layout 2 packs
+ * most cells of a row into one *record*.
  *
- * A *cut* op is one that a revocation or a write rule has denied. It shows nowhere, but the registers and documents still note
- * it, because writes that count may build on it.
+ * A *cut* op is one that a revocation or a write rule has denied. It shows nowhere, but the registers and documents
+ * still note it, because writes that count may build on it.
  */
 import { applyCutWrite, applyWrite, openRegisters } from "@lattice/kvstore/internal";
 import { utf8 } from "@lattice/model";
@@ -53,12 +55,14 @@ export function applyCut(tx: StateTx, op: Write): string[] {
 function applyRows(tx: StateTx, applying: Applying): string[] {
   const { op, isCut } = applying;
   const hasRecords = op.layout === RECORD_LAYOUT;
-  // A node writes one empty op after the upgrade to schema 2, which makes release 0.3 pause. Schema 1 refuses empty ops.
+  // A node writes one empty op after the upgrade to schema 2, which makes release 0.3 pause. A store with records has
+  // that schema, and accepts the op. Any other must refuse it below, as release 0.3 does.
   if (hasRecords && op.payload.rows.length === 0) return [];
   const refusal = refusalOfOp(op.id, op.payload);
   if (refusal !== undefined) throw new Refusal(refusal);
 
-  // For speed, simple insertions bypass the registers. The state is the same either way.
+  // For speed, simple insertions bypass the registers, and `newRows` writes their records directly. The state is the
+  // same either way. `put` returns undefined for a row that needs the registers.
   const indexes = new IndexWriter(tx);
   const newRows = hasRecords && !isCut ? new NewRows(tx, op) : undefined;
   const otherRows: RowWrite[] = [];
@@ -68,8 +72,8 @@ function applyRows(tx: StateTx, applying: Applying): string[] {
     else indexes.replace(entries);
   }
 
-  // The indexes follow from the rows before and after the write. Reading a range is slow after a write to its table, so these
-  // are three loops and not one.
+  // The indexes follow from the rows before and after the write. Reading a row can take a range, which is slow right
+  // after a write to its table. So there are three loops and not one: read all, write all, and read all again.
   const entriesBefore = otherRows.map((row) => entriesOf(tx, new StoredRow(tx, row)));
   for (const row of otherRows) {
     applyCells(tx, row, applying);
@@ -83,7 +87,7 @@ function applyRows(tx: StateTx, applying: Applying): string[] {
 }
 
 function applyCells(tx: StateTx, row: RowWrite, { op, isCut }: Applying): void {
-  // In layout 2, most cells of a row are packed into one record. It is changed in memory, and saved once.
+  // The record takes the place of the table `CELLS` for the registers. It is changed in memory, and saved once.
   const record = op.layout === RECORD_LAYOUT ? new OpenRecord(tx, recordKey(row)) : undefined;
   const registers = openRegisters(record ? withCells(tx, record) : tx, CELLS);
 
@@ -94,7 +98,8 @@ function applyCells(tx: StateTx, row: RowWrite, { op, isCut }: Applying): void {
     return (isCut ? applyCutWrite : applyWrite)(registers, key, write).after;
   };
 
-  // The value of the existence is the write's sequence number, so readers can name a row's latest writes without the log.
+  // The value of the existence is the write's sequence number,
+  // so readers can name a row's latest writes without the log.
   writeCell(cellKey(row, EXISTENCE), row.isDeleted ? REMOVED : String(op.seq), row);
   if (row.birth !== undefined) writeCell(cellKey(row, BIRTH), birthContent(row.birth), row.birth);
 
@@ -102,7 +107,8 @@ function applyCells(tx: StateTx, row: RowWrite, { op, isCut }: Applying): void {
     const key = cellKey(row, cellName(cell));
     const after = writeCell(key, cell.file === undefined ? cell.value : fileContent(cell.file), cell);
     if (cell.element === NO_ELEMENT) continue;
-    // The index of elements follows the register and not this write, because a concurrent addition wins over a removal.
+    // The index of elements follows the register and not this write, because a concurrent addition wins over a removal,
+    // and a cut write shows nowhere. `after` is undefined if the cell has had only cut writes.
     if (after?.shown.value === undefined) tx.table(ELEMENTS).delete(key);
     else tx.table(ELEMENTS).put(key, NO_BYTES);
   }
@@ -113,13 +119,17 @@ function applyTexts(tx: StateTx, row: RowWrite, { op, isCut }: Applying): void {
   for (const text of row.texts) {
     const payload = documentOpOf(row, text);
     (isCut ? documents.applyCut : documents.apply)(tx, { ...op, payload });
-    // A cut write or an outdated snapshot stores no update. A document never loses its last update, so its name stays listed.
+    // `TEXTS` is an index of the documents that have updates. A cut write or an outdated snapshot stores none, so this
+    // looks whether one was stored. A document never loses its last update, so no name is ever removed.
     const isStored = tx.table(documents.UPDATES).has(documents.keyOf(payload.name, op.id));
     if (isStored) tx.table(TEXTS).put(utf8(payload.name), NO_BYTES);
   }
 }
 
-/** Rewrites the ids that an op supersedes. Ids change when a node corrects the time of unsent writes, or copies a history. */
+/**
+ * Rewrites the ids that an op supersedes. Ids change when a node corrects the time of unsent writes, or copies a
+ * history. The edits of rich texts name no writes, so they stay as they are.
+ */
 export function replaceIds({ rows, hasRules }: RowsOp, newIdOf: (id: Uint8Array) => Uint8Array): RowsOp {
   const withNewIds = <Part extends Pick<RowWrite, "supersedes">>(part: Part): Part => ({
     ...part,

@@ -1,11 +1,13 @@
 /**
- * Answers which tables and fields a store has. A node knows no schema, so it goes by the rows that exist now. Core; no I/O.
+ * Answers which tables and fields a store has. A node knows no schema, so it goes by the rows that exist now.
+ * Core; no I/O.
  *
  * The answers come from the index `counts`, which `apply` keeps current. `0` is a zero byte:
  *
- *   table 0 field 0 kind → u64, big-endian: the number of rows in which the field has this kind, such as "string" or "set"
+ *   table 0 field 0 kind → u64, big-endian: the number of rows in which the field has this kind
  *
- * A count of zero has no entry. Each row also counts once for the field `id`, which gives the size of its table.
+ * A *kind* is a type of content, such as "string" or "set". A count of zero has no entry. Each row also counts once for
+ * the field `id`, which gives the size of its table.
  */
 import { readSeqBe, utf8 } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
@@ -17,8 +19,8 @@ import { CELLS, NO_BYTES, rangeUnder, rowNameOf, SEEN_FIELD } from "./keys.ts";
 export const COUNTS = "counts";
 
 /**
- * An id is *wide* if it has a code unit from U+D800 on, as an emoji does. Keys sort by UTF-8 and queries by UTF-16, and the two
- * orders differ only for such ids. So a table without them can be listed in the order of its keys.
+ * An id is *wide* if it has a code unit from U+D800 on, as an emoji does. Keys sort by UTF-8 and queries by UTF-16, and
+ * the two orders differ only for such ids. So a table without them can be listed in the order of its keys.
  */
 export const WIDE_LETTER: RegExp = /[^\0-\ud7ff]/;
 /** The field under which the index counts the rows with wide ids. No real field starts with "$". */
@@ -50,7 +52,10 @@ export function kindsOf(read: StateReader, table: string, field: string): Map<st
   return kinds;
 }
 
-/** Lists a field once for each of its kinds. */
+/**
+ * Lists a field once for each of its kinds. Writers can invent any number of names, so this list and that of tables
+ * have a limit.
+ */
 export function fieldsOf(read: StateReader, table: string): Field[] {
   const entries = read.table(COUNTS).range({ ...rangeUnder(table), limit: NAME_COUNT_MAX });
   const fields = Array.from(entries, ([key, count]) => {
@@ -60,7 +65,10 @@ export function fieldsOf(read: StateReader, table: string): Field[] {
   return fields.filter((field) => !isInternal(field));
 }
 
-/** The index also counts ids, and the set in which a delete notes the child rows that it has seen. */
+/**
+ * The index also counts ids, and the set in which a delete notes the child rows that it has seen. Only a set of that
+ * name is internal: a plain value under it is an ordinary field.
+ */
 function isInternal({ name, kind }: Field): boolean {
   return name === "id" || name === WIDE_IDS || (name === SEEN_FIELD && kind === "set");
 }
@@ -68,12 +76,13 @@ function isInternal({ name, kind }: Field): boolean {
 /** Lists the tables that have rows. It reads one entry of each, and then jumps past its others. */
 export function tableNames(read: StateReader, prefix = ""): string[] {
   const names: string[] = [];
-  // A zero byte sorts before every name.
+  // Without a prefix, it starts at a zero byte, which sorts before every name. An empty key would do as well.
   let gte = utf8(prefix || "\0");
   while (names.length < NAME_COUNT_MAX) {
     const [first] = read.table(COUNTS).range({ gte, limit: 1 });
     if (first === undefined) break;
     const [key] = first;
+    // The key starts with the table and a zero byte, as that of a row does.
     const { table } = rowNameOf(decodeUtf8(key));
     if (!table.startsWith(prefix)) break;
     names.push(table);

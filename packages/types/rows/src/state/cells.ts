@@ -1,9 +1,10 @@
 /**
  * Lets kvstore's registers work on both layouts of the state, so that both merge with the same code. Core; no I/O.
  *
- * A row consists of *cells*, each of which is a register: its existence, its birth, its fields and the elements of its sets.
- * Layout 1 stores each under the key `table 0 id 0 name`, as kvstore expects. For speed, layout 2 packs most of them into one
- * *record* under `table 0 id 0`. This file makes a record look like separate entries.
+ * A row consists of *cells*, each of which is a *register* that keeps concurrent writes: its existence, its birth, its
+ * fields and the elements of its sets. Layout 1 stores each under the key `table 0 id 0 name`, as kvstore expects. For
+ * speed, layout 2 packs most of them into one *record* under `table 0 id 0`. This file makes a record look like
+ * separate entries.
  *
  * In layout 2, a cell is in one of three places:
  *
@@ -11,10 +12,11 @@
  *   loose    It is among those, but its value is larger. The record lists its name, and it has an entry as in layout 1.
  *   unlisted It comes after those, or it is an element of a set. It only has an entry as in layout 1.
  *
- * Nodes must store the same bytes. They do, because the register of a field is never deleted, not even by a removal. So the
- * place of a cell does not depend on the order of writes.
+ * Nodes must store the same bytes, so the place of a cell must not depend on the order of writes. It does not, because
+ * the register of a field is never deleted, not even by a removal: no cell ever moves up into the first 64.
  *
- * In this file, `Row` is kvstore's word for a stored register: its winning write and the number of other concurrent ones.
+ * In this file, `Row` is kvstore's word for a stored register: its winning write and the number of other concurrent
+ * ones.
  */
 import {
   decodeRow,
@@ -38,6 +40,7 @@ export function readCells(read: StateReader): RegisterReader {
   const get = (key: Uint8Array): Uint8Array | undefined => {
     const nameStart = cellNameStart(key);
     const name = key.subarray(nameStart);
+    // In layout 1 there is no record, so each cell comes from its own entry.
     const record = table.get(key.subarray(0, nameStart));
     const held = record && decodeRecord(record).cells.find((cell) => equalBytes(cell.name, name))?.row;
     return held === undefined ? table.get(key) : encodeRow(held);
@@ -45,7 +48,9 @@ export function readCells(read: StateReader): RegisterReader {
   return readRegisters(withCells(read, { get }), CELLS);
 }
 
-/** Returns the registers in one entry of `CELLS`, with their keys: those that a record holds, or the entry's only one. */
+/**
+ * Returns the registers in one entry of `CELLS`, with their keys: those that a record holds, or the entry's only one.
+ */
 export function cellsIn(key: Uint8Array, value: Uint8Array): (readonly [key: Uint8Array, row: Row])[] {
   if (!isRecordKey(key)) return [[key, decodeRow(value)]];
   return decodeRecord(value).cells.flatMap(({ name, row }) =>
@@ -53,12 +58,18 @@ export function cellsIn(key: Uint8Array, value: Uint8Array): (readonly [key: Uin
   );
 }
 
-/** Returns the state with `cells` in place of its table `CELLS`. Writing or reading one register needs only a part of it. */
+/**
+ * Returns the state with `cells` in place of its table `CELLS`. The cast is safe for work on single registers, which
+ * calls only `get`, `put` and `delete` of that table.
+ */
 export function withCells<State extends StateReader>(state: State, cells: Partial<StateTable>): State {
   return { table: (name) => (name === CELLS ? cells : state.table(name)) } as State;
 }
 
-/** The cells of one row while a write changes them. It takes the place of the table `CELLS`, until `save` stores the record. */
+/**
+ * The cells of one row while a write changes them.
+ * It takes the place of the table `CELLS`, until `save` stores the record.
+ */
 export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
   readonly #table: StateTable;
   readonly #key: Uint8Array;
@@ -81,6 +92,7 @@ export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
     const held = isListed ? cells[at]!.row : undefined;
     if (held !== undefined) return encodeRow(held);
 
+    // A listed cell is loose here. One that is not listed can exist only after a full list, or the list would have it.
     const isAfterFullList = at === RECORD_CELL_COUNT_MAX;
     return isListed || isAfterFullList ? this.#table.get(key) : undefined;
   }
@@ -108,11 +120,15 @@ export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
     if (cells.length > RECORD_CELL_COUNT_MAX) this.#unlistLast();
   }
 
-  /** Registers ask for this only when a cut write names a cell that does not exist. So there is nothing to delete. */
+  /**
+   * A register calls this only if it has no write that counts, as when the first write to a cell is cut. Nothing was
+   * stored for such a cell, so there is nothing to delete.
+   */
   delete(): boolean {
     return false;
   }
 
+  /** Without a change it stores nothing, so a row that has had only cut writes gets no record. */
   save(): void {
     if (this.#isChanged) this.#table.put(this.#key, encodeRecord(this.#record));
   }
@@ -123,12 +139,18 @@ export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
     if (row !== undefined) this.#table.put(concatBytes(this.#key, name), encodeRow(row));
   }
 
-  /** It copies for speed: V8 keeps a short array on its heap, and `subarray` would first move it out. */
+  /**
+   * Returns the name of a cell. `slice` is faster here than `subarray`,
+   * for which V8 would first move the short key out of its heap.
+   */
   #nameIn(key: Uint8Array): Uint8Array {
     return key.slice(this.#key.length);
   }
 
-  /** Returns the index at which the record lists a name, or at which the name would be inserted. */
+  /**
+   * Returns the index at which the record lists a name, or at which the name would be inserted. The list is short and
+   * sorted, and the direction of the search does not affect the result.
+   */
   #find(name: Uint8Array): { at: number; isListed: boolean } {
     const { cells } = this.#record;
     for (let at = cells.length - 1; at >= 0; at--) {
@@ -148,7 +170,10 @@ export function convertRow(tx: StateTx, { table, key, value }: StateRow): void {
   record.save();
 }
 
-/** kvstore's rule for what a snapshot leaves out. The only removed cells that it may drop here are elements. */
+/**
+ * kvstore's rule for what a snapshot leaves out. The only removed cells that it may drop here are elements: the places
+ * of the others must not change, as the header explains.
+ */
 const isObsoleteRegister = obsoleteRegisterRows(CELLS, isElementKey);
 
 /** Whether a snapshot may leave an entry out. A record always stays, and kvstore could not decode it. */

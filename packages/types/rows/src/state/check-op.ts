@@ -1,11 +1,14 @@
 /**
- * Decides whether an op of core:rows is valid, before `apply` writes anything. An invalid op has no effect. Core; no I/O.
+ * Decides whether an op of core:rows is valid, before `apply` writes anything. An invalid op has no effect.
+ * Core; no I/O.
  *
- * The op may come from any member, so nothing in it is trusted. All nodes must give the same verdict and the same reason, so
- * both depend only on the op, and never on the state. For the same reason, a refusal does not repeat the detailed problem of a
- * name: that quotes the name, which older and newer engines might do differently.
+ * The op may come from any member, so nothing in it is trusted. All nodes must give the same verdict and the same
+ * reason, so both depend only on the op, and never on the state. That is also why a refusal does not repeat the
+ * detailed problem of a name: it quotes the name, which older and newer JavaScript engines might do differently.
  *
- * Each function returns the reason for a refusal, or undefined if its part of the op is valid.
+ * Each `refusalOf…` returns the reason for a refusal, or undefined if its part of the op is valid. A *cell* is a field
+ * or one element of a set, and only an insertion has a *birth*. The updates of rich texts are checked by `lattice:yjs`,
+ * when they are applied.
  */
 import { refusalOfWrite } from "@lattice/kvstore/internal";
 import type { IntentionId } from "@lattice/model";
@@ -38,13 +41,15 @@ export function isElement(json: string): boolean {
 }
 
 /**
- * A table's write rule follows its name after a control character. Only an op with `hasRules`, which needs schema 2, may name
- * such a table. In any other op the whole name is checked, and so is invalid, as it is for a node that knows only schema 1.
+ * A table's write rule follows its name after a control character. Only an op with `hasRules`, which needs schema 2,
+ * may name such a table. In any other op the whole name is checked, and so is invalid, as it is for a node that knows
+ * only schema 1.
  */
 function refusalOfTable({ table, texts }: RowWrite, hasRules: boolean): string | undefined {
   const { name, rule } = hasRules ? splitName(table) : { name: table, rule: undefined };
   if (tableProblem(name) !== undefined) return "the name of a table is invalid";
-  // A write that breaks a rule is cut, and a cut edit of a rich text could blank the letters that the author types next.
+  // A write that breaks a rule is cut, and Yjs keeps the letters of a cut edit as deleted ones. So a member who may not
+  // write the row could still blank the letters that its author types next.
   return rule !== undefined && texts.length > 0 ? "a table with a rule has no rich texts" : undefined;
 }
 
@@ -55,11 +60,13 @@ function refusalOfRow(id: IntentionId, row: RowWrite): string | undefined {
     return "the name of a field is invalid";
   if (birth?.createdMs !== undefined && !isTime(birth.createdMs)) return "a time of creation is invalid";
 
-  // The elements of a set share their field. Comparing the fields first is for speed: it saves most rows building the names.
+  // The elements of a set share their field, so only `cellName` shows a real repeat. The first test is for speed: most
+  // rows repeat no field, and need not build those names.
   const repeatsCell = hasDuplicates(cells, fieldOf) && hasDuplicates(cells, cellName);
   if (repeatsCell || hasDuplicates(texts, fieldOf)) return "it writes a field twice";
 
-  // The row, its birth and each cell list the earlier writes that they replace. Without a birth, the row is checked twice.
+  // The row, its birth and each cell list the earlier writes that they replace, which must be older than this op's
+  // `id`. If there is no birth, the row only fills its place in the array.
   return (
     firstRefusal(cells, refusalOfCell) ??
     firstRefusal([row, birth ?? row, ...cells], ({ supersedes }) => refusalOfWrite({ id, supersedes }))
@@ -71,6 +78,7 @@ function refusalOfCell({ element, value, file }: CellWrite): string | undefined 
     const isValid = isElement(element) && file === undefined && (value === REMOVED || value === PRESENT);
     return isValid ? undefined : "an element of a set is invalid";
   }
+  // A file takes the place of the value, which must then be empty.
   if (file !== undefined) {
     const isValid = value === "" && fileProblem(file) === undefined;
     return isValid ? undefined : "a file is invalid";

@@ -1,6 +1,6 @@
 /**
- * The *content* of a cell: what a write gives to a field, an element of a set or a row's birth, as one text. The state stores it
- * as UTF-8, so these forms are a released format. Core; no I/O.
+ * The *content* of a cell: what a write gives to a field, an element of a set or a row's birth, as one text. The state
+ * stores it as UTF-8, so these forms are a released format. Core; no I/O.
  *
  *   a value     its JSON, exactly as `JSON.stringify` writes it              "Crash"
  *   a file      "@" and the JSON of [size, hash in hex, name, media type]    @[12,"9f86…","a.txt","text/plain"]
@@ -8,7 +8,8 @@
  *   an element  "true" while its set has it, and otherwise a removal
  *   a birth     the generation, and perhaps a space and a time               0 1767225600000
  *
- * Equal values have equal contents, so code compares them without parsing. The first letter gives the kind of a field's content.
+ * Equal values have equal contents, so code compares them without parsing.
+ * The first letter gives the kind of a field's content.
  */
 import type { Head } from "@lattice/kvstore/internal";
 import { fromHex, isFileRef, toHex } from "@lattice/model";
@@ -36,7 +37,7 @@ const KIND_BY_FIRST_LETTER: Readonly<Record<string, string>> = {
   [FILE_MARK]: "file",
 };
 
-/** Takes one of the current writes of a cell. */
+/** Takes a *head*, which is one of the current writes of a cell. A removal is stored as a head without a value. */
 export function contentOf({ value }: Head): string {
   return value === undefined ? REMOVED : decodeUtf8(value);
 }
@@ -71,7 +72,10 @@ export function valueOf(content: string): Json {
   }
 }
 
-/** The generation counts the insertions over a deleted row of the same id. Copies and imports also give a time of creation. */
+/**
+ * The generation counts the insertions over a deleted row of the same id. Copies, imports and restores also give a time
+ * of creation, because the row is older than their write.
+ */
 export function birthContent({ generation, createdMs }: Birth): string {
   return createdMs === undefined ? String(generation) : `${generation} ${createdMs}`;
 }
@@ -87,6 +91,7 @@ export function createdMsInBirth(content: string): number | undefined {
   return given === undefined ? undefined : Number(given);
 }
 
+/** JSON has no bigint. A valid size is at most 1 GiB, so a number holds it exactly. */
 export function fileContent({ size, hash, name, type }: FileField): string {
   return FILE_MARK + JSON.stringify([Number(size), toHex(hash), name, type]);
 }
@@ -97,7 +102,10 @@ export function fileOf(field: string, content: string): FileField {
   return { field, size: BigInt(size), hash: fromHex(hash)!, name, type };
 }
 
-/** Converts a content to the two properties that carry it in the messages `CellWrite` and `Version`. */
+/**
+ * Converts a content to the two properties that carry it in the messages `CellWrite` and `Version`. With a file,
+ * `value` must be empty.
+ */
 export function contentFields(field: string, content: string): Pick<CellWrite, "value" | "file"> {
   return isFile(content) ? { value: "", file: fileOf(field, content) } : { value: content };
 }

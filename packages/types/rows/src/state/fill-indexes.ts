@@ -1,6 +1,9 @@
 /**
- * Rebuilds the indexes on disk from the other tables of the state. A snapshot has no indexes, so a node that starts from one runs
- * this. The result must equal what `apply` would have written. Core; no I/O.
+ * Rebuilds the indexes on disk from the other tables of the state. A snapshot has no indexes, so a node that starts
+ * from one runs this. The result must equal what `apply` would have written. Core; no I/O.
+ *
+ * A row consists of *cells*, such as its fields and the elements of its sets. Each is one of kvstore's *registers*,
+ * which keep concurrent writes. An entry of the state is one cell, or a *record* that packs most cells of a row.
  *
  * The kernel calls `fill` again and again. Each call does one bounded step, and returns the cursor for the next:
  *
@@ -19,11 +22,18 @@ import { CELLS, ELEMENTS, isElementKey, isRecordKey, NO_BYTES, TEXTS } from "./k
 import { hasLosers } from "./record.ts";
 import { scanBatch, type ScannedRow } from "./scan.ts";
 
+/**
+ * `TURN_COST_MAX` is the number of entries that a query may read between two pauses. A step here also writes, and takes
+ * fewer. The exact numbers affect only how long it runs.
+ */
 const ENTRIES_PER_STEP = TURN_COST_MAX / 4;
 /** Each name of a rich text takes a range of its own to find, so a step handles fewer of them. */
 const TEXTS_PER_STEP = ENTRIES_PER_STEP / 4;
 
-/** Each returns the key at which it continues, or undefined when it is done. The last reads the indexes of the others. */
+/**
+ * Each returns the key at which it continues, or undefined when it is done. The order matters: the last reads whole
+ * rows, whose sets and rich texts are found through the indexes of the first two.
+ */
 const STAGES: readonly StoreIndexes["fill"][] = [indexCells, indexTexts, indexRows];
 
 export const indexes: StoreIndexes = {
@@ -44,7 +54,8 @@ function indexCells(tx: StateTx, after: Uint8Array | undefined): Uint8Array | un
   let lastKey: Uint8Array | undefined;
   for (const [entryKey, value] of entries) {
     lastKey = entryKey;
-    // For speed: a record packs the cells of a row, except elements. Without concurrent writes, it adds nothing here.
+    // For speed, this skips most records. They have no elements, so they add nothing here unless a cell has *losers*,
+    // which are concurrent writes besides the latest.
     if (isRecordKey(entryKey) && !hasLosers(value)) continue;
 
     for (const [key, stored] of cellsIn(entryKey, value)) {
@@ -53,6 +64,7 @@ function indexCells(tx: StateTx, after: Uint8Array | undefined): Uint8Array | un
       if (isInSet) tx.table(ELEMENTS).put(key, NO_BYTES);
     }
   }
+  // The stage ends with the first step that finds no entry.
   return lastKey;
 }
 
@@ -72,7 +84,8 @@ function indexRows(tx: StateTx, after: Uint8Array | undefined): Uint8Array | und
   const writer = new IndexWriter(tx);
   const { rows, rest } = scanBatch(tx, after === undefined ? {} : { gt: after });
   for (const [table, rowsOfTable] of Map.groupBy(rows, (row) => row.table)) {
-    // Rich texts are counted too, but a row's shape does not show them.
+    // Rich texts are counted too, but the shortcut of `addByShape` does not see them.
+    // So a table with any reads each row whole.
     if (hasTextsIn(tx, table)) for (const row of rowsOfTable) writer.replace(entriesOf(tx, row.whole));
     else addByShape(tx, writer, rowsOfTable);
   }
@@ -81,8 +94,9 @@ function indexRows(tx: StateTx, after: Uint8Array | undefined): Uint8Array | und
 }
 
 /**
- * For speed, decodes only the first row of each *shape*, which is the names of a row's fields and the kinds of their values.
- * The others have the same entries, unless they have files. A row whose shape is undefined is always decoded.
+ * For speed, decodes only the first row of each *shape*, which is the names of a row's fields and the kinds of their
+ * values. The others have the same entries, unless they have files, whose entries name the row. The shape of a row is
+ * undefined if it is not cheap to know. That key is never put into the map, so such a row is always decoded.
  */
 function addByShape(tx: StateTx, writer: IndexWriter, rows: readonly ScannedRow[]): void {
   const shapes = new Map<string | undefined, { readonly entries: Entries; repeatCount: number }>();

@@ -1,12 +1,14 @@
 /**
- * Keeps two indexes on disk current: how many rows have each field, and which files the rows need. Deleted rows are in neither.
- * The indexes of values, which queries use, are only in memory; see select/table-index.ts. Core; no I/O.
+ * Keeps two indexes on disk current: how many rows have each field, and which files the rows need. Deleted rows are in
+ * neither. The indexes of values, which queries use, are only in memory; see select/table-index.ts. Core; no I/O.
  *
- *   counts  table 0 field 0 kind                     → u64, big-endian: the number of rows; the field `id` counts all rows
+ *   counts  table 0 field 0 kind                      → u64, big-endian: the number of rows
  *   files   hash [32] ‖ size u64 ‖ table 0 id 0 field → nothing; a field in conflict has an entry for each version
  *
- * `0` is a zero byte. `apply` does not derive the changes from the op. It compares the entries of each row before and after the
- * write, so the indexes depend only on the state, and not on the order of writes.
+ * `0` is a zero byte, and a *kind* is a type of content, such as "string" or "set". The field `id` counts all rows.
+ *
+ * `apply` does not derive the changes from the op. It compares the entries of each row before and after the write, so
+ * the indexes depend only on the state, and not on the order of writes.
  */
 import {
   bytesFromKey,
@@ -43,11 +45,12 @@ export function entriesOf(read: StateReader, row: StoredRow): Entries {
 
   const { table } = row;
   counts.push(countKey(table, "id", "string"));
-  // Queries must know whether a table has ids whose keys sort differently than the ids do.
+  // Keys sort by UTF-8 and queries by UTF-16, which differs for *wide* letters such as emoji. This count tells a query
+  // whether it can list the table in the order of its keys.
   if (WIDE_LETTER.test(row.id)) counts.push(countKey(table, WIDE_IDS, "string"));
 
   for (const [field, { content, register }] of row.fields) {
-    // A set hides a concurrent value of the same name.
+    // A set hides a concurrent value of the same name, so the field counts only as a set, below.
     if (row.sets.has(field)) continue;
     if (content !== REMOVED) counts.push(countKey(table, field, kindOfContent(content)));
 
@@ -65,7 +68,10 @@ export function entriesOf(read: StateReader, row: StoredRow): Entries {
   return { counts, files };
 }
 
-/** Changes the indexes for several rows. They mostly share their counts, so it adds those up, and `finish` writes each once. */
+/**
+ * Changes the indexes for several rows.
+ * They mostly share their counts, so it adds those up, and `finish` writes each once.
+ */
 export class IndexWriter {
   readonly #tx: StateTx;
   readonly #countChanges = new Map<string, number>();
@@ -76,6 +82,8 @@ export class IndexWriter {
 
   /** Replaces the entries of one row. Without `before`, the row had none. */
   replace(after: Entries, before: Entries = { counts: [], files: [] }): void {
+    // Two versions of a field can have the same file, and so the same key. The sets remove such repeats. A key that is
+    // in both lists needs no write, so what remains in `addedFiles` is new.
     const addedFiles = new Set(after.files);
     for (const key of new Set(before.files)) {
       const isKept = addedFiles.delete(key);
@@ -88,7 +96,10 @@ export class IndexWriter {
     for (const key of after.counts) changes.set(key, (changes.get(key) ?? 0) + 1);
   }
 
-  /** Counts further rows that have these entries, and no files. */
+  /**
+   * Counts further rows that have these entries, and no files.
+   * A rebuild of the indexes uses it for rows that are alike.
+   */
   repeat({ counts }: Entries, rowCount: number): void {
     const changes = this.#countChanges;
     for (const key of counts) changes.set(key, (changes.get(key) ?? 0) + rowCount);

@@ -1,11 +1,11 @@
 /**
- * A fast path of `apply`, which saves most of the work of an import. It exists only for speed, and must store the same bytes as
- * the general path. A property test compares the two. Core; no I/O.
+ * A fast path of `apply`, which saves most of the work of an import. It exists only for speed, and must store the same
+ * bytes as the general path. A property test compares the two. Core; no I/O.
  *
- * In layout 2, a row is one *record* that packs its *cells*: its existence, its birth and its fields. The general path merges
- * each cell as a multi-value register, and reads the row before and after for the indexes. But if a row has no record yet, no
- * write has counted for it, so there is nothing to merge with. This write becomes the only one of each cell, and the record and
- * its index entries follow from the op alone.
+ * In layout 2, a row is one *record* that packs its *cells*: its existence, its birth and its fields. The general path
+ * merges each cell as a multi-value register, and reads the row before and after for the indexes. But if a row has no
+ * record yet, no write has counted for it, so there is nothing to merge with. This write becomes the only one of each
+ * cell, and the record and its index entries follow from the op alone.
  */
 import { compareBytes, utf8 } from "@lattice/model";
 import type { Op, StateTx } from "@lattice/store";
@@ -34,7 +34,7 @@ interface Shape {
   readonly counts: readonly string[];
 }
 
-/** Writes the new rows of one op. That must be valid and not cut, and the state must have layout 2. */
+/** Writes the new rows of one op. The op must be valid and not cut, and the state must have layout 2. */
 export class NewRows {
   readonly #tx: StateTx;
   readonly #op: Op<RowsOp>;
@@ -45,12 +45,15 @@ export class NewRows {
     this.#op = op;
   }
 
-  /** Returns the row's entries for the indexes. If it needs the general path, this writes nothing and returns undefined. */
+  /**
+   * Returns the row's entries for the indexes. If it needs the general path, this writes nothing and returns undefined.
+   */
   put(row: RowWrite): Entries | undefined {
     if (!isSimpleInsertion(row)) return undefined;
     const key = recordKey(row);
     if (this.#tx.table(CELLS).get(key) !== undefined) return undefined;
 
+    // Only the last shape is kept, because rows of one shape mostly follow each other.
     if (this.#lastShape === undefined || !hasSameShape(row, this.#lastShape.sample))
       this.#lastShape = shapeOf(row);
     const shape = this.#lastShape;
@@ -62,23 +65,29 @@ export class NewRows {
     this.#tx.table(CELLS).put(key, encodeNewRecord(this.#op, shape.names, contents));
 
     const counts = [...shape.counts];
-    // The index also counts the ids whose keys sort differently than the ids do.
+    // The index also counts the ids with *wide* letters, such as emoji,
+    // because keys and queries sort those differently.
     if (WIDE_LETTER.test(id)) counts.push(countKey(table, WIDE_IDS, "string"));
-    // A cut write may have left a rich text for this row, although it has left no record.
+    // The general path counts the row's rich texts, so this does too. That is only defensive: a write that stores a
+    // text also stores the record.
     for (const field of textFieldsOf(this.#tx, { table, id, generation: birth!.generation }))
       counts.push(countKey(table, field, "text"));
     return { counts, files: [] };
   }
 }
 
-/** Whether a write inserts a row, replaces no earlier write, and has only values that all fit into the record. */
+/**
+ * Whether a write inserts a row, replaces no earlier write, and has only values that all fit into the record. Only an
+ * insertion has a `birth`. `supersedes` lists the writes that are replaced,
+ * which a register notes even if it does not have them.
+ */
 function isSimpleInsertion({ isDeleted, supersedes, birth, cells, texts }: RowWrite): boolean {
   if (isDeleted || birth === undefined || texts.length > 0) return false;
   if (supersedes.length > 0 || birth.supersedes.length > 0) return false;
   return cells.length + BUILT_IN_CELL_COUNT <= RECORD_CELL_COUNT_MAX && cells.every(isSmallNewValue);
 }
 
-/** A file has an empty `value`, like a removal, so it fails this test too. */
+/** Elements of sets are never in a record. A file has an empty `value`, like a removal, so it fails this test too. */
 function isSmallNewValue({ element, value, supersedes }: CellWrite): boolean {
   return (
     element === NO_ELEMENT &&
@@ -93,7 +102,8 @@ function hasSameShape(row: RowWrite, { table, cells }: RowWrite): boolean {
   return row.cells.every(({ field, value }, at) => {
     const other = cells[at]!;
     if (field !== other.field) return false;
-    // The first letter of JSON decides its kind, so equal letters need no lookup.
+    // The first letter of JSON decides its kind, so equal letters need no lookup. Different ones, such as two digits,
+    // can still be of one kind.
     return value[0] === other.value[0] || kindOfContent(value) === kindOfContent(other.value);
   });
 }

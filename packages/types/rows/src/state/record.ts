@@ -1,19 +1,21 @@
 /**
- * The bytes of a *record*: the one entry in which layout 2 of the state keeps a row. It is a released format. Core; no I/O.
+ * The bytes of a *record*: the one entry in which layout 2 of the state keeps a row. It is a released format.
+ * Core; no I/O.
  *
- * A row consists of *cells*, such as its fields, and each is a multi-value register. A register has a *winner*, the latest of its
- * concurrent writes, and may have *losers*, which are in another table. kvstore calls the winner with the number of losers a
- * `Row`. Layout 1 has an entry for each cell. A record is smaller and faster, because it names each write only once:
+ * A row consists of *cells*, such as its fields, and each is a multi-value register. A register has a *winner*, the
+ * latest of its concurrent writes, and may have *losers*, which are in another table. kvstore calls the winner with the
+ * number of losers a `Row`. Layout 1 has an entry for each cell. A record is smaller and faster, because it names each
+ * write only once:
  *
  *   record  hasElements u8 ‖ number of writes u8 ‖ number of cells u8 ‖ write… ‖ cell…
  *   write   id [40] ‖ author [32]
  *   cell    length u8 ‖ name ‖ flags u8 ‖ index of its write u8 ‖ length u16 ‖ value ‖ losers u32, only with HAS_LOSERS
  *
- * Numbers are big-endian. Cells are in the order of their names, and writes in that of their first use. So nodes with the same
- * registers store the same bytes, which they must, because they compare hashes of their states.
+ * Numbers are big-endian. Cells are in the order of their names, and writes in that of their first use. So nodes with
+ * the same registers store the same bytes, which they must, because they compare hashes of their states.
  *
- * A record lists only the first 64 cells of its row, and no elements of sets. The others have entries of their own, as has a
- * *loose* cell, which is listed, but whose value is too large.
+ * A record lists only the first 64 cells of its row, and no elements of sets. The others have entries of their own, as
+ * has a *loose* cell, which is listed, but whose value is too large.
  *
  * Scans run the functions after `decodeRecord` for each row. So those work on offsets, and create no objects for cells.
  */
@@ -40,7 +42,10 @@ export interface RecordCell {
 }
 
 export interface RowRecord {
-  /** Whether the row has ever had an element of a set. It stays true when a snapshot drops the entries of removed elements. */
+  /**
+   * Whether the row has ever had an element of a set. If not, readers need not look for any. It is never reset, so the
+   * record is the same whether or not a snapshot has dropped the entries of removed elements.
+   */
   hasElements: boolean;
   readonly cells: RecordCell[];
 }
@@ -59,7 +64,8 @@ const VALUE_OFFSET = 4;
 const NAME_LENGTH_BYTES = 1;
 const LOSERS_BYTES = 4;
 
-// The flags of a cell. Without `HAS_VALUE`, the winner is a removal. `IS_LOOSE` comes alone, with zeros for the write and length.
+// The flags of a cell. Without `HAS_VALUE`, the winner is a removal.
+// `IS_LOOSE` comes alone, with zeros for the write and length.
 const HAS_VALUE = 1;
 const HAS_LOSERS = 2;
 const IS_LOOSE = 4;
@@ -120,8 +126,8 @@ function flagsOf(row: Row | undefined): number {
 }
 
 /**
- * A faster `encodeRecord` for imports, which gives the same bytes. All cells must have a small value from one write, and no
- * losers. `names` must be sorted, and `contents` has the value for each.
+ * A faster `encodeRecord` for imports, which gives the same bytes. All cells must have a small value from one write,
+ * and no losers. `names` must be sorted, and `contents` has the value for each.
  */
 export function encodeNewRecord(
   { id, author }: Pick<Head, "id" | "author">,
@@ -164,7 +170,7 @@ export function encodeNewRecord(
   return out;
 }
 
-/** Returns views of `bytes`. Throws `corrupt` if they are not a record. */
+/** The names, ids and values in the result are views of `bytes`. Throws `corrupt` if they are not a record. */
 export function decodeRecord(bytes: Uint8Array): RowRecord {
   const writes: Pick<Head, "id" | "author">[] = [];
   let at = WRITES_AT;
@@ -220,22 +226,27 @@ export function hasLosers(record: Uint8Array): boolean {
   return false;
 }
 
-/** Readers get only the first 1.5 MiB of a row. A record within this size is far below that, so they get all of it. */
+/**
+ * Readers get only the first 1.5 MiB of a row, and the indexes count only that part. A record within this size is far
+ * below that, so its shape describes all that is counted.
+ */
 const SHAPED_BYTES_MAX = 128 << 10;
 /** The kind of a value, such as "number", for each first byte of its JSON. */
 const KIND_BY_BYTE = Array.from({ length: 256 }, (_, byte) => kindOfContent(String.fromCharCode(byte)));
-/** The same as numbers: the lowest byte that has the same kind. */
+/** A number for each kind, by the same first byte: the lowest byte that gives this kind. So all digits get one code. */
 const KIND_CODE_BY_BYTE = KIND_BY_BYTE.map((kind) => KIND_BY_BYTE.indexOf(kind));
+/** The code of a removal. No kind has it, because a lower byte already gives "number". */
 const NO_VALUE_CODE = 0xff;
 
 /**
- * Returns a text that is equal for records with the same names and kinds of values, so that a rebuild of the indexes can count
- * such rows without decoding each. Undefined if the record is invalid, or if its row may have more than the record shows: sets,
- * losers, or cells that are loose or not listed.
+ * Returns a text that is equal for records with the same names and kinds of values, so that a rebuild of the indexes
+ * can count such rows without decoding each. Undefined if the record is invalid, or if its row may have more than the
+ * record shows: sets, losers, or cells that are loose or not listed.
  */
 export function shapeOf(record: Uint8Array): string | undefined {
   const { length } = record;
   const cellCount = record[CELL_COUNT_AT]!;
+  // A full list may be followed by cells that it lacks.
   if (hasElements(record) || cellCount >= RECORD_CELL_COUNT_MAX || length > SHAPED_BYTES_MAX)
     return undefined;
 
@@ -244,6 +255,7 @@ export function shapeOf(record: Uint8Array): string | undefined {
   let at = firstCellAt(record);
   for (let left = cellCount; left > 0; left--) {
     const flagsAt = flagsAtOf(record, at);
+    // The other two flags are both greater than `HAS_VALUE`. A cell lacks its write only in a damaged record.
     const isLooseOrHasLosers = record[flagsAt]! > HAS_VALUE;
     const lacksWrite = record[flagsAt + WRITE_INDEX_OFFSET]! >= record[WRITE_COUNT_AT]!;
     if (isLooseOrHasLosers || lacksWrite) return undefined;
@@ -254,14 +266,20 @@ export function shapeOf(record: Uint8Array): string | undefined {
     at = valueEnd(record, flagsAt);
     shape[size++] = at === valueAt ? NO_VALUE_CODE : KIND_CODE_BY_BYTE[record[valueAt]!]!;
   }
+  // In a valid record, the last cell ends at the last byte. The text gets one letter for each number.
   return at === length ? String.fromCharCode.apply(undefined, shape) : undefined;
 }
 
 /** From `findCell`: the row has no such cell. Like `UNKNOWN`, it is negative, so it differs from every offset. */
 export const ABSENT = -1;
-/** From `findCell`: the record alone does not show what readers get for the cell, so the caller must read the whole row. */
+/**
+ * From `findCell`: the record alone does not show what readers get for the cell, so the caller must read the whole row.
+ */
 export const UNKNOWN = -2;
-/** A value outside the record can have 256 KiB. After more of them than this, a cell may be beyond the 1.5 MiB that readers get. */
+/**
+ * A value outside the record can have 256 KiB. If more such values than this come before a cell, it may be beyond the
+ * first 1.5 MiB, which is all that readers get of a row. A scan must not see it then either.
+ */
 const OUTSIDE_COUNT_MAX = 4;
 
 /** Returns the offset of a cell's flags, which the next three functions take. Or returns `ABSENT` or `UNKNOWN`. */
@@ -269,7 +287,8 @@ export function findCell(record: Uint8Array, name: Uint8Array): number {
   let outsideCount = 0;
   for (let at = firstCellAt(record); at < record.length;) {
     const flagsAt = flagsAtOf(record, at);
-    // `HAS_LOSERS` alone means that the winner is a removal. The cell then shows the value of a loser, if one has a value.
+    // `HAS_LOSERS` alone means that the winner is a removal.
+    // The cell then shows the value of a loser, if one has a value.
     const isValueOutside = record[flagsAt] === IS_LOOSE || record[flagsAt] === HAS_LOSERS;
     if (isNamed(record, at, name)) return isValueOutside ? UNKNOWN : flagsAt;
     if (isValueOutside) outsideCount += 1;

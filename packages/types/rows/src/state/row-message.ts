@@ -1,9 +1,9 @@
 /**
  * Turns a stored row into the message `Row`, which queries and streams send to their callers. Core; no I/O.
  *
- * Besides its values and files, the message says which write has set each field, which fields have a conflict between concurrent
- * writes, and which are the row's *tips*: the writes to it that no other write to it has seen. A device that has the tips has
- * the whole row. Rich texts are not in the message.
+ * Besides its values and files, the message says which write has set each field, which fields have a conflict between
+ * concurrent writes, and which are the row's *tips*: the writes to it that no other write to it has seen. A device that
+ * has the tips has the whole row, so an app can tell from them who has it. Rich texts are not in the message.
  */
 import { readHeads, type Head } from "@lattice/kvstore/internal";
 import { bytesKey } from "@lattice/model";
@@ -23,12 +23,16 @@ export interface Sized<Message> {
 
 /** An upper bound for the id, the author and the times of a row, and also for the names around a conflict. */
 const OVERHEAD_BYTES = 256;
-/** An upper bound for a version of a conflict without its value. */
+/**
+ * An upper bound for one version of a conflict without its value.
+ * `ENTRY_WEIGHT` covers the id and the author of a write.
+ */
 const VERSION_OVERHEAD_BYTES = 2 * ENTRY_WEIGHT;
 
 /** Requires a row that was written. It may be deleted. */
 export function rowMessage(read: StateReader, row: StoredRow): Sized<Row> {
-  // Values are stored as JSON, so for speed the object is joined from texts such as `"title":"Crash"`, and never parsed.
+  // Values are stored as JSON, so for speed the object is joined from texts such as `"title":"Crash"`,
+  // and never parsed.
   const jsonMembers: string[] = [];
   const files: FileField[] = [];
   const writeById = new Map<string, FieldWrite>();
@@ -41,11 +45,15 @@ export function rowMessage(read: StateReader, row: StoredRow): Sized<Row> {
     if (isFile(content)) files.push(fileOf(field, content));
     else jsonMembers.push(`${JSON.stringify(field)}:${content}`);
 
+    // A *register* keeps the concurrent writes of a field, its *heads*, and shows one. Fields that show the same write
+    // share an item.
     const { id, author } = register.shown;
     const key = bytesKey(id);
     if (!writeById.has(key)) writeById.set(key, { id, author, timeMs: timeOf(id), fields: [] });
     writeById.get(key)!.fields.push(field);
 
+    // All conflicts of a row share one limit.
+    // Beyond it they are left out, and the fields still have their shown values.
     if (!register.conflicted || conflictBytes >= CONFLICTS_BYTES_MAX) continue;
     const conflict = conflictOf(read, row, { field, bytesMax: CONFLICTS_BYTES_MAX - conflictBytes });
     conflictBytes += conflict.bytes;
@@ -65,6 +73,7 @@ export function rowMessage(read: StateReader, row: StoredRow): Sized<Row> {
       id,
       fields: `{${jsonMembers.join()}}`,
       files,
+      // `origin` is the write that has inserted the row.
       author: origin.author,
       createdMs,
       updatedMs,
@@ -76,7 +85,10 @@ export function rowMessage(read: StateReader, row: StoredRow): Sized<Row> {
   };
 }
 
-/** Lists the concurrent versions of a field, the shown one first. It ends before the first that does not fit into `bytesMax`. */
+/**
+ * Lists the concurrent versions of a field, the shown one first.
+ * It ends before the first that does not fit into `bytesMax`.
+ */
 export function conflictOf(
   read: StateReader,
   row: RowName,
@@ -98,7 +110,10 @@ export function conflictOf(
   return { message: { field, versions }, bytes };
 }
 
-/** Leaves out deletions, which store no sequence number. A row that exists has one only if a concurrent edit has won over it. */
+/**
+ * Leaves out deletions, which store no sequence number.
+ * A row that exists has one only if a concurrent edit has won over it.
+ */
 function tipsOf(read: StateReader, row: StoredRow): Tip[] {
   return existenceHeads(read, row)
     .filter(({ value }) => value !== undefined)
@@ -106,8 +121,10 @@ function tipsOf(read: StateReader, row: StoredRow): Tip[] {
 }
 
 /**
- * Returns the latest concurrent writes to a row that was written. Every write also sets the row's register of existence: to its
- * own sequence number, or to no value if it deletes the row. So these are the heads of that register.
+ * Returns the latest concurrent writes to a row that was written. Every write also sets the row's register of
+ * existence: to its own sequence number, or to no value if it deletes the row. So these are the heads of that register:
+ * its latest write, the *winner*, and perhaps *losers*. Only losers need a further read, and a writer could create any
+ * number of them.
  */
 export function existenceHeads(read: StateReader, row: StoredRow): readonly Head[] {
   const { winner, loserCount } = row.existence!;

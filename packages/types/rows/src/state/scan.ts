@@ -1,9 +1,9 @@
 /**
  * Passes over many rows in the order of their keys, for queries, indexes and copies. Core; no I/O.
  *
- * A scan goes in batches of bounded work, so that its caller can pause between them. For speed, it decodes only the fields that
- * the caller asks for, straight from the *record*: the entry that packs a row in layout 2. If the record does not have the
- * answer, or if the state has layout 1, it falls back on `StoredRow`, which reads the whole row.
+ * A scan goes in batches of bounded work, so that its caller can pause between them. For speed, it decodes only the
+ * fields that the caller asks for, straight from the *record*: the entry that packs a row in layout 2. If the record
+ * does not have the answer, or if the state has layout 1, it falls back on `StoredRow`, which reads the whole row.
  *
  * The keys that matter here, with `0` for a zero byte:
  *
@@ -20,13 +20,13 @@ import { BIRTH, cellName, CELLS, EXISTENCE, isRecordKey, type RowName } from "./
 import { ABSENT, contentAt, findCell, hasElements, hasValueAt, shapeOf, UNKNOWN, writeAt } from "./record.ts";
 import { StoredRow, timeOf } from "./stored-row.ts";
 
-/** Each entry costs 1, and 1 more for each KiB. */
+/** A batch ends at this *cost*, an estimate of work. Each entry costs 1, and 1 more for each KiB. */
 const BATCH_COST_MAX = 500;
 const EXISTENCE_NAME = utf8(EXISTENCE);
 const BIRTH_NAME = utf8(BIRTH);
 
 export interface Batch {
-  /** Includes deleted rows. They read from the state on demand, so use them before that changes. */
+  /** Includes deleted rows. All rows read from the state on demand, so use them before that changes. */
   readonly rows: readonly ScannedRow[];
   /** The work so far, in the unit of `TURN_COST_MAX`. It grows when a row has to be read whole. */
   cost: number;
@@ -34,10 +34,13 @@ export interface Batch {
   readonly rest: StateRange | undefined;
 }
 
-/** Reads the first rows in a range. It keeps no iterator open, so the caller may pause or write before the next batch. */
+/**
+ * Reads the first rows in a range. It keeps no iterator open, so the caller may pause or write before the next batch.
+ */
 export function scanBatch(read: StateReader, range: StateRange): Batch {
   const batch = new ScannedBatch(read);
   for (const [key, value] of read.table(CELLS).range(range)) {
+    // All other entries are further cells of a row, such as fields. They only count as work.
     if (isRecordKey(key)) batch.rows.push(new ScannedRow(batch, key, value));
     else if (isExistenceKey(key)) batch.rows.push(new ScannedRow(batch, key));
 
@@ -57,11 +60,15 @@ function isExistenceKey(key: Uint8Array): boolean {
 /** The part of a range that follows a key, in the range's direction. */
 function rangeAfter(range: StateRange, key: Uint8Array): StateRange {
   if (range.reverse === true) return { ...range, lt: key };
+  // A range may have only one lower bound.
   const { gte: _gte, ...others } = range;
   return { ...others, gt: key };
 }
 
-/** Yields all rows of all tables, also deleted ones. Each is read just before it is yielded, so the caller may pause. */
+/**
+ * Yields all rows of all tables, also deleted ones. Each is read again just before it is yielded, and not taken from
+ * the batch, so the caller may pause.
+ */
 export function* allRows(read: StateReader): Iterable<StoredRow> {
   let range: StateRange | undefined = {};
   while (range !== undefined) {
@@ -93,7 +100,10 @@ class ScannedBatch implements Batch {
     return name;
   }
 
-  /** Whether the field is a set in any row of the table. Callers ask for values only in a batch of one table. */
+  /**
+   * Whether the field is a set in any row of the table. The answer is kept by field alone, because callers ask for
+   * values only in a batch of one table.
+   */
   mayBeSet(row: RowName, field: string): boolean {
     if (!this.#mayBeSetByField.has(field))
       this.#mayBeSetByField.set(field, kindsOf(this.read, row.table, field).has("set"));
@@ -119,6 +129,7 @@ export class ScannedRow implements RowName {
     return decodeUtf8(this.#key, 0, this.#key.indexOf(0));
   }
 
+  /** The last zero ends the id in both kinds of key that a row can have here. */
   get id(): string {
     return decodeUtf8(this.#key, this.#key.indexOf(0) + 1, this.#key.lastIndexOf(0));
   }
@@ -132,8 +143,9 @@ export class ScannedRow implements RowName {
   }
 
   /**
-   * A text that is equal for rows with the same fields and kinds of values, or undefined if that is not cheap to know. It is
-   * also undefined if the key is not ASCII, because the index of counts has a further entry for some such ids.
+   * A text that is equal for rows with the same fields and kinds of values, or undefined if that is not cheap to know.
+   * A rebuild of the indexes counts such rows as one group. Some ids outside ASCII have a further count of their own,
+   * so a row with such a key has no shape.
    */
   get shape(): string | undefined {
     const key = this.#key;
@@ -149,18 +161,23 @@ export class ScannedRow implements RowName {
   /** Takes the name of a field, or `id`, `$author`, `$created` or `$updated`. */
   value(name: string): Json | undefined {
     if (name === "id") return this.id;
+    // `$author` has no shortcut here. The two times do.
     if (name === "$author") return this.whole.value(name);
     if (name[0] === "$") return name === "$created" ? this.#createdMs() : this.#updatedMs();
 
     const offset = this.#find(this.#batch.cellNameOf(name));
     if (offset === UNKNOWN) return this.whole.value(name);
-    // The elements of a set are outside the record, and a set hides a value of the same name.
+    // The elements of a set are outside the record, and a set hides a value of the same name. The two tests spare most
+    // fields reading the whole row.
     if (hasElements(this.#record!) && this.#batch.mayBeSet(this, name)) return this.whole.value(name);
 
     const content = offset === ABSENT ? REMOVED : contentAt(this.#record!, offset);
     return isValue(content) ? valueOf(content) : undefined;
   }
 
+  /**
+   * The birth is the cell that an insertion writes. It has a time of its own only if the row is older than that write.
+   */
   #createdMs(): number {
     const offset = this.#find(BIRTH_NAME);
     if (offset < 0) return this.whole.createdMs;
@@ -173,7 +190,10 @@ export class ScannedRow implements RowName {
     return offset < 0 ? this.whole.updatedMs : timeOf(writeAt(this.#record!, offset));
   }
 
-  /** Returns the offset of a cell in the record, or one of the negative numbers `ABSENT` and `UNKNOWN`. */
+  /**
+   * Returns the offset of a cell in the record, or a negative number: `ABSENT` if the row has no such cell, and
+   * `UNKNOWN` if only the whole row can tell.
+   */
   #find(name: Uint8Array): number {
     return this.#record === undefined ? UNKNOWN : findCell(this.#record, name);
   }

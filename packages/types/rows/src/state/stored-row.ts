@@ -1,18 +1,20 @@
 /**
  * Reads one row from the state. Queries, indexes, replies and commands all use this view, so they agree. Core; no I/O.
  *
- * A row consists of *cells*, each a multi-value register that keeps concurrent writes as its *heads* and shows one of them. They
- * are read in the order of their keys, with `0` for a zero byte:
+ * A row consists of *cells*, each a multi-value register that keeps concurrent writes as its *heads* and shows one of
+ * them. They are read in the order of their keys, with `0` for a zero byte:
  *
  *   table 0 id 0 "a"                  existence: every write sets it, and a deletion removes it
  *   table 0 id 0 "b"                  birth: an insertion sets it
  *   table 0 id 0 "f" field            a value or a file
  *   table 0 id 0 "s" field 0 element  an element of a set
  *
- * In layout 1, each cell has its own entry. In layout 2, a *record* under `table 0 id 0` lists the first 64, except elements.
+ * In layout 1, each cell has its own entry. In layout 2, a *record* under `table 0 id 0` lists the first 64, except
+ * elements. The others keep their own entries.
  *
- * Concurrent or malicious writes can make a row of any size. So reading stops at `READ_WEIGHT_MAX`, and the row is then
- * *cropped*. Every node stops at the same cell, in either layout.
+ * Concurrent or malicious writes can make a row of any size. So reading stops when the row's *weight*, an upper bound
+ * for its size in a reply, exceeds `READ_WEIGHT_MAX`. The row is then *cropped*. Every node stops at the same cell, in
+ * either layout.
  */
 import {
   rangeRegisters,
@@ -68,7 +70,9 @@ const WEIGHT_PER_NAME_BYTE = 3;
 /** The id of a write starts with its time in milliseconds, big-endian. */
 const TIME_BYTES = 6;
 
-/** A row that exists, is deleted, or was never written. A deleted row still has its fields, so that it can be restored. */
+/**
+ * A row that exists, is deleted, or was never written. A deleted row still has its fields, so that it can be restored.
+ */
 export class StoredRow implements RowName {
   readonly table: string;
   readonly id: string;
@@ -89,6 +93,7 @@ export class StoredRow implements RowName {
 
     const prefix = recordKey(this);
     const record = knownRecord ?? read.table(CELLS).get(prefix);
+    // Layout 1 has no records, and there every row has an entry for its existence.
     const wasWritten = record !== undefined || read.table(CELLS).has(cellKey(this, EXISTENCE));
     if (!wasWritten) return;
 
@@ -97,7 +102,8 @@ export class StoredRow implements RowName {
     this.#addListedCells(registers, prefix, cells);
     if (this.isCropped) return;
 
-    // For speed, a record that is not full saves the range over further cells. In layout 1, that range finds all of them.
+    // For speed, a record that is not full saves the range over further cells. In layout 1, that range starts at the
+    // prefix, and finds all cells. It also shows whether elements follow, which only a record could say otherwise.
     const listsAllCells = record !== undefined && cells.length < RECORD_CELL_COUNT_MAX;
     let mayHaveElements = hasElements;
     if (!listsAllCells) {
@@ -112,7 +118,10 @@ export class StoredRow implements RowName {
     return this.#existence;
   }
 
-  /** Undefined if no insertion counts. The row can still exist, if a revocation has cut that and another member has edited it. */
+  /**
+   * Undefined if no insertion counts. The row can still exist, if a revocation has cut the insertion and another member
+   * has edited the row.
+   */
   get birth(): Register | undefined {
     return this.#birth;
   }
@@ -141,7 +150,10 @@ export class StoredRow implements RowName {
     return this.#weight > READ_WEIGHT_MAX;
   }
 
-  /** The work of reading it, in the unit of `TURN_COST_MAX`. Long queries add this up to know when to pause. */
+  /**
+   * The work of reading it, in the unit of `TURN_COST_MAX`. Long queries add this up to know when to pause. The numbers
+   * are estimates.
+   */
   get cost(): number {
     return 2 + Math.ceil(this.#weight / 256);
   }
@@ -151,12 +163,16 @@ export class StoredRow implements RowName {
     return this.birth === undefined ? 0 : generationInBirth(contentOf(this.birth.shown));
   }
 
-  /** The write that has inserted the row, or else its latest. Like the two times, it requires a row that was written. */
+  /**
+   * The write that has inserted the row, or its latest write if there is no `birth`. Like the two times, it requires a
+   * row that was written.
+   */
   get origin(): Head {
     return (this.birth ?? this.existence!).shown;
   }
 
   get createdMs(): number {
+    // A copy or an import gives the time if the row is older than the write that inserts it.
     const givenMs = this.birth && createdMsInBirth(contentOf(this.birth.shown));
     return givenMs ?? timeOf(this.origin.id);
   }
@@ -165,14 +181,18 @@ export class StoredRow implements RowName {
     return timeOf(this.existence!.shown.id);
   }
 
-  /** Returns what queries see of a field, `id`, `$author`, `$created` or `$updated`. They do not see files and rich texts. */
+  /**
+   * Returns what queries see of a field, `id`, `$author`, `$created` or `$updated`.
+   * They do not see files and rich texts.
+   */
   value(name: string): Json | undefined {
     if (name === "id") return this.id;
     if (name === "$author") return authorOf(this, this.origin.author);
     if (name === "$created") return this.createdMs;
     if (name === "$updated") return this.updatedMs;
 
-    // A set is an array, in the order of its values. That differs from the order of their JSON, in which they are stored.
+    // A set is an array, in the order of its values.
+    // That differs from the order of their JSON, in which they are stored.
     const elements = this.sets.get(name);
     if (elements !== undefined) return (valueOf(`[${elements.join()}]`) as Json[]).sort(compareValues);
 
@@ -180,10 +200,14 @@ export class StoredRow implements RowName {
     return content !== undefined && isValue(content) ? valueOf(content) : undefined;
   }
 
-  /** A cell's `row` is its stored register. The record lacks that if the value is large, and the cell then has its own entry. */
+  /**
+   * A cell's `row` is its stored register.
+   * The record lacks that if the value is large, and the cell then has its own entry.
+   */
   #addListedCells(registers: RegisterReader, prefix: Uint8Array, cells: readonly RecordCell[]): void {
     for (const { name, row } of cells) {
-      // For speed: the key is needed only to look up an own entry or further heads, so most cells need not build it.
+      // For speed: the key is used only to look up the cell's own entry, or its *losers*, the heads besides the latest.
+      // Most cells have neither, and pass `prefix` as a placeholder.
       const key = row?.loserCount === 0 ? prefix : concatBytes(prefix, name);
       const register = row === undefined ? readRegister(registers, key) : toRegister(registers, key, row);
       if (register === undefined) throw damagedState("a record lists a missing cell");
@@ -192,10 +216,14 @@ export class StoredRow implements RowName {
     }
   }
 
-  /** Adds the row's cells after a key, except elements. Returns whether it has reached an element. */
+  /**
+   * Adds the row's cells after a key, except elements. Returns whether it has reached an element. Elements come last,
+   * and `#addElements` reads them from an index instead.
+   */
   #addCellsAfter(registers: RegisterReader, gt: Uint8Array): boolean {
     for (const [key, register] of rangeRegisters(registers, { gt, lt: rangeUnder(rowKey(this)).lt })) {
       if (isElementKey(key)) return true;
+      // The name of a cell starts at the same offset in all keys of the row, so `gt` serves as well as `key`.
       this.#addCell(key.subarray(cellNameStart(gt)), register);
       if (this.isCropped) break;
     }
@@ -213,7 +241,10 @@ export class StoredRow implements RowName {
     }
   }
 
-  /** The index `ELEMENTS` has the same keys as the cells, but without the removed ones. Each ends with `field 0 element`. */
+  /**
+   * The index `ELEMENTS` has the same keys as the cells, but without the removed ones. Each ends with
+   * `field 0 element`.
+   */
   #addElements(read: StateReader, fieldAt: number): void {
     for (const [key] of read.table(ELEMENTS).range(rangeUnder(rowKey(this)))) {
       const separatorAt = key.indexOf(0, fieldAt);
@@ -227,7 +258,10 @@ export class StoredRow implements RowName {
     }
   }
 
-  /** Accounts for the next field or element. If that crops the row, the caller leaves it out, and the weight stays at the limit. */
+  /**
+   * Accounts for the next field or element. If that crops the row, the caller leaves it out. The weight then stays just
+   * above the limit, so it shows the cropping but does not include that cell.
+   */
   #weigh(nameBytes: number, contentBytes: number): void {
     const weight = this.#weight + ENTRY_WEIGHT + WEIGHT_PER_NAME_BYTE * nameBytes + contentBytes;
     this.#weight = Math.min(weight, READ_WEIGHT_MAX + 1);
@@ -237,7 +271,10 @@ export class StoredRow implements RowName {
   }
 }
 
-/** Returns the concurrent writes of a field, the shown one first. Of those with equal contents, it keeps only the first. */
+/**
+ * Returns the concurrent writes of a field, the shown one first. It reads only the latest ones, because a writer can
+ * create any number. If several have equal contents, it keeps the first.
+ */
 export function versionsOf(read: StateReader, row: RowName, field: string): StoredVersion[] {
   const versions = new Map<string, StoredVersion>();
   for (const head of readHeads(readCells(read), cellKey(row, cellName({ field })), VERSION_COUNT_MAX)) {
@@ -250,6 +287,7 @@ export function versionsOf(read: StateReader, row: RowName, field: string): Stor
 /** The time of a write, in milliseconds. */
 export function timeOf(id: IntentionId): number {
   let ms = 0;
+  // The time has 48 bits, which a shift would cut to 32.
   for (let at = 0; at < TIME_BYTES; at++) ms = ms * 256 + id[at]!;
   return ms;
 }
