@@ -1,8 +1,9 @@
 /**
  * The methods with which an app shows who is online and where: `SetPresence` and `FollowPresence`.
  *
- * *Presence* is a store's short-lived values, which members pass on but do not write to the log. Each *client* of an app, such as
- * a tab, has one value of JSON. The cursors in rich texts are presence too. Their keys are hex digits, so apps use a prefix.
+ * *Presence* is a store's short-lived values, which members pass on but do not write to the log. Each *client* of an
+ * app, such as a tab, has one value of JSON. The cursors in rich texts are presence too, under keys of hex digits. The
+ * keys of clients have a prefix, so that the two cannot be confused.
  */
 import { LatticeError, utf8 } from "@lattice/model";
 import type { Presence, QueryContext } from "@lattice/store";
@@ -35,8 +36,8 @@ export function setPresence({ presence }: Context, { client, state }: SetPresenc
 }
 
 /**
- * Sends the values of all clients, and again whenever they change. If the caller names its own `client`, the value of that ends
- * when its last stream does.
+ * Sends the values of all clients, and again whenever they change. If the caller names its own `client`, that client's
+ * value ends with the last stream that names it. So a tab that closes or crashes disappears without a further call.
  */
 export async function* followPresence(
   { presence }: Context,
@@ -44,8 +45,10 @@ export async function* followPresence(
   signal: AbortSignal,
 ): AsyncIterable<PresenceList> {
   const release = client === "" ? undefined : holdPresence(presence, keyOf(client));
+  // The caller may stop without aborting `signal`, even before the loop. This controller then ends the subscription.
   const subscription = new AbortController();
   try {
+    // Subscribing comes before the first list, so that no change is missed.
     const changes = presence.changes(AbortSignal.any([signal, subscription.signal]));
     let lastSent = listOf(presence);
     yield lastSent;
@@ -62,12 +65,17 @@ export async function* followPresence(
   }
 }
 
+/**
+ * The list must fit into one event, so it silently leaves out the clients beyond the limit. Invalid values count
+ * towards that too.
+ */
 function listOf(presence: Presence): PresenceList {
   const clients: Present[] = [];
   let bytes = 0;
   for (const { author, key, value } of presence.list()) {
     if (!key.startsWith(KEY_PREFIX)) continue;
     const state = decodeUtf8(value);
+    // `ENTRY_WEIGHT` is an allowance for the author and the id of the client.
     bytes += ENTRY_WEIGHT + byteCount(state);
     if (bytes > PRESENCE_LIST_BYTES_MAX) break;
     // Another member can send any bytes.

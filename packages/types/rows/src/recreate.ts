@@ -1,10 +1,12 @@
 /**
- * Writes the rows that exist as new ops, for a copy of the store that has no history and no deleted data. `store copy` and
- * `team.copy` fill an empty store. When private tables move to another account, they are merged into a `target` that has rows.
+ * Writes the rows that exist as new ops, for a copy of the store that has no history and no deleted data. `store copy`
+ * and `team.copy` fill an empty store. When a person's private tables move to another account, they are merged into a
+ * `target`, which is the state of a store that has rows already.
  *
- * A field keeps all concurrent writes as its versions, and shows the latest. To keep such a conflict, each version goes into
- * another op and replaces no write. The versions that can share an op form a *layer*. The shown version is in the last one, so it
- * is the latest write again. A *cell* is the write of one field, or of one element of a set.
+ * A field keeps all concurrent writes as its versions, and shows the latest. To keep such a conflict, each version goes
+ * into another op and replaces no write. The versions that can share an op form a *layer*. The layer with the shown
+ * versions is written last, so that they are the latest writes again. A *cell* is the write of one field, or of one
+ * element of a set.
  */
 import { assert, compareBytes } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
@@ -29,7 +31,10 @@ interface RowInState {
   readonly row: StoredRow;
 }
 
-/** A part of a row ends once it is larger than this, which leaves room in its op for the last cell. */
+/**
+ * A large row is written in several parts.
+ * Each ends once it is larger than this, which leaves room in its op for the last cell.
+ */
 const PART_BYTES = WRITE_BYTES_MAX / 2;
 
 /** `relations` is the JSON of an app's refs to parent rows. The rows that deleted parents hide are then left out. */
@@ -63,8 +68,10 @@ export function* recreate(
 
 function writesFor(source: RowInState, target: StateReader | undefined, warn: Warn): Iterable<RowWrite> {
   const { row } = source;
-  // A delete notes in this set which child rows it has seen. It stays behind if a concurrent edit has kept the row alive.
+  // A delete notes in this set which child rows it has seen. The row still has the set if a concurrent edit has won
+  // over that delete. It names writes of the old log, so it is not copied. This changes only the row in memory.
   row.sets.delete(SEEN_FIELD);
+  // Concurrent writes can make a row so large that only its first fields are read.
   if (row.isCropped)
     warn(
       `the row "${row.id}" of "${shownName(row.table)}" is over its limits, so the copy has only the part that it shows`,
@@ -78,17 +85,25 @@ function writesFor(source: RowInState, target: StateReader | undefined, warn: Wa
   return insertingWrites(source, warn);
 }
 
-/** The copy has no deleted rows. So each row starts at generation 0, the count of insertions over a deleted row of its id. */
+/**
+ * Writes a row that the copy has never had. The first write inserts it, with a `birth` that keeps its time of creation.
+ * Its *generation*, which counts the insertions over a deleted row of the same id, therefore starts at 0.
+ */
 function* insertingWrites(source: RowInState, warn: Warn): Iterable<RowWrite> {
   const { row } = source;
   const empty = emptyWrite(row);
+  // The layers are reversed, so that the shown versions are written last.
   const [firstPart, ...otherParts] = layersOf(source).toReversed().flatMap(splitBySize);
   yield { ...empty, birth: { generation: 0, createdMs: row.createdMs, supersedes: [] }, cells: firstPart! };
   for (const cells of otherParts) yield { ...empty, cells };
+  // A large rich text has several parts, and an op may have only one of them. So each gets its own write.
   for (const text of textsOf(source, warn)) yield { ...empty, texts: [{ ...text, generation: 0 }] };
 }
 
-/** The first layer has what the row shows, the second has the second version of each field in conflict, and so on. */
+/**
+ * The first layer has what the row shows, the second has the second version of each field in conflict, and so on. There
+ * is a first layer even for a row without fields, which must still be inserted.
+ */
 function layersOf({ read, row }: RowInState): CellWrite[][] {
   const layers: CellWrite[][] = [[]];
   for (const [field, shown] of row.fields) {
@@ -105,17 +120,20 @@ function layersOf({ read, row }: RowInState): CellWrite[][] {
 }
 
 /**
- * Merges a row into one that the target has, and leaves that alone if it is deleted. Sets and rich texts are united. Values that
- * differ become a conflict, which shows the one that was written later.
+ * Merges a row into the target's row of the same id, unless that one is deleted. Sets and rich texts are united. Values
+ * that differ become a conflict, which shows the one that was written later.
+ * Only the shown version of each field is merged.
  */
 function* mergingWrites(from: RowInState, to: RowInState, warn: Warn): Iterable<RowWrite> {
   if (!to.row.exists) return;
 
   const added: CellWrite[] = [];
-  // The added values get new times, and so would be shown. If the target's value was the later one, it is written once more.
+  // The added values get new times, and so would be shown.
+  // If the target's value was the later one, it is written once more.
   const shownAgain: CellWrite[] = [];
   for (const [field, { content, register }] of from.row.fields) {
     if (content === REMOVED) continue;
+    // Any version in the target counts, so a merge that is repeated adds no value twice.
     const isInTarget = versionsOf(to.read, to.row, field).some((each) =>
       isSameContent(each.content, content),
     );
@@ -135,12 +153,16 @@ function* mergingWrites(from: RowInState, to: RowInState, warn: Warn): Iterable<
   const layers = [added, shownAgain].filter((layer) => layer.length > 0);
   for (const cells of layers.flatMap(splitBySize)) yield { ...emptyWrite(to.row), cells };
 
-  // As a snapshot, a text would replace what the target has. So it is written as a plain update.
+  // `textsOf` gives snapshots, and a snapshot would replace the target's text. Without that property, the same bytes
+  // are a plain update, which is added to it.
   for (const { snapshot: _snapshot, ...text } of textsOf(from, warn))
     yield { ...emptyWrite(to.row), texts: [{ ...text, generation: to.row.generation }] };
 }
 
-/** A file has another hash in each encrypted store, so files are compared by size and name. */
+/**
+ * A file has another hash in each encrypted store, so files are compared by size and name. The name of the field, which
+ * `fileOf` takes first, does not matter here.
+ */
 function isSameContent(one: string, other: string): boolean {
   if (!isFile(one) || !isFile(other)) return one === other;
   const a = fileOf("", one);

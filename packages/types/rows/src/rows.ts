@@ -1,11 +1,13 @@
 /**
- * Defines the store type `core:rows`: tables of rows that any writer can change at any time, also offline. This file only connects
- * the hooks of a store type and the methods of rows.proto to the code in the folders beside it.
+ * Defines the store type `core:rows`: tables of rows that any writer can change at any time, also offline. This file
+ * only connects the hooks of a store type and the methods of rows.proto to the code in the folders beside it.
  *
- * Each field and each element of a set is one of kvstore's multi-value registers, and each rich text is a document of
- * `lattice:yjs`. The tables' fields and their types are known only to the app, so `apply` checks only names, sizes and JSON.
+ * Each field and each element of a set is one of kvstore's multi-value registers, which keep all concurrent writes.
+ * Each rich text is a document of `lattice:yjs`. The tables' fields and their types are known only to the app, so
+ * `apply` checks only names, sizes and JSON.
  *
- * There is no `undo`, because a snapshot of a rich text cannot be taken back. After a revocation, the node rebuilds the state.
+ * There is no hook `undo`, because a snapshot of a rich text deletes the updates that it replaces, and so cannot be
+ * taken back. If a revocation cuts writes that are applied, the node rebuilds the state.
  */
 import { registerTables } from "@lattice/kvstore/internal";
 import { defineStore, type Effect, type StoreType } from "@lattice/store";
@@ -39,8 +41,9 @@ import { write } from "./write/write.ts";
 import { ROWS_TYPE } from "./type-name.ts";
 
 /**
- * Schema 2 adds write rules to the ops, and stores each row as one record. Release 0.3 knows only schema 1, whose state has an
- * entry for each register. Ops without rules keep schema 1, so that release can share a store until that is upgraded.
+ * Schema 2 adds write rules to the ops, and stores each row as one record. Release 0.3 knows only schema 1, whose state
+ * has an entry for each register. Ops without rules keep schema 1, so nodes of 0.3 can take part in a store until it is
+ * upgraded. The *layout* is the version of the state's format, and follows the schema of the store.
  */
 const RULES_SCHEMA = 2;
 
@@ -51,13 +54,18 @@ export const rows: StoreType<RowsClient> = defineStore({
   layoutOf: (schema) => (schema < RULES_SCHEMA ? 1 : RECORD_LAYOUT),
   service: RowsClient,
   payload: RowsOp,
-  // Release 0.3 does not see the field `hasRules`, so no node may see it in an op of schema 1.
+  // An author could set `hasRules` in an op of schema 1, and release 0.3 would not see it. All nodes must read an op
+  // alike, so they decode that schema with a message that lacks the field.
   payloadOf: (schema) => (schema < RULES_SCHEMA ? RowsOp1 : RowsOp),
+  // These are tables of the state, and not those of an app: the registers,
+  // and the updates and cut updates of rich texts.
   tables: [...registerTables(CELLS), UPDATES, CUTS],
   indexes,
   files: { inOp: namesFile, inState: filesInState },
 
-  // A snapshot of a rich text replaces the updates that its author had seen. Nothing else asks what a write had seen.
+  // A snapshot of a rich text replaces the updates that its author had seen. Nothing else asks what a write had seen,
+  // so `asksSeen` spares all other ops the list of earlier writes that this needs. `idsInState` names the writes that a
+  // snapshot may ask about.
   tracksSeen: true,
   asksSeen: (op) => op.rows.some(({ texts }) => texts.some(({ snapshot }) => snapshot !== undefined)),
   idsInState: updateIds,
@@ -65,16 +73,19 @@ export const rows: StoreType<RowsClient> = defineStore({
   isObsolete,
   convertRow,
   beforeErasure: prepareErasure,
+  // An op that breaks the write rule of any of its tables is cut as a whole, and goes to `applyCut`.
   allows: (op) => op.payload.rows.every((row) => mayWriteRow(row, op)),
   apply,
   applyCut,
   replaceIds,
+  // `recreate` copies rich texts and is synchronous, so Yjs must be loaded before it.
   beforeRecreate: loadEditing,
   recreate,
   describe,
   past: { restore: restoreRows },
 
-  // The methods for people take a table's name as they type it, such as `posts@author`. Those for apps take the stored name.
+  // The methods for people take a table's name as they type it, such as `posts@author`. Those for apps take the stored
+  // name. The others without the wrapper, such as `count` and `tables`, convert names themselves if they need to.
   commands: {
     insert: withTypedTableName(insert),
     update: withTypedTableName(update),
@@ -83,10 +94,13 @@ export const rows: StoreType<RowsClient> = defineStore({
     attach: withTypedTableName(attach),
     load: withTypedTableName(load),
     write,
-    // Release 0.4 would ignore the `relations` of a request. It lacks the methods named "…Related", so it refuses those instead.
+    // A request with `relations`, which let deleted parents hide rows, goes to a method named "…Related". A node of
+    // release 0.4 lacks those and refuses the call, whereas it would silently ignore the field. So `write` and `follow`
+    // have two names each.
     writeRelated: write,
     deleteHidden,
-    // The methods for rich texts load Yjs on first use. Once it is loaded, a push does not wait, so no write comes before it.
+    // The methods for rich texts load Yjs on first use. Even an `await` for loaded code would let a later call write
+    // first, so a push avoids it once Yjs is loaded. The other two methods write nothing, and can always wait.
     pushText: async (context, request) =>
       await (loadedEditing() ?? (await loadEditing())).pushText(context, request),
   },
@@ -130,7 +144,10 @@ function describe({ rows }: RowsOp): Effect[] {
   });
 }
 
-/** A deletion that replaces no earlier write only prepares an erasure. Only an insertion has a `birth`. */
+/**
+ * `supersedes` lists the earlier writes that this one replaces. A deletion without any leaves the row as it is, and
+ * only removes deleted data before an erasure. Only an insertion has a `birth`.
+ */
 function actionOf({ isDeleted, birth, supersedes }: RowWrite): string {
   if (isDeleted) return supersedes.length > 0 ? "deleted" : "compacted";
   return birth === undefined ? "changed" : "added";

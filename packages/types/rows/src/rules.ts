@@ -1,8 +1,10 @@
 /**
- * The *write rules* of tables, which say who may write a row. Every node enforces them, and apps check them early. Core; no I/O.
+ * The *write rules* of tables, which say who may write a row. Every node enforces them, and apps check them early.
+ * Core; no I/O.
  *
- * The rule is part of the table's stored name, and a row's author part of its id. So a verdict needs no state, and nobody can
- * change it by dating a write back. Both forms are a released format:
+ * The rule is part of the table's stored name, and a row's author is part of its id. So a verdict needs only the write,
+ * and the role and person of its author. It does not depend on earlier writes, and nobody can change it by dating a
+ * write back. Both forms are a released format:
  *
  *   table  name U+001F rule                        people see `posts@author`
  *   id     32 hex digits of a person's id "-" name  only under the rule `author`
@@ -15,9 +17,9 @@ export const WRITE_RULES = ["author", "admins"] as const;
 /** `author`: the person that a row's id names, and admins. `admins`: only admins. */
 export type WriteRule = (typeof WRITE_RULES)[number];
 
-/** Schema 1 refuses control characters in names, so no table from before the rules can seem to have one. */
+/** Schema 1, which has no rules, refuses control characters in names. So none of its tables can seem to have a rule. */
 const RULE_SEPARATOR = "\x1f";
-/** These are 128 bits of an id or a key. */
+/** An author is named by the first 128 bits of a person's id or a device's key. */
 const AUTHOR_DIGIT_COUNT = 32;
 const AUTHOR_IN_ID = /^[0-9a-f]{32}(?=-)/;
 
@@ -26,7 +28,9 @@ export function storedName(name: string, rule: WriteRule | undefined): string {
   return rule === undefined ? name : name + RULE_SEPARATOR + rule;
 }
 
-/** The reverse of `storedName`. An unknown rule stays part of the name, which its control character then makes invalid. */
+/**
+ * The reverse of `storedName`. An unknown rule stays part of the name, which its control character then makes invalid.
+ */
 export function splitName(table: string): { readonly name: string; readonly rule: WriteRule | undefined } {
   const at = table.indexOf(RULE_SEPARATOR);
   const rule = at < 0 ? undefined : WRITE_RULES.find((each) => each === table.slice(at + 1));
@@ -52,7 +56,11 @@ export function authorIn(id: string): string | undefined {
   return AUTHOR_IN_ID.exec(id)?.[0];
 }
 
-/** What queries see as `$author`: under the rule `author` the person that the id names, or else who inserted the row. */
+/**
+ * Returns what queries see as `$author`. Under the rule `author`, that is the person that the id names, even if an
+ * admin has inserted the row. Otherwise, or if the id names nobody,
+ * it is `signer`: the device that has inserted the row.
+ */
 export function authorOf(
   { table, id }: { readonly table: string; readonly id: string },
   signer: Uint8Array,
@@ -71,13 +79,16 @@ export function shortAuthor(hex: string): string {
   return hex.slice(0, AUTHOR_DIGIT_COUNT);
 }
 
-/** Whether the table's rule lets an author write a row. `people` has the ids of the people that the writing device belongs to. */
+/**
+ * Whether the table's rule lets an author write a row. `people` has the id of the person that the writing device
+ * belongs to. Only a hostile device belongs to several.
+ */
 export function mayWriteRow(
   { table, id }: { readonly table: string; readonly id: string },
   { role, people }: Authority,
 ): boolean {
   const { rule } = splitName(table);
-  // Rules restrict only writers. The roles above may write any row, and a reader's write never gets here.
+  // Rules restrict only writers. Admins and the owner may write any row, and a reader's write never gets here.
   if (rule === undefined || role !== "writer") return true;
   // With an empty name, `authorsId` gives the start of all ids of that person.
   return rule === "author" && people.some((person) => id.startsWith(authorsId(toHex(person), "")));

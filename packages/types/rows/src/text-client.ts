@@ -1,8 +1,9 @@
 /**
  * The entry `@lattice/rows/text`, which connects an editor to a rich text in a row.
  *
- * The provider of `@lattice/yjs` syncs a Yjs document through three methods of a store of documents, which name it by a text.
- * Tables have the same three under other names, and name it by table, id and field. This adapts the one to the other.
+ * The provider of `@lattice/yjs` syncs a Yjs document through three methods of a store of documents, and passes them
+ * the name of the document. Tables have the same three methods under other names, and find the document by table, id
+ * and field. This lets the provider call those.
  */
 import type { Methods } from "@lattice/store";
 import type { DocumentsClient } from "@lattice/yjs/provider";
@@ -17,7 +18,10 @@ export interface TextPlace {
 
 export type TextClient = Pick<Methods<DocumentsClient>, "push" | "watch" | "setAwareness">;
 
-/** Returns the first argument of `new LatticeProvider(client, name, doc)`. The name is ignored. */
+/**
+ * Returns the first argument of `new LatticeProvider(client, name, doc)`. The provider's `name` is dropped from each
+ * request, so it can be any text.
+ */
 export function textClient(
   methods: Pick<Methods<RowsClient>, "pushText" | "followText" | "setCursor">,
   { table, id, field }: TextPlace,

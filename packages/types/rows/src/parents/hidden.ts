@@ -1,9 +1,10 @@
 /**
- * Finds the rows that deleted parents hide, for queries, streams and copies. A *relation* says that a field holds the id of a
- * parent row. Deleting a parent writes only that row, and readers then treat the rows below it as deleted too.
+ * Finds the rows that deleted parents hide, for queries, streams and copies. A *relation* says that a field holds the
+ * id of a parent row. Deleting a parent writes only that row, and readers then treat the rows below it as deleted too.
  *
- * The reader names the relations in each request. If they were stored, any writer could add one, and so hide the rows of a table
- * with a write rule. For each list of relations, the store keeps a `RowGraph` in memory, which does the work.
+ * The reader names the relations in each request. If they were stored, any writer could add one, and so hide rows that
+ * a table's write rule forbids it to delete. For each list of relations, the store keeps a `RowGraph` in memory, which
+ * does the work.
  */
 import { LatticeError } from "@lattice/model";
 import type { Cache, QueryContext, StateReader } from "@lattice/store";
@@ -18,7 +19,10 @@ import { RowGraph, type Hidden } from "./row-graph.ts";
 
 type Context = Pick<QueryContext<RowsOp>, "read" | "cached" | "pause">;
 
-/** The result without relations. Its digest is empty, so it adds nothing to the position of a stream. */
+/**
+ * The result without relations. A stream appends the digest to each position from which its caller can resume. This
+ * digest is empty, so it adds nothing.
+ */
 const NOTHING_HIDDEN: Hidden = {
   rows: new Set(),
   ids: new Map(),
@@ -27,12 +31,16 @@ const NOTHING_HIDDEN: Hidden = {
 };
 
 /**
- * A graph can be dropped during a pause, because others take its place or too much was written. A call that lost each graph
- * would never end, so after this many it finishes without pausing.
+ * A graph can be dropped during a pause, because other graphs take its place or too much was written. `withHidden` then
+ * starts a new one, and might never end.
+ * So it pauses only while it builds this many, and builds the next without a pause.
  */
 const PAUSED_GRAPH_COUNT_MAX = 2;
 
-/** The graphs by the JSON of their relations. The one that was used last comes last. */
+/**
+ * Describes a cache that each store has for itself: its graphs, by the JSON of their relations. The one that was used
+ * last comes last. `weightOf` tells the store when it is cheaper to drop them than to pass each write to `update`.
+ */
 const graphs: Cache<RowsOp, Map<string, RowGraph>> = {
   build: () => new Map(),
   update(all, { payload }) {
@@ -41,7 +49,10 @@ const graphs: Cache<RowsOp, Map<string, RowGraph>> = {
   weightOf,
 };
 
-/** Returns a query that leaves the hidden rows out. */
+/**
+ * Returns a query that leaves out the rows that are hidden now. The query keeps that set, even if a write hides other
+ * rows during its pauses.
+ */
 export function withoutHidden(
   context: Context,
   selection: Selection,
@@ -51,8 +62,8 @@ export function withoutHidden(
 }
 
 /**
- * Finds the hidden rows, with pauses, and passes them to `use`. It takes a callback so that no `await`, and so no write, comes
- * between the result and its use.
+ * Finds the hidden rows, with pauses, and passes them to `use`. It takes a callback so that no `await`, and so no
+ * write, comes between the result and its use.
  */
 export async function withHidden<Result>(
   context: Context,
@@ -71,7 +82,10 @@ export async function withHidden<Result>(
   }
 }
 
-/** Finds the hidden rows for a copy of the store, which has the relations as JSON. It neither pauses nor keeps the graph. */
+/**
+ * Finds the hidden rows for a copy of the store, which has the relations as JSON.
+ * It neither pauses nor keeps the graph.
+ */
 export function hiddenIn(read: StateReader, relationsJson: string): Hidden {
   const relations = parseJson(relationsJson, "the relations");
   if (!Array.isArray(relations) || !relations.every(isObject))
@@ -84,13 +98,17 @@ export function hiddenIn(read: StateReader, relationsJson: string): Hidden {
   }
 }
 
-/** Call it again after each pause, because only this call tells the graph of new writes. */
+/**
+ * Returns the store's graph for these relations. Call it again after each pause, because only `cached` tells the graph
+ * of new writes.
+ */
 export function graphOf({ read, cached }: Context, relations: readonly Relation[]): RowGraph {
   const all = cached(graphs);
   const key = JSON.stringify(relations);
   const graph = all.get(key) ?? new RowGraph(read, checked(relations));
 
-  // A map keeps the order of insertion. So this moves the graph to the end, and drops the one that was used longest ago.
+  // A map keeps the order of insertion.
+  // So this moves the graph to the end, and drops the one that was used longest ago.
   all.delete(key);
   all.set(key, graph);
   if (all.size > GRAPH_COUNT_MAX) all.delete(all.keys().next().value!);
@@ -106,6 +124,10 @@ export function hiddenInOnlyOne(a: Hidden, b: Hidden): RowName[] {
   return a === b ? [] : [...a.rows, ...b.rows].filter((row) => isHidden(a, row) !== isHidden(b, row));
 }
 
+/**
+ * Checks a list once, before its graph is made.
+ * The error uses the words of apps, in which a relation is a ref that cascades.
+ */
 function checked(relations: readonly Relation[]): readonly Relation[] {
   if (relations.length > RELATION_COUNT_MAX)
     throw new LatticeError("too-large", `at most ${RELATION_COUNT_MAX} refs may cascade`);

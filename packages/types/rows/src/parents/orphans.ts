@@ -1,8 +1,10 @@
 /**
  * The stream `FollowOrphans`, with which an app shows the rows that have lost their parent.
  *
- * A deleted parent hides the child rows that its delete has seen. An *orphan* is one that stays visible, such as a card that
- * somebody added offline to a column that was deleted meanwhile. A row whose parent was never written is an orphan too.
+ * Each of the request's *relations* names a field that holds the id of a parent row. A deleted parent hides the child
+ * rows whose latest writes the deleting device had seen. An *orphan* is a child row that stays visible, such as a card
+ * that somebody added offline to a column that was deleted meanwhile.
+ * A row whose parent was never written is an orphan too.
  *
  * The stream sends the whole list at the start, and again whenever it may have changed.
  */
@@ -21,7 +23,8 @@ export async function* followOrphans(
   { relations }: FollowOrphansRequest,
   signal: AbortSignal,
 ): AsyncIterable<OrphanList> {
-  // `Hidden` also has the orphans. It stays the same object until a write concerns it, so `===` shows that nothing has changed.
+  // Despite its name, `Hidden` also has the orphans. It stays the same object until a write concerns one of its rows,
+  // so `===` shows that nothing has changed.
   let lastSent: Hidden | undefined;
   const listIfChanged = (hidden: Hidden): OrphanList[] => {
     if (hidden === lastSent) return [];
@@ -29,6 +32,7 @@ export async function* followOrphans(
     return [listOf(context.read, hidden)];
   };
 
+  // The caller may stop without aborting `signal`, even before the loop. This controller then ends the subscription.
   const subscription = new AbortController();
   try {
     // Subscribing comes before the first list, so that no write is missed.
@@ -40,7 +44,7 @@ export async function* followOrphans(
   }
 }
 
-/** Lists the first orphans that fit into an event, and at least one. `count` is that of all. */
+/** Lists the first orphans that fit into an event, and at least one. `count` includes those that do not fit. */
 function listOf(read: StateReader, hidden: Hidden): OrphanList {
   const orphans: Orphan[] = [];
   let bytes = 0;

@@ -1,9 +1,10 @@
 /**
- * Decides which rows deleted parents hide. It keeps the rows of all related tables in memory, each linked to its parents. A
- * *relation* says that a field of one table holds the id of a parent in another. Core; no I/O.
+ * Decides which rows deleted parents hide. It keeps the rows of all related tables in memory, each linked to its
+ * parents. A *relation* says that a field of one table holds the id of a parent in another. Core; no I/O.
  *
- * A deleted row hides each child whose latest writes the delete has seen, and so on below each row that it hides. A row that is
- * not hidden is an *orphan* if a parent is hidden or does not exist. The rows below an orphan stay visible with it.
+ * A deleted row hides each child whose latest writes the deleting device had seen. The same delete also hides the
+ * children of a hidden row, if it had seen theirs. A row that is not hidden is an *orphan* if a parent is hidden or
+ * does not exist. The rows below an orphan stay visible with it.
  *
  * The work is lazy, and is done in parts so that the caller can pause:
  *
@@ -22,7 +23,10 @@ import { scanBatch } from "../state/scan.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { hasSeen, writesOf, type Mark, type Writes } from "./seen.ts";
 
-/** A result. It stays the same object until a write touches one of its rows or their missing parents, or adds such a row. */
+/**
+ * A result. It stays the same object until a write touches a hidden row, an orphan or a missing parent, or makes a row
+ * one of these. So callers can compare results with `===`.
+ */
 export interface Hidden {
   /** The hidden rows. Each comes after the row through which it is hidden. */
   readonly rows: ReadonlySet<RowName>;
@@ -30,7 +34,10 @@ export interface Hidden {
   readonly ids: ReadonlyMap<string, ReadonlySet<string>>;
   /** A hash of their names. A stream puts it into its positions, to recognize this result when its caller resumes. */
   readonly digest: Uint8Array;
-  /** The orphans by table and id, each with the row above it that does not exist. */
+  /**
+   * The orphans, sorted by table and id.
+   * Each maps to the missing row above it, and hidden rows may lie between the two.
+   */
   readonly orphans: ReadonlyMap<RowName, RowName>;
 }
 
@@ -39,6 +46,7 @@ export interface RowTip extends Mark {
   readonly row: RowName;
 }
 
+/** A row in the graph. There is one object for each name, so sets and maps can compare them by identity. */
 interface Vertex extends RowName {
   exists: boolean;
   /** Empty if the row does not exist. */
@@ -49,6 +57,7 @@ interface Vertex extends RowName {
   writes: Writes | undefined;
 }
 
+/** A stream whose caller has an older result than these cannot resume, and the caller loads its rows again. */
 const RECENT_COUNT_MAX = 4;
 /** Scanning and linking a batch of rows counts as this many times the work of the scan alone. */
 const LINK_COST_FACTOR = 2;
@@ -94,7 +103,10 @@ export class RowGraph {
     return this.#hidden;
   }
 
-  /** Returns the latest writes of all rows below this one, for a delete. It does not pause, because others could write then. */
+  /**
+   * Returns the latest writes of all rows below this one, which a delete of it notes as seen. It does not pause,
+   * because no other write may come between planning the delete and submitting it.
+   */
   tipsBelow(name: RowName): RowTip[] {
     while (this.#unscanned.length > 0 || this.#touched.size > 0) this.#linkSome();
 
@@ -122,13 +134,18 @@ export class RowGraph {
     return true;
   }
 
-  /** Brings a vertex up to date with its row. That ends the result if the vertex concerns it, either before or after. */
+  /**
+   * Brings a vertex up to date with its row. It drops the result if the vertex concerns that, either before or after.
+   * So the same test comes twice.
+   */
   #link(vertex: Vertex, row: Pick<StoredRow, "exists" | "value">): void {
     if (this.#concernsResult(vertex)) this.#hidden = undefined;
 
     const formerParents = vertex.parents;
     vertex.exists = row.exists;
     vertex.writes = undefined;
+    // A deleted row has no parents here.
+    // It is a missing parent itself, and its own delete decides about the rows below it.
     vertex.parents = this.#relations.flatMap(({ table, field, parent }) => {
       const id = vertex.exists && table === vertex.table ? row.value(field) : undefined;
       // The field can have any value. Only a valid id names a parent.
@@ -156,8 +173,8 @@ export class RowGraph {
   }
 
   /**
-   * Step 3. Returns undefined when it is time for a pause. The next call starts again, but gets further, because only reading
-   * counts as work, and the vertices keep what was read.
+   * Step 3. Returns undefined when it is time for a pause. The next call starts again, but gets further, because only
+   * reading counts as work, and the vertices keep what was read.
    */
   #findHidden(): Hidden | undefined {
     const rows = new Set<Vertex>();
@@ -192,7 +209,10 @@ export class RowGraph {
     return row;
   }
 
-  /** A new vertex does not exist until its row is linked. So a parent that was never written has one too. */
+  /**
+   * Returns the vertex of a row, or creates it. A new one counts as missing until `#link` finds its row, and stays so
+   * for a parent that was never written.
+   */
   #vertex({ table, id }: RowName): Vertex {
     const byId = this.#vertices.get(table)!;
     if (!byId.has(id))
@@ -212,6 +232,7 @@ function resultOf(rows: ReadonlySet<Vertex>, missingParentByUnseenRow: ReadonlyM
   const unseenAndVisible = [...missingParentByUnseenRow].filter(([row]) => !rows.has(row));
   const orphans = new Map(unseenAndVisible.sort(([a], [b]) => compareNames(a, b)));
 
+  // The names are sorted, so that the digest does not depend on the order of the walk.
   const digest = sha256(utf8(Array.from(rows, rowKey).sort().join("\0")));
   return { rows, ids, orphans, digest };
 }

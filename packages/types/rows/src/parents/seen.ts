@@ -1,14 +1,15 @@
 /**
- * Records what a delete has seen of the rows below the deleted one. It hides only those, so that work which arrives later does
- * not vanish unnoticed. Core; no I/O.
+ * Records what a delete has seen of the rows below the deleted one. It hides only those, so that work which arrives
+ * later does not vanish unnoticed. Core; no I/O.
  *
- * The deleted row keeps *marks* in its set `SEEN_FIELD`, one for each device that has last written a row below it. Each is an
- * element in the form of a JSON text, which is a released format:
+ * The deleted row keeps *marks* in its set `SEEN_FIELD`, one for each device that has last written a row below it. Each
+ * is an element in the form of a JSON text, which is a released format:
  *
  *   "DEVICE SEQ TIME"   the device's key in hex, a sequence number, and a time in milliseconds
  *
- * A mark covers that device's writes up to both numbers. The sequence number alone would also cover the new writes of a device
- * that was restored from a backup. The time alone would cover those that follow a correction of its clock.
+ * A mark covers that device's writes up to both numbers. The sequence number alone would also cover the new writes of a
+ * device that was restored from a backup. The time alone would cover those that follow a correction of its clock. In
+ * the first case the device reuses numbers, and in the second it reuses times.
  */
 import { bytesKey, toHex } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
@@ -25,9 +26,11 @@ export interface Mark {
   readonly timeMs: number;
 }
 
-/** What `hasSeen` needs of a row, as a child or as a deleted parent. The ids of writes are in the form of `bytesKey`. */
+/**
+ * What `hasSeen` needs of a row, as a child or as a deleted parent. The ids of writes are in the form of `bytesKey`.
+ */
 export interface Writes {
-  /** The writes to the row that no other write to it has seen, except deletions. */
+  /** The row's *tips*: the writes to it that no other write to it has seen, except deletions. */
   readonly tips: readonly (Mark & { readonly id: string })[];
   /** The deletions that no other write to the row has seen. */
   readonly deleteIds: readonly string[];
@@ -35,7 +38,9 @@ export interface Writes {
 }
 
 export function writesOf(read: StateReader, row: StoredRow): Writes {
-  // Each write sets the row's existence to its own sequence number, or to no value if it deletes the row.
+  // Each write sets the row's existence to its own sequence number, or to no value if it deletes the row. The *heads*
+  // are the latest concurrent ones of these writes. A parent that was never written has no heads and no marks, and so
+  // hides nothing.
   const heads = row.existence === undefined ? [] : existenceHeads(read, row);
   return {
     tips: heads
@@ -52,20 +57,24 @@ export function writesOf(read: StateReader, row: StoredRow): Writes {
 }
 
 /**
- * Whether the delete of a parent has seen all latest writes of a row below it. It has also seen the changes in its own write. No
- * mark covers those, because that write had no sequence number yet when the marks were made.
+ * Whether the delete of a parent has seen all latest writes of a row below it. One write can both delete the parent and
+ * change the child, and that change counts as seen. No mark covers it, because the write had no sequence number yet
+ * when the marks were made. So it is recognized by its id.
  */
 export function hasSeen(parent: Writes, child: Writes): boolean {
   return child.tips.every((tip) => covers(parent.marks, tip) || parent.deleteIds.includes(tip.id));
 }
 
-/** Returns the tips that none of the encoded marks covers. */
+/** Returns the tips that none of the encoded marks covers. A repeated delete needs new marks only for these. */
 export function uncovered<Tip extends Mark>(encodedMarks: Iterable<string>, tips: readonly Tip[]): Tip[] {
   const marks = Array.from(encodedMarks, decodeMark);
   return tips.filter((tip) => !covers(marks, tip));
 }
 
-/** Returns the encoded marks that cover these tips, one for each device. */
+/**
+ * Returns the encoded marks that cover these tips, one for each device. Its highest sequence number and its latest time
+ * may come from different tips.
+ */
 export function marksFor(tips: readonly Mark[]): string[] {
   const tipsByDevice = Map.groupBy(tips, ({ device }) => device);
   return Array.from(tipsByDevice, ([device, ofDevice]) => {

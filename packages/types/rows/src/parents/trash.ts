@@ -1,8 +1,8 @@
 /**
  * The methods behind an app's trash. A deleted row keeps its values until an erasure, so it can be listed and restored.
  *
- * `Trash` lists the deleted rows of a table. `DeleteHidden` runs when the app empties the trash: deleting a parent only hides the
- * rows below it, and an erasure would keep those unless they are really deleted first.
+ * `Trash` lists the deleted rows of a table. `DeleteHidden` runs when the app empties the trash: deleting a parent only
+ * hides the rows below it, and an erasure would keep those unless they are really deleted first.
  */
 import type { Head } from "@lattice/kvstore/internal";
 import { bytesKey, compareBytes } from "@lattice/model";
@@ -21,6 +21,9 @@ import { submitDrafts, type Context } from "../write/submit.ts";
 import { withHidden } from "./hidden.ts";
 import type { Hidden } from "./row-graph.ts";
 
+/**
+ * `Trash` has no further pages, so its reply may be larger than others. These 3 MiB stay below gRPC's limit of 4 MiB.
+ */
 const TRASH_BYTES_MAX = 3 * REPLY_BYTES_MAX;
 
 interface Deleted {
@@ -29,8 +32,9 @@ interface Deleted {
 }
 
 /**
- * Scans the whole table, because no index has the deleted rows. The reply also names each device's latest deletion, so that the
- * app can wait until all writers have those before it erases.
+ * Scans the whole table, because no index has the deleted rows. The reply also names each device's latest deletion,
+ * even of a row that it does not list. The app waits until all writers have those before it erases, because an edit
+ * that had not seen a deletion would bring the row back without its values. A `limit` of 0 means the default.
  */
 export async function trash(
   context: QueryContext<v1.RowsOp>,
@@ -46,10 +50,12 @@ export async function trash(
   while (range !== undefined) {
     const batch: Batch = scanBatch(read, range);
     for (const row of batch.rows) {
+      // `whole` reads the entire row, so the cheap test comes first. A row has an `existence` once it was written.
       const isDeleted = !row.exists && row.whole.existence !== undefined;
       if (!isDeleted) continue;
       // The last write to a deleted row is its deletion.
       if (hasValues(row.whole)) restorable.push({ id: row.id, timeMs: row.whole.updatedMs });
+      // Several devices can delete a row concurrently, and each of those deletions is a head of its existence.
       for (const deletion of existenceHeads(read, row.whole)) keepLatest(latestDeletionByDevice, deletion);
     }
     range = batch.rest;
@@ -70,6 +76,7 @@ function keepLatest(latestByDevice: Map<string, Head>, write: Head): void {
   if (latest === undefined || compareBytes(write.id, latest.id) > 0) latestByDevice.set(device, write);
 }
 
+/** Reads the rows again, as many as fit into the reply. The `author` of each is the device that has deleted it. */
 function deletedRows(read: StateReader, table: string, found: readonly Deleted[]): v1.DeletedRow[] {
   const rows: v1.DeletedRow[] = [];
   let bytes = 0;
@@ -85,7 +92,10 @@ function deletedRows(read: StateReader, table: string, found: readonly Deleted[]
   return rows;
 }
 
-/** Whether a row has any value, file or set. An erasure leaves a deleted row only the set that says which rows it hides. */
+/**
+ * Whether a row has any value, file or set. The internal set `SEEN_FIELD`, which says which rows a delete hides, does
+ * not count, because an erasure leaves that one in place.
+ */
 export function hasValues({ fields, sets }: StoredRow): boolean {
   const visibleSetCount = sets.size - (sets.has(SEEN_FIELD) ? 1 : 0);
   return fields.values().some(({ content }) => content !== REMOVED) || visibleSetCount > 0;
@@ -95,10 +105,12 @@ export async function deleteHidden(
   context: Context,
   { relations }: v1.DeleteHiddenRequest,
 ): Promise<v1.DeleteHiddenReply> {
-  // Children come after their parents in `rows`. So this takes the last, and no hidden row loses its parent in between.
+  // Children come after their parents in `rows`, so each batch takes the last ones. If a hidden parent were deleted
+  // first, its children would show as orphans, and the next batch would not find them.
   const deleteBatch = ({ rows }: Hidden): Promise<readonly RowDraft[]> => {
     const drafts = [...rows].slice(-BATCH_ROW_COUNT_MAX).map((name) => new RowDraft(context.read, name));
     for (const draft of drafts) draft.delete();
+    // `submitDrafts` asks for the drafts a second time only if they need a file, and deletions need none.
     return submitDrafts(context, () => drafts);
   };
   for (;;) {

@@ -1,6 +1,6 @@
 /**
- * Loads the code for rich texts, and with it the library Yjs, on first use. Most pages and nodes never need it: storing and
- * syncing the updates of a text takes no Yjs, and only reading or editing one does.
+ * Loads the code for rich texts, and with it the library Yjs, on first use. Most pages and nodes never need it: storing
+ * and syncing the updates of a text takes no Yjs, and only reading or editing one does.
  */
 import type * as Editing from "./editing.ts";
 
@@ -14,7 +14,10 @@ export async function loadEditing(): Promise<typeof Editing> {
   return loaded;
 }
 
-/** For code that cannot or should not `await`. Undefined before `loadEditing` has resolved. */
+/**
+ * For code that is synchronous, or must not let another write come first by an `await`. Undefined before `loadEditing`
+ * has resolved.
+ */
 export function loadedEditing(): typeof Editing | undefined {
   return loaded;
 }

@@ -1,9 +1,9 @@
 /**
  * The methods with which an editor works on a rich text in a row: `PushText`, `FollowText` and `SetCursor`.
  *
- * A rich text is a document of `lattice:yjs`, so they run that type's methods, with a context that translates between the two
- * types. The name of the document has the row's *generation*, which rises when a new row takes the id of a deleted one. So each
- * call looks up the present name.
+ * A rich text is a document of `lattice:yjs`, so they run that type's methods, with a context that translates between
+ * the two types. The name of the document has the row's *generation*, which rises when a new row takes the id of a
+ * deleted one. So each call looks up the present name.
  */
 import { LatticeError } from "@lattice/model";
 import type { Cache, Change, Gap, Op, QueryContext, StateReader, StreamContext } from "@lattice/store";
@@ -44,10 +44,12 @@ export async function pushText(context: Context, request: PushTextRequest): Prom
   const draft = checkedDraft(read, request);
   draft.assertExists();
   const fields = textFieldsOf(read, draft.stored);
+  // `textFieldsOf` lists at most that many, so `===` also catches a row that has more.
   if (fields.length === TEXT_COUNT_MAX && !fields.includes(request.field))
     throw new LatticeError("too-large", `${draft.label} may have at most ${TEXT_COUNT_MAX} rich texts`);
 
-  // A push can submit several ops. Each is also a write to the row, and needs a new draft, so that it replaces the one before.
+  // A push can submit several ops. Each is also a write to the row, and needs a new draft, so that it replaces the one
+  // before and is not concurrent with it. A draft with a text always has a write.
   const submit = (op: DocumentOp) => {
     const next = new RowDraft(read, request);
     next.addText(textWriteOf(op));
@@ -61,16 +63,18 @@ export async function pushText(context: Context, request: PushTextRequest): Prom
   return {};
 }
 
+/** Cursors are presence, which Yjs calls awareness. Nothing is written, so the row need not exist. */
 export function setCursor({ read, presence }: QueryContext<RowsOp>, request: SetCursorRequest): object {
   setAwareness(presence, { ...request, name: currentDocument(read, request).name });
   return {};
 }
 
 /**
- * An editor may come before the row, and then waits with an empty text. It stays through a deletion, which may be undone. If the
- * row turns out to have another document, there are two cases:
+ * An editor may come before the row, and then waits with an empty text. It stays through a deletion, which may be
+ * undone. If the row turns out to have another document, there are two cases:
  *
- *   - The editor has only waited, for example on a deleted row that is then restored. The stream starts again with that document.
+ *   - The editor has only waited, for example on a deleted row that is then restored. The stream starts again
+ *     with that document.
  *   - A new row has replaced the editor's. The stream fails, because the editor would send the old text to the new row.
  */
 export async function* followText(
@@ -84,11 +88,13 @@ export async function* followText(
     const watchContext = {
       ...documentContext(context),
       position: context.position,
+      // The type of the context requires this and `position`, but `watch` calls neither.
       opsSince: () => undefined,
       changes: (until: AbortSignal) => documentChanges(context.changes(until), { context, request, watched }),
     };
     yield* watch(watchContext, { ...request, name }, signal);
 
+    // Unless the document is outdated, the watch has ended because the stream was stopped.
     if (!watched.isOutdated) return;
     if (watched.hasExisted)
       throw new LatticeError(
@@ -99,8 +105,8 @@ export async function* followText(
 }
 
 /**
- * Translates the store's changes, whose events name rows, to those of `lattice:yjs`, whose events name documents. It keeps
- * `watched` current, and ends when that is outdated, which also ends the watch.
+ * Translates the store's changes, whose events name rows, to those of `lattice:yjs`, whose events name documents. It
+ * keeps `watched` current, and ends when that is outdated, which also ends the watch.
  */
 async function* documentChanges(
   changes: AsyncIterable<Change<string> | Gap>,
@@ -108,9 +114,12 @@ async function* documentChanges(
 ): AsyncIterable<Change<string> | Gap> {
   const key = rowKey(request);
   for await (const change of changes) {
+    // A gap stands for changes that were dropped, so it may concern this row.
     if (change.kind === "change" && !change.events.includes(key)) continue;
 
     const now = currentDocument(context.read, request);
+    // If the row is deleted, `now` names the document of its next generation. That does not count, because the row may
+    // still be restored.
     watched.isOutdated = now.rowExists && now.name !== watched.name;
     if (watched.isOutdated) return;
     if (now.rowExists) watched.hasExisted = true;
@@ -118,15 +127,21 @@ async function* documentChanges(
   }
 }
 
-/** If the row does not exist, the document is the one that an insertion would start. */
+/**
+ * If the row does not exist, the document is the one that an insertion would start: that of the next generation if the
+ * row is deleted, and of generation 0 if it was never written.
+ */
 function currentDocument(read: StateReader, text: TextField): CurrentDocument {
   const { stored, isDeleted } = checkedDraft(read, text);
-  // A generation has 32 bits, and wraps around.
+  // An op has 32 bits for the generation, and another writer may have stored the highest number. So it wraps around.
   const generation = (stored.generation + Number(isDeleted)) >>> 0;
   return { name: documentName({ ...text, generation }, text.field), rowExists: stored.exists };
 }
 
-/** The draft itself checks the table and the id. */
+/**
+ * A *draft* is a row with the changes of a command, and is also used here just to read the row. It checks the table and
+ * the id itself.
+ */
 function checkedDraft(read: StateReader, text: TextField): RowDraft {
   checkFieldName(text.field);
   return new RowDraft(read, text);
@@ -137,7 +152,10 @@ function documentContext({ read, presence, cached }: QueryContext<RowsOp>): Quer
   return { read, presence, op: () => undefined, cached: (cache) => cached(cacheForRows(cache)) };
 }
 
-/** A store finds a cached value by the identity of its `Cache`, so each may be translated only once. */
+/**
+ * A `Cache` only describes a value, and a store finds its own value by the identity of that object. A new translation
+ * would never find it, so each is made once and shared by all stores.
+ */
 const translatedCaches = new WeakMap<object, Cache<RowsOp, unknown>>();
 
 /** Returns a cache that passes the edits of rich texts in each op on to a cache of `lattice:yjs`. */

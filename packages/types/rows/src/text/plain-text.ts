@@ -6,14 +6,14 @@
  *   letters  the `Y.Text` named "text"
  *   blocks   the `Y.XmlFragment` named "default", whose paragraphs and other blocks become lines
  *
- * A replacement changes only the part between the start and the end that stay equal. So those keep their formatting, and
- * concurrent edits in them survive.
+ * A replacement changes only the part between the start and the end that stay equal. So those keep their formatting,
+ * and concurrent edits in them survive.
  */
 import type { StateReader } from "@lattice/store";
 import { readDocument } from "@lattice/yjs/internal/editing";
 import * as Y from "yjs";
 
-// The names of the two roots.
+// The names of the two roots. The editor Tiptap uses "default".
 export const TEXT = "text";
 export const FRAGMENT = "default";
 
@@ -21,7 +21,10 @@ export interface Replacement {
   /** The name of the document. */
   readonly name: string;
   readonly text: string;
-  /** The document that some row has in the same field. It shows which of the two forms the app uses. */
+  /**
+   * The name of a document that some row has in the same field, if there is one.
+   * It shows which of the two forms the app uses.
+   */
   readonly sample: string | undefined;
   /** The form of a new document, if the caller knows it. It wins over the sample. */
   readonly hasBlocks?: boolean | undefined;
@@ -32,13 +35,16 @@ export function readText(read: StateReader, name: string): { text: string; hasBl
   return { text: textOfDocument(doc), hasBlocks: doc.share.has(FRAGMENT) };
 }
 
-/** Returns the update that gives the document this text, or undefined if it has it. It changes only a copy in memory. */
+/**
+ * Returns the update that gives the document this text, or undefined if it has it. It changes only a copy in memory.
+ */
 export function plainTextUpdate(read: StateReader, request: Replacement): Uint8Array | undefined {
   const { name, text, sample } = request;
   const { doc } = readDocument(read, name).parsed;
   if (textOfDocument(doc) === text) return undefined;
 
-  // `share` has the roots of a document. One that has any keeps its form.
+  // `share` has the roots of a document. One that has any keeps its form. A new one gets the form that the caller
+  // names, or else that of the sample, or else letters.
   const isNew = doc.share.size === 0;
   const model = isNew && sample !== undefined ? readDocument(read, sample).parsed.doc : doc;
   const chosenBlocks = isNew ? request.hasBlocks : undefined;
@@ -50,7 +56,10 @@ export function plainTextUpdate(read: StateReader, request: Replacement): Uint8A
   });
 }
 
-/** Runs `edit`, and returns what it has changed in the document as one update. Undefined if it has changed nothing. */
+/**
+ * Runs `edit`, and returns what it has changed in the document as one update. Undefined if it has changed nothing. The
+ * listener is never removed, because callers pass a copy that they then drop.
+ */
 export function updateFrom(doc: Y.Doc, edit: () => void): Uint8Array | undefined {
   const updates: Uint8Array[] = [];
   doc.on("update", (update: Uint8Array) => {
@@ -60,12 +69,16 @@ export function updateFrom(doc: Y.Doc, edit: () => void): Uint8Array | undefined
   return updates.length === 0 ? undefined : Y.mergeUpdates(updates);
 }
 
+/** If a document has both roots, the blocks count. */
 function textOfDocument({ share }: Y.Doc): string {
   const root = share.get(FRAGMENT) ?? share.get(TEXT);
   return root === undefined ? "" : textOf(root);
 }
 
-/** Walks Yjs's own list of items, because updates do not say which type a root has, and any member can put anything into it. */
+/**
+ * Walks Yjs's own list of items, because updates do not say which type a root has,
+ * and any member can put anything into it.
+ */
 function textOf(type: Pick<Y.AbstractType<unknown>, "_start">): string {
   let text = "";
   let hasBlock = false;
@@ -87,9 +100,11 @@ function textOf(type: Pick<Y.AbstractType<unknown>, "_start">): string {
 
 function replaceLetters(shared: Y.Text, text: string): void {
   const oldText = shared.toJSON();
-  // An embed, such as an image, has a position but no letter. Offsets in the plain text would then be wrong, so nothing is kept.
+  // An embed, such as an image, has a position but no letter.
+  // Offsets in the plain text would then be wrong, so nothing is kept.
   const hasEmbeds = oldText.length !== shared.length;
-  // Comparing code points keeps the cuts from splitting an emoji. Yjs counts code units, so the kept parts are joined again.
+  // Comparing code points keeps the edit from splitting an emoji. Yjs counts code units, so the kept parts are joined
+  // again to measure them.
   const before = hasEmbeds ? [] : Array.from(oldText);
   const after = Array.from(text);
   const { startCount, endCount } = commonEnds(before, after);
@@ -102,8 +117,10 @@ function replaceLetters(shared: Y.Text, text: string): void {
 
 /** Keeps the blocks at both ends whose lines are all equal. Each line between them becomes a paragraph. */
 function replaceBlocks(fragment: Y.XmlFragment, text: string): void {
+  // An empty text has no blocks, and not one empty paragraph.
   const lines = text === "" ? [] : text.split("\n");
-  // A block such as a list has several lines. Anything that is not an element gets undefined, which equals no line.
+  // A block such as a list has several lines. Any member can put something else than an element here. That gets
+  // undefined, which equals no line, so it is replaced.
   const linesByBlock = fragment
     .toArray()
     .map((block) => (block instanceof Y.XmlElement ? textOf(block).split("\n") : [undefined]));
@@ -116,7 +133,10 @@ function replaceBlocks(fragment: Y.XmlFragment, text: string): void {
   fragment.insert(keptAtStart.length, newLines.map(paragraphOf));
 }
 
-/** Returns the first blocks that together have at most this many lines. */
+/**
+ * Returns the first blocks that together have at most this many lines.
+ * A block whose lines are only partly equal cannot be kept.
+ */
 function blocksWithin(linesByBlock: readonly unknown[][], lineCountMax: number): unknown[][] {
   const blocks: unknown[][] = [];
   let lineCount = 0;

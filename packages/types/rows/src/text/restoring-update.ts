@@ -1,9 +1,10 @@
 /**
- * Gives a rich text the content of another one, with its formatting. `store restore` uses it to bring back a text of the past.
+ * Gives a rich text the content of another one, with its formatting.
+ * `store restore` uses it to bring back a text of the past.
  *
- * A Yjs document cannot go back in time. So this makes a new edit: it keeps the start and the end that both texts share, deletes
- * what lies between them, and inserts a copy of the wanted part. A document has its content in a `Y.Text`, or as blocks in a
- * `Y.XmlFragment`, depending on the app's editor.
+ * A Yjs document cannot go back in time. So this makes a new edit: it keeps the start and the end that both texts
+ * share, deletes what lies between them, and inserts a copy of the wanted part. A document has its content in a
+ * `Y.Text`, or as blocks in a `Y.XmlFragment`, depending on the app's editor.
  */
 import type { StateReader } from "@lattice/store";
 import { readDocument } from "@lattice/yjs/internal/editing";
@@ -28,6 +29,8 @@ interface Piece {
 export function restoringUpdate(present: DocumentSource, wanted: DocumentSource): Uint8Array | undefined {
   const { doc } = readDocument(present.read, present.name).parsed;
   const { doc: model } = readDocument(wanted.read, wanted.name).parsed;
+  // `share` has the roots of a document. A root that only the present one has is emptied, and one that only the model
+  // has is created. The two may use different forms, so both are handled.
   const hasRoot = (name: string): boolean => doc.share.has(name) || model.share.has(name);
   return updateFrom(doc, () => {
     if (hasRoot(TEXT)) copyLetters(doc.getText(TEXT), model.getText(TEXT));
@@ -44,6 +47,7 @@ function copyLetters(text: Y.Text, model: Y.Text): void {
 
   const startLength = lengthOf(before.slice(0, startCount));
   text.delete(startLength, lengthOf(before.slice(startCount, before.length - endCount)));
+  // `retain` skips the letters that stay at the start.
   if (added.length > 0) text.applyDelta([{ retain: startLength }, ...added]);
 }
 
@@ -54,7 +58,10 @@ function singlePiecesOf(text: Y.Text): Piece[] {
   );
 }
 
-/** Prepares pieces for another document. It joins neighbouring letters with the same formatting again. */
+/**
+ * Prepares pieces for another document. It joins neighbouring letters with the same formatting again, so that Yjs need
+ * not insert each on its own.
+ */
 function copiesOf(pieces: readonly Piece[]): Piece[] {
   const copies: Piece[] = [];
   for (const { insert, attributes = {} } of pieces) {
@@ -66,7 +73,7 @@ function copiesOf(pieces: readonly Piece[]): Piece[] {
     if (continuesLast) {
       copies[copies.length - 1] = { insert: last.insert + insert, attributes };
     } else {
-      // A shared type can be in only one document.
+      // An embed can be a shared type of Yjs, which can be in only one document.
       copies.push({ insert: insert instanceof Y.AbstractType ? insert.clone() : insert, attributes });
     }
   }
@@ -78,14 +85,16 @@ function lengthOf(pieces: readonly Piece[]): number {
   return pieces.reduce((sum, { insert }) => sum + (typeof insert === "string" ? insert.length : 1), 0);
 }
 
-/** A block that differs anywhere is replaced as a whole. */
+/**
+ * A block that differs anywhere is replaced as a whole. Its JSON is its XML, which includes attributes and formatting.
+ */
 function copyBlocks(fragment: Y.XmlFragment, model: Y.XmlFragment): void {
   const before = fragment.toArray();
   const after = model.toArray();
   const { startCount, endCount } = commonEnds(before.map(jsonOf), after.map(jsonOf));
   fragment.delete(startCount, before.length - startCount - endCount);
 
-  // Any member can put anything into a fragment, and only shared types can be cloned.
+  // Any member can put anything into a fragment, and only shared types can be cloned. The rest is not restored.
   const added = after
     .slice(startCount, after.length - endCount)
     .filter((block) => block instanceof Y.AbstractType)

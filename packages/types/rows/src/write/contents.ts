@@ -1,8 +1,8 @@
 /**
  * Checks the values and files that a request gives to fields, and converts them to what the state stores. Core; no I/O.
  *
- * The *content* of a field is one text: the JSON of a value, an encoded file, or `REMOVED`. `apply` enforces the same limits on
- * every node. Checking them here gives the caller an error that names the field, before anything is written.
+ * The *content* of a field is one text: the JSON of a value, an encoded file, or `REMOVED`. `apply` enforces the same
+ * limits on every node. Checking them here gives the caller an error that names the field, before anything is written.
  */
 import { LatticeError, sizeText } from "@lattice/model";
 import type { FileField } from "../gen/lattice/rows/v1/rows.ts";
@@ -40,7 +40,10 @@ export function contentsOf({ values, files = [], unset = [] }: GivenFields): Map
   return contents;
 }
 
-/** Checks a value for the set `field`, and returns it as JSON. */
+/**
+ * Checks a value for the set `field`, and returns it as JSON.
+ * An element becomes part of a key, so it must be plain and short.
+ */
 export function elementOf(field: string, value: Json): string {
   // This also refuses null and arrays.
   if (typeof value === "object")
@@ -60,6 +63,7 @@ function checkNewField(contents: ReadonlyMap<string, string>, field: string): vo
     throw new LatticeError("invalid-argument", `the field "${field}" is given twice: give it once`);
 }
 
+/** `JSON.stringify` gives the one form of a value that nodes accept, however the request has spelled it. */
 function checkedValueContent(field: string, value: Json): string {
   const content = JSON.stringify(value);
   if (fitsInBytes(content, VALUE_BYTES_MAX)) return content;

@@ -1,14 +1,17 @@
 /**
- * Recognizes a deleted row that an erasure has emptied, so that a restore does not bring it back without values. Core; no I/O.
+ * Recognizes a deleted row that an erasure has emptied, so that a restore does not bring it back without values.
+ * Core; no I/O.
  *
- * No flag marks such a row. But an erasure removes the values with a further deletion that replaces no earlier write, and so
- * stays concurrent with the real one. A row therefore counts as erased if all of this holds:
+ * No flag marks such a row. But an erasure removes the values with a further deletion that replaces no earlier write,
+ * and so stays concurrent with the real one. A row therefore counts as erased if all of this holds:
  *
  *   1. It has no values. That alone is not enough, because a row with only a rich text never had any.
  *   2. It has several concurrent deletions.
  *   3. One of them replaces no write, or is gone from the log because a checkpoint covers it.
  *
- * This is a heuristic. docs/internals/rows.md describes the two cases in which it errs.
+ * This is a heuristic, and errs in two cases; see docs/internals/rows.md. A row without values that two members have
+ * deleted concurrently counts as erased once a checkpoint covers one deletion. And an erased row no longer does if it
+ * is deleted again, because that replaces both deletions.
  */
 import { LatticeError, type IntentionId } from "@lattice/model";
 import { hasValues } from "../parents/trash.ts";
@@ -19,9 +22,12 @@ import type { Context } from "./submit.ts";
 
 export function isErased(context: Context, draft: RowDraft): boolean {
   const { stored } = draft;
+  // A *draft* is the `stored` row with the changes of the present command. The row must be deleted in both: the command
+  // may have inserted it again, or deleted it only just now.
   if (draft.exists || stored.exists) return false;
 
-  // All latest writes of a deleted row are deletions. One is the winner, and the others are losers.
+  // All latest writes of a deleted row, the *heads* of its `existence`, are deletions. One is the winner, and the
+  // others are losers. A row that was never written has no `existence`.
   const hasSeveralDeletions = (stored.existence?.loserCount ?? 0) > 0;
   if (!hasSeveralDeletions || hasValues(stored)) return false;
 

@@ -1,12 +1,15 @@
 /**
- * Removes deleted data from the state, right before an admin's node erases a store's history. An erasure keeps the whole state,
- * and that still has the values of deleted rows, removed elements of sets, and deleted words of rich texts.
+ * Removes deleted data from the state, right before an admin's node erases a store's history. An erasure keeps the
+ * whole state, and that still has the values of deleted rows, removed elements of sets,
+ * and deleted words of rich texts.
  *
- * The removals are ordinary writes, so they must not change whether a row exists. Each is a *neutral write*: a deletion of its
- * row that replaces no earlier write. It loses against any concurrent write that keeps the row. So a row stays as it is, and an
- * edit or a real deletion that another member has made meanwhile still decides.
+ * The removals are ordinary writes, so they must not change whether a row exists. Each is a *neutral write*: a deletion
+ * of its row that replaces no earlier write. It is therefore concurrent with the row's latest writes, and a deletion
+ * loses against any concurrent write that keeps the row. So a row stays as it is, and an edit or a real deletion that
+ * another member has made meanwhile still decides.
  *
- * A row consists of *cells*, each a multi-value register. The keys that matter here are, with `0` for a zero byte:
+ * A row consists of *cells*, each a *register* that keeps concurrent writes as its *heads*. The keys that matter here
+ * are, with `0` for a zero byte:
  *
  *   table 0 id 0                      a record, which packs most cells of the row
  *   table 0 id 0 "f" field            a field
@@ -48,7 +51,7 @@ import { decodeUtf8 } from "../utf8.ts";
 import { opOf, rowBytes, type Context } from "./submit.ts";
 
 const ENTRIES_PER_STEP = 1000;
-/** A step ends once its write is larger than this, which leaves room for the last cell. */
+/** A step ends once its write is larger than this, which leaves room for the last cell within the limit of a write. */
 const STEP_WRITE_BYTES = WRITE_BYTES_MAX / 2;
 const EXISTENCE_NAME = utf8(EXISTENCE);
 
@@ -66,17 +69,22 @@ export async function prepareErasure(context: Context): Promise<void> {
     after = step.lastKey;
     await context.pause?.();
   }
+  // The test saves a store without rich texts loading Yjs.
   if (hasTexts(context.read)) await compactTexts(context);
 }
 
-/** Plans the removals in the entries after a key. An empty key starts at the first entry. */
+/**
+ * Plans the removals in the entries after a key. An empty key starts at the first entry. Leaving out that bound and
+ * copying `lastKey` are both only defensive.
+ */
 function planStep(read: StateReader, after: Uint8Array): Step {
   const rows: RowWrite[] = [];
   const range = { ...(after.length > 0 && { gt: after }), limit: ENTRIES_PER_STEP };
   let lastKey: Uint8Array | undefined;
   let bytes = 0;
   for (const [entryKey, value] of read.table(CELLS).range(range)) {
-    // For speed: most entries are records of rows that exist. A record has no elements, so those have nothing to remove.
+    // For speed: most entries are records of rows that exist. Such a row can have deleted data only in removed
+    // elements, which have entries of their own.
     if (isRecordKey(entryKey) && showsThatRowExists(value)) {
       lastKey = entryKey.slice();
       continue;
@@ -85,14 +93,17 @@ function planStep(read: StateReader, after: Uint8Array): Step {
     const row = rowNameOf(decodeUtf8(entryKey));
     const rowExists = readRegister(readCells(read), cellKey(row, EXISTENCE))?.shown.value !== undefined;
     for (const [key, stored] of cellsIn(entryKey, value)) {
-      // The next step reads this entry again, and finds the cells that are left.
+      // The next step reads this entry again, and finds the cells that are left. If it is the step's first entry, the
+      // same `after` is returned, because undefined would end the work.
       if (bytes > STEP_WRITE_BYTES) return { rows, lastKey: lastKey ?? after };
       const cell = removalOf(read, { rowExists, key, register: toRegister(readCells(read), key, stored) });
       if (cell === undefined) continue;
 
-      // An op may name each row only once. The cells of a row are neighbours, so only the last write can be of this row.
+      // An op may name each row only once.
+      // The cells of a row are neighbours, so only the last write can be of this row.
       if (rows.length === 0 || rowKey(rows.at(-1)!) !== rowKey(row)) rows.push(neutralWrite(row));
       rows.at(-1)!.cells.push(cell);
+      // This counts the row's own bytes again for each cell, which is a simple upper bound.
       bytes += rowBytes({ ...neutralWrite(row), cells: [cell] });
     }
     lastKey = entryKey.slice();
@@ -112,12 +123,14 @@ function removalOf(
   { rowExists, key, register }: { rowExists: boolean; key: Uint8Array; register: Register },
 ): CellWrite | undefined {
   const [, , cell = "", element = NO_ELEMENT] = decodeUtf8(key).split("\0");
+  // The other cells say whether the row exists and when it was inserted. They hold none of its values.
   if (!cell.startsWith(FIELD) && !cell.startsWith(ELEMENT)) return undefined;
 
   const hasValue = register.shown.value !== undefined;
   // A deleted row keeps the set `SEEN_FIELD`, because without that it would stop hiding its child rows.
   const isValueOfDeletedRow = hasValue && !rowExists && cell !== ELEMENT + SEEN_FIELD;
-  // The key of a removed element still has its text. A snapshot drops that key only if a single removal is left.
+  // The key of a removed element still has its text. A snapshot of the store drops that key only if a single removal is
+  // left. *Losers* are further concurrent removals here, so a new one must replace them all.
   const isElementRemovedTwice = !hasValue && element !== NO_ELEMENT && register.loserCount > 0;
   if (!isValueOfDeletedRow && !isElementRemovedTwice) return undefined;
 
@@ -125,10 +138,14 @@ function removalOf(
   return { field: cell.slice(1), element, value: REMOVED, supersedes };
 }
 
-/** Replaces each rich text by a snapshot without its deleted words. If no row shows the text any more, that is an empty one. */
+/**
+ * Replaces the updates of each rich text by one snapshot of that text, without its deleted words. If no row shows the
+ * text any more, the snapshot is empty.
+ */
 async function compactTexts(context: Context): Promise<void> {
   const { read } = context;
   const { withoutAnyText, withoutDeletedText } = await loadEditing();
+  // `namesFrom` looks up each name separately, so the loop may write and pause.
   for (const name of namesFrom(read, NO_BYTES)) {
     const owner = generationOf(name);
     const row = new StoredRow(read, owner);
@@ -136,7 +153,8 @@ async function compactTexts(context: Context): Promise<void> {
     const isShown = row.exists && row.generation === owner.generation;
     const ops = isShown ? withoutDeletedText(read, name) : withoutAnyText(read, name);
 
-    // A large snapshot takes several ops. They must be submitted at once, so that no other write comes between them.
+    // A large snapshot takes several ops. All are submitted before the first `await`, because a snapshot replaces every
+    // update that its ops have seen, and must not see one that it lacks.
     await Promise.all(
       ops.map(async (op) => context.submit(opOf([{ ...neutralWrite(owner), texts: [textWriteOf(op)] }]))),
     );

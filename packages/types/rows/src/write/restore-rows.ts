@@ -1,9 +1,10 @@
 /**
- * Gives rows the values that they had in an earlier state, for `store restore`. It does not rewrite history: it compares each row
- * in the `past` with the row now, and submits the differences as new writes. Users name a row as TABLE/ID, its *subject*.
+ * Gives rows the values that they had in an earlier state, for `store restore`. It does not rewrite history: it
+ * compares each row in the `past` with the row now, and submits the differences as new writes. Users name a row as
+ * TABLE/ID, its *subject*.
  *
- * A field that had a conflict then gets the value that was shown. A rich text gets its earlier content by an edit. A row whose
- * file no member has any more is left as it is, and reported.
+ * A field that had a conflict then gets the value that was shown. A rich text gets its earlier content by an edit. A
+ * row whose file is neither on this node nor with a member that is online is left as it is, and reported.
  */
 import { compareBytes, LatticeError, utf8 } from "@lattice/model";
 import type { RestoredItem, RestoreTask, StateRange, StateReader } from "@lattice/store";
@@ -34,7 +35,10 @@ interface Outcome {
   readonly write: RowWrite | undefined;
 }
 
-/** Works in short steps, and yields a report after each, even if no row of the step has the task's prefix. */
+/**
+ * Passes over all rows of both states in short steps, and yields a report after each. The caller pauses at each report,
+ * so there is one even if no row of the step has the task's prefix.
+ */
 export async function* restoreRows(context: Context, given: RestoreTask): AsyncIterable<RestoredItem[]> {
   const editing = hasTexts(context.read) || hasTexts(given.past) ? await loadEditing() : undefined;
   const task = { ...given, context, editing };
@@ -59,7 +63,9 @@ async function restoreSome(
 ): Promise<{ items: RestoredItem[]; doneCount: number }> {
   const { context, dryRun } = task;
 
-  // History keeps only the reference to a file, so its content may be gone.
+  // History keeps only the reference to a file, so its content may be gone. `holdFile` gets it onto this node, also in
+  // a dry run, which must report the same. It is absent on a node that keeps no files, and the file then counts as
+  // missing. The filter saves planning the other rows twice.
   const lackingFile = new Set<RowName>();
   for (const name of names.filter((each) => hasFiles(task.past, each))) {
     for (const file of plan(name, task).draft.newFiles()) {
@@ -78,6 +84,7 @@ async function restoreSome(
     if (write !== undefined) {
       bytes += rowBytes(write);
       if (bytes > WRITE_BYTES_MAX && rows.length > 0) break;
+      // This throws if the table's write rule forbids the write, also in a dry run.
       assertAllowed(context, write, "; or restore only your own rows, with the prefix TABLE/ID");
       rows.push(write);
     }
@@ -93,6 +100,10 @@ function missingFile(name: RowName): Outcome {
   return { item: { subject: subjectOf(name), action: "missing-file" }, write: undefined };
 }
 
+/**
+ * Compares one row in both states.
+ * The *draft* is today's row with the wanted changes, and its write has only the difference.
+ */
 function plan(name: RowName, task: Task): Outcome & { readonly draft: RowDraft } {
   const earlier = new StoredRow(task.past, name);
   const draft = new RowDraft(task.context.read, name);
@@ -114,7 +125,11 @@ function actionOf(earlier: StoredRow, now: StoredRow): RestoredItem["action"] {
   return now.exists ? "changed" : "added";
 }
 
-/** Another row may have taken the id since. Only an insertion sets the time of creation, so that row must be replaced. */
+/**
+ * Makes the row exist. Another row may have taken the id since, which shows in its time of creation. Only an insertion
+ * sets that time, so such a row must be replaced.
+ * `restore` does nothing if the row exists, and `delete` nothing if it does not.
+ */
 function restoreExistence(draft: RowDraft, earlier: StoredRow): void {
   const { stored } = draft;
   const isSameRow = stored.existence !== undefined && stored.createdMs === earlier.createdMs;
@@ -123,7 +138,10 @@ function restoreExistence(draft: RowDraft, earlier: StoredRow): void {
   draft.insert(earlier.createdMs);
 }
 
-/** Setting a field also ends its conflict, even if it shows the right value. So only a conflict that it had then is left alone. */
+/**
+ * Setting a field also ends its conflict, even if it shows the right value. That is wanted, unless the field had the
+ * very same conflict in the past. Such a field is left alone, because it has not changed.
+ */
 function restoreFields(draft: RowDraft, earlier: StoredRow, { past, context }: Task): void {
   const { stored } = draft;
   const versionsIn = (read: StateReader, field: string): string =>
@@ -135,6 +153,8 @@ function restoreFields(draft: RowDraft, earlier: StoredRow, { past, context }: T
     const earlierField = earlier.fields.get(field);
     // A set hides a value of the same name, so that value is not restored.
     const content = earlierElements === undefined ? (earlierField?.content ?? REMOVED) : REMOVED;
+    // The versions are those of the stored row. The draft can differ from it, if it has replaced the row, and a set can
+    // hide them. So the draft must also show the value, and have no set.
     const hasSameConflict =
       earlierField?.register.conflicted === true &&
       draft.content(field) === content &&
@@ -147,15 +167,21 @@ function restoreFields(draft: RowDraft, earlier: StoredRow, { past, context }: T
   }
 }
 
-/** Each insertion over a deleted row starts a new *generation* with its own rich texts. So the two documents may differ in name. */
+/**
+ * Each insertion over a deleted row starts a new *generation* with its own rich texts.
+ * So the two documents may differ in name.
+ */
 function restoreTexts(draft: RowDraft, earlier: StoredRow, { past, context, editing }: Task): void {
   const now = { table: earlier.table, id: earlier.id, generation: draft.generation };
   for (const field of new Set([...textFieldsOf(past, earlier), ...textFieldsOf(context.read, now)])) {
+    // `editing` is undefined here only if the store's first rich text was written during the restore.
+    // That text then stays.
     const update = editing?.restoringUpdate(
       { read: context.read, name: documentName(now, field) },
       { read: past, name: documentName(earlier, field) },
     );
     if (update === undefined) continue;
+    // A larger update would need several ops, and a row is restored in one.
     if (update.length > PART_BYTES_MAX)
       throw new LatticeError(
         "too-large",
@@ -171,7 +197,8 @@ function nextRowsOf(
   range: StateRange,
 ): { names: RowName[]; rest: StateRange | undefined } {
   const batches = states.map((read) => scanBatch(read, range));
-  // Each batch ends at another key. All states have been read only up to the lowest. It is undefined if all are at their end.
+  // The batches end at different keys, and only the rows up to the lowest are known from all states. The later ones
+  // wait for the next step. `end` is undefined if all states are read to their end.
   const [end] = batches.flatMap(({ rest }) => rest?.gt ?? []).sort(compareBytes);
 
   const nameByKey = new Map<string, RowName>();
@@ -183,7 +210,8 @@ function nextRowsOf(
     .map(({ name }) => name);
   if (end === undefined) return { names, rest: undefined };
 
-  // A row can have several keys, which differ between the layouts of the states. So the next step starts after all of them.
+  // A row can have several keys, and the two states may store it under different ones.
+  // So the next step starts after all of them.
   const lastRow = rowNameOf(decodeUtf8(end));
   return { names, rest: { gte: rangeUnder(rowKey(lastRow)).lt } };
 }
@@ -196,7 +224,9 @@ function subjectOf({ table, id }: RowName): Uint8Array {
   return utf8(`${shownName(table)}/${id}`);
 }
 
-/** The command shows a table with a write rule as `costs@author`, but an app calls it `costs`. A prefix may use either. */
+/**
+ * The command shows a table with a write rule as `costs@author`, but an app calls it `costs`. A prefix may use either.
+ */
 function hasPrefix(name: RowName, prefix: Uint8Array): boolean {
   const withoutRule = { ...name, table: splitName(name.table).name };
   return [name, withoutRule].some(
