@@ -45,14 +45,15 @@ interface Source {
 }
 
 /**
- * A mutation leads only to its collection. That keeps the `sync` object of its options unchanged, so it
- * serves as the key.
+ * `persist` must find the table of a mutation, which knows only its collection. A collection keeps the `sync` object of
+ * its options unchanged, so that object serves as the key.
  */
 const sourceBySync = new WeakMap<object, Source>();
 
 /**
- * Returns the options for `createCollection`. The collection has all rows that the query selects. With `syncMode: "on-demand"`,
- * it has only those of them that its live queries need.
+ * Returns the options for `createCollection`. The collection has all rows that the query selects. With
+ * `syncMode: "on-demand"`, it has only those of them that its live queries need. `schema?: never` selects the overload
+ * of `createCollection` that takes the type of the items from these options.
  */
 export function collectionOptions<Schema extends AppSchema, Name extends keyof Schema["tables"] & string>(
   team: Team<Schema>,
@@ -85,6 +86,7 @@ export async function persist({
     throw invalid(
       "a transaction must change only collections of one team: use one for each team, and for other collections",
     );
+  // There is no team if there are no mutations.
   await team?.transaction(() => {
     // The promise of the transaction reports the outcome of all its writes.
     for (const [at, mutation] of mutations.entries()) void write(sources[at]!.table, mutation);
@@ -99,6 +101,7 @@ function eagerSync(table: Table, query: Query<Fields>): Sync["sync"] {
     let isFirst = true;
     const update = (): void => {
       const { value, isReady, error } = live.getSnapshot();
+      // The rows of a page's preview are not ready, and are not passed on. An error counts only before the first rows.
       if (!isReady) {
         if (error !== undefined) target.markError(error);
         return;
@@ -126,10 +129,12 @@ function onDemandSync(table: Table, query: Query<Fields>): Sync["sync"] {
     target.markReady();
     return {
       loadSubset(subset) {
-        // For a field that both name, the collection's own condition wins. TanStack DB applies that of the
-        // subset again.
+        // If both have a condition for a field, the collection's own wins, unless it is undefined. That loses nothing,
+        // because TanStack DB applies the subset's conditions again to the loaded rows.
         const ownConditions = Object.entries(query.where ?? {}).filter(([, each]) => each !== undefined);
         const where = { ...subsetConditions(table, subset.where), ...Object.fromEntries(ownConditions) };
+        // Without a limit, any order gives the same rows. The node stores rows by id, so this order usually needs no
+        // sorting.
         return feed.add(subset, table.query({ ...query, where, orderBy: "id" }));
       },
       unloadSubset: (subset) => feed.remove(subset),
@@ -147,6 +152,8 @@ function write(table: Table, { type, key, original, modified, changes }: Mutatio
   );
   if (type === "insert") return table.insert(Object.fromEntries(given) as never);
 
+  // A mutation has the whole new array of a set. Only the difference is written, so that the elements that others add
+  // at the same time stay.
   const patch = given.map(([name, value]) => {
     if (table.fields[name] !== "set") return [name, value] as const;
     const before = (original as Record<string, unknown[]>)[name] ?? [];

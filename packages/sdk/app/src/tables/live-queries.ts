@@ -6,8 +6,8 @@
  * share a slice, even if their `filter` functions differ. A slice begins to load when a query is first read,
  * so a component need not mount first. It is dropped when it has had no watcher for `LINGER_MS`.
  *
- * The class also owns what the table's queries share: the overlay of own writes, the row objects, and the
- * list of invalid rows.
+ * The class also owns what the table's queries share: the row objects, the list of *invalid* rows, which fail the app's
+ * schema, and the *overlay*, which shows this device's writes before the node has reported them.
  */
 import { Watchers } from "@lattice/model/internal/watchers";
 import type { rowsV1 } from "@lattice/rows/client";
@@ -33,8 +33,8 @@ export interface QueryServices extends RowServices {
    */
   readonly listeners: Listeners;
   /**
-   * Returns the rows that the page saved for a slice when it was last open, unless the node has reported a
-   * later state.
+   * Returns the *preview* of a slice: the rows that the page saved for it when it was last open. Undefined if there are
+   * none, or if they may be too old.
    */
   readonly previewOf: (slice: RowSlice) => SavedSlice | undefined;
 }
@@ -76,6 +76,7 @@ export class LiveQueries {
   }
 
   rows(selection: Selection, filter: Filter | undefined): LiveRows<readonly Row[]> {
+    // A `filter` is usually a new function in each render, so such a query shares only its slice.
     if (filter !== undefined) return liveRowsOf(this.#sourceOf(selection, filter));
     const shared = this.#share(JSON.stringify(selection), selection);
     shared.liveList ??= liveRowsOf(this.#sourceOf(selection));
@@ -95,6 +96,7 @@ export class LiveQueries {
    */
   async once(selection: Selection, filter: Filter | undefined): Promise<ListSnapshot> {
     const { follower, listeners, people } = this.#services;
+    // The slice always counts as watched, because the caller waits for it. The follower may postpone unwatched ones.
     const slice = new RowSlice(this.#schema, selection, () => true);
     // The follower may fill the new slice from the others, so those must be current first.
     await new Promise<void>((resolve) => follower.whenCurrent(resolve));
@@ -111,8 +113,8 @@ export class LiveQueries {
   }
 
   /**
-   * Makes the object for a row that does not come from a query, such as a row in the trash. Returns undefined
-   * if the row fails the schema. Such a row is added to the invalid rows, unless it is deleted.
+   * Makes the object for a row that does not come from a query, such as a row in the trash. Returns undefined if the
+   * row fails the schema. Such a row is added to the invalid rows, except a deleted one, which no query would show.
    */
   objectOf(message: rowsV1.Row | undefined): Row | undefined {
     if (message === undefined) return undefined;
@@ -123,6 +125,7 @@ export class LiveQueries {
     const isDeleted = message.tips.length === 0;
     if (!isDeleted) {
       this.invalid.problems.set(stored.id, stored.values);
+      // This makes the follower track the row, so that it leaves the list when it is repaired or deleted.
       this.invalid.noteStep(this.#services.follower);
     }
     return undefined;
@@ -162,6 +165,7 @@ export class LiveQueries {
     return this.#sharedByKey.get(key) ?? this.#load(key, selection);
   }
 
+  /** Creates the slice of a selection, and has the follower load it. */
   #load(key: string, selection: Selection): SharedSlice {
     const { follower, people, previewOf } = this.#services;
     const slice = new RowSlice(this.#schema, selection, () => watchers.count > 0);
@@ -176,8 +180,11 @@ export class LiveQueries {
     this.#sharedByKey.set(key, shared);
 
     slice.resolve(people);
+    // The preview is looked up by the selection, so it comes after `resolve`, which adds the devices of the people that
+    // a condition on `$author` names.
     slice.reset(previewOf(slice));
     follower.add(slice);
+    // A query that is read may never get a watcher, and its slice must be dropped then too.
     watchers.linger();
     return shared;
   }

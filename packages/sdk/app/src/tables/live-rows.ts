@@ -17,8 +17,8 @@ export interface RowsSnapshot<Value> extends Snapshot<Value> {
 
 export interface LiveRows<Value> extends Live<Value, RowsSnapshot<Value>> {
   /**
-   * Like `subscribe`, but may also call back without a change. It covers all queries that differ from this one only in their
-   * `filter`, so a framework needs no new subscription for a new function.
+   * Like `subscribe`, but may also call back without a change. It covers all queries that differ from this one only in
+   * their `filter`, so a framework needs no new subscription when a render passes a new `filter` function.
    */
   readonly watch: (onChange: () => void) => () => void;
 }
@@ -33,7 +33,8 @@ export function liveRowsOf<Value>(source: LiveSource<RowsSnapshot<Value>>): Live
       const stop = live.subscribe(listener);
       const first = source.read();
       let isSubscribed = true;
-      // A listener hears only of changes. It would miss a preview, which is there from the start.
+      // A listener hears only of changes, so it would miss a preview, which is there from the start. It gets that once
+      // `subscribe` has returned, unless it has unsubscribed or heard of a later snapshot by then.
       if (first.isPreview)
         queueMicrotask(() => {
           if (isSubscribed && source.read() === first) listener(first);

@@ -1,7 +1,8 @@
 /**
- * Computes the snapshots of one live query. It takes the query's *slice* (the first rows that the node has
- * sent), lays the app's unconfirmed writes over it, and leaves out the rows that fail the schema or the
- * query's `filter`.
+ * Computes the snapshots of one live query. It takes the query's *slice* (the first rows that the node has sent), lays
+ * the app's writes over it that the node has not reported yet, and leaves out the rows that fail the schema or the
+ * query's `filter`. Until the slice is loaded, it may have a *preview* in `saved`: the rows that a page saved when it
+ * was last open.
  *
  * This is a hot path: after each change in a team, all of its watched queries are read. So `read` first
  * checks cheaply whether its inputs have changed. If they have, it still reuses each part of the last
@@ -61,7 +62,10 @@ export class QueryReader {
     this.#filter = filter;
   }
 
-  /** The slice is passed each time, because a query gets a new one if it is used again after a release. */
+  /**
+   * The slice is passed each time, because an unwatched query loses its slice after a while, and gets a new one at its
+   * next use.
+   */
   read(slice: RowSlice): ListSnapshot {
     const { follower, people, holders, overlay } = this.#parts;
     const merged = overlay.over(slice);
@@ -79,6 +83,7 @@ export class QueryReader {
     return this.#last;
   }
 
+  /** The slice needs no check of its own: another slice, or another state of it, gives another `merged`. */
   #isUnchanged(merged: Merged, error: LatticeError | undefined): boolean {
     const inputs = this.#inputs;
     return (
@@ -95,9 +100,11 @@ export class QueryReader {
     const last = this.#last;
 
     const isReady = staysReady || found.isComplete;
+    // An error ends the preview, whose rows cannot be made current then.
     const isPreview = !isReady && slice.saved !== undefined && error === undefined;
     const shown = isReady || isPreview ? found.value : [];
     const value = areSameRows(last.value, shown) ? last.value : shown;
+    // Invalid rows are listed only once the query is ready. They are new objects each time, so their JSON is compared.
     const hasOtherInvalid = isReady && JSON.stringify(found.invalid) !== JSON.stringify(last.invalid);
     const invalid = hasOtherInvalid ? found.invalid : last.invalid;
 
@@ -139,13 +146,14 @@ export class QueryReader {
     }
 
     const isShort = slice.hasMore && value.length < limit;
+    // A slice that needs a load has one coming already.
     if (isShort && !slice.needsLoad) {
       slice.grow();
       follower.refresh();
     }
 
-    // A query for one id need not wait for the node if an own write has placed that row. A row of a preview
-    // does not count.
+    // A query for one id need not wait for the node if an own write has placed that row. A row of a preview does not
+    // count, because it may be outdated.
     const hasOnlyPossibleRow = typeof where["id"] === "string" && rows.length === 1 && !slice.saved;
     return { value, invalid, isComplete: (slice.isLoaded && !isShort) || hasOnlyPossibleRow };
   }

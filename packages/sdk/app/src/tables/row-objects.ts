@@ -60,6 +60,8 @@ export class RowObjects {
   of(stored: StoredRow): Row {
     const { people, holders } = this.#services;
     const known = this.#cachedByStored.get(stored);
+    // The version of the holders grows with each confirmation of any write. So a new version only makes this look up
+    // the row's holders again, and the object stays if they are the same.
     const heldBy = known?.holdersVersion === holders.version ? known.heldBy : holders.of(stored.message);
     if (known?.namesVersion === people.version && areSameKeys(known.heldBy, heldBy)) {
       known.holdersVersion = holders.version;
@@ -84,8 +86,8 @@ export class RowObjects {
     const row = Object.create(this.#prototype) as Record<string, unknown>;
     Object.assign(row, { id: stored.id }, stored.values);
     for (const file of stored.message.files) {
-      // Another version of the app may have put a file into a field that this one lacks, or that has another
-      // kind here.
+      // The node names a field by its stored name. Another version of the app may have put a file into a field that
+      // this version lacks, or that has another kind here.
       const name = schema.fieldCalled(file.field);
       if (name !== undefined && schema.field(name).kind === "file")
         row[name] = storedFileOf(file, this.#services.download, { table: schema.name, row: stored.id });
@@ -97,7 +99,8 @@ export class RowObjects {
     const { people } = this.#services;
     const versions = new RowVersions(this.#schema, this.#services);
     this.#defineGetter("$author", ({ stored }) => {
-      // Under the write rule `author`, the id of a row names the person that it belongs to.
+      // Under the write rule `author`, the id of a row names the person that it belongs to. That person counts as the
+      // author, even if an admin has inserted the row.
       const named = this.#schema.rule === "author" ? authorIn(stored.id) : undefined;
       return people.authorOf(stored.message.author, named);
     });
@@ -113,6 +116,7 @@ export class RowObjects {
     const schema = this.#schema;
     const { writer } = this.#services;
     this.#defineGetter("$set", ({ stored }) => {
+      // Apps call `$set` for each keystroke, so it uses `type`, which throttles such writes.
       return (patch: unknown) => writer.type(updateOf(schema, stored, patch), stored.fields);
     });
     this.#defineGetter("$check", ({ stored }) => {
@@ -150,6 +154,7 @@ export class RowObjects {
   }
 }
 
+/** The first test is only for speed: `of` usually passes the same array twice. */
 function areSameKeys(a: readonly string[], b: readonly string[]): boolean {
   return a === b || a.join() === b.join();
 }

@@ -17,7 +17,7 @@ import { setPatchOf } from "./set-patch.ts";
 /** `stored` must pass the schema. Throws if the patch is not a plain object, or fails the schema. */
 export function updateOf(schema: TableSchema, stored: StoredRow, patch: unknown): rowsV1.Change {
   const change = bareChange(schema, rowsV1.Change_Kind.UPDATE, stored.id);
-  // `withFields` has the error for a patch that is not a plain object.
+  // `withFields` throws the usual error for a patch that is not a plain object.
   if (!isPlainObject(patch)) return withFields(schema, change, patch);
   const seen = { ids: seenWriteIds(schema, stored, patch) };
   return withFields(schema, { ...change, seen }, withSetPatches(schema, stored, patch));
@@ -47,16 +47,20 @@ function seenWriteIds(schema: TableSchema, { message }: StoredRow, patch: object
     return name !== undefined && Object.hasOwn(patch, name);
   };
   const seen = [
-    // A write must show in a patched field. If own typing covers that field of it, the user has not seen its
-    // value there.
+    // `fields` has those in which the row shows the write's value. A write that shows only in other fields does not
+    // count: own typing may have covered its value in a patched one before the user saw it.
     ...message.writes.filter(({ fields }) => fields.some(isPatched)),
     ...message.conflicts.flatMap(({ field, versions }) => (isPatched(field) ? versions : [])),
   ];
-  // An own write that the node has not reported yet has an empty id.
+  // An own write that the node has not reported yet has an empty id. It need not be listed, because a change always
+  // replaces this device's own versions.
   return seen.map(({ id }) => id).filter((id) => id.length > 0);
 }
 
-/** Replaces each array for a set field by its difference to the row. `undefined` empties the set. */
+/**
+ * Replaces each array for a set field by its difference to the row, so that the elements that others add at the same
+ * time stay. `undefined` empties the set.
+ */
 function withSetPatches(
   schema: TableSchema,
   { values }: StoredRow,
@@ -65,6 +69,7 @@ function withSetPatches(
   const entries = Object.entries(patch).map(([name, given]) => {
     const isWholeSet = schema.field(name).kind === "set" && (given === undefined || Array.isArray(given));
     if (!isWholeSet) return [name, given] as const;
+    // A row that passes the schema has an array for each set, even an empty one.
     const before = (values as Record<string, unknown[]>)[name]!;
     return [name, setPatchOf(before, given)] as const;
   });

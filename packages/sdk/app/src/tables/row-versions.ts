@@ -31,6 +31,7 @@ export class RowVersions {
     this.#services = services;
   }
 
+  /** Returns, for each field, who has written the value that the row shows, and when. */
   authorsOf({ message }: StoredRow): Record<string, Signature> {
     const entries = message.writes.flatMap((write) =>
       write.fields
@@ -56,14 +57,17 @@ export class RowVersions {
     const content = this.#contentOf(stored, name, version);
     if (content === undefined) return undefined;
     const { value } = content;
+    // Writing the value again ends the conflict, because the update replaces all versions that this state of the row
+    // has.
     const keep = (): Promise<void> =>
       this.#services.writer.write(updateOf(this.#schema, stored, { [name]: value }));
     return { ...this.#signatureOf(version), value, keep };
   }
 
   /**
-   * Undefined if the version fails the schema, is of another kind than the field, or is that of an `order()`
-   * field.
+   * Returns the value of a version, in an object because that value may itself be undefined. Returns undefined if the
+   * version fails the schema, or is of another kind than the field. An `order()` field never shows a conflict either:
+   * it only has a row's rank in a list, and if two members move the row at once, one move wins.
    */
   #contentOf(
     stored: StoredRow,
@@ -85,6 +89,7 @@ export class RowVersions {
     }
     if (field.kind === "file" && json === undefined) {
       const place = { table: schema.name, row: stored.id };
+      // A version without a file has removed the field, so its value is undefined.
       return { value: version.file && storedFileOf(version.file, this.#services.download, place) };
     }
     return undefined;

@@ -49,11 +49,14 @@ export interface Table<Own extends Fields = Fields> {
   readonly name: string;
   /** The kind of each field, for code that works with any table. */
   readonly fields: { readonly [Name in keyof Own]: FieldSchema["kind"] };
-  /** Returns the id that a row of a person needs, by default of this one: under the rule `author`, `name` with a prefix, and otherwise `name`. */
+  /**
+   * Returns the id that a row of a person needs, by default of this one: under the rule `author`, `name` with a prefix,
+   * and otherwise `name`.
+   */
   readonly ownId: (name: string, person?: { readonly id: string }) => string;
   /**
-   * Adds a row. Resolves to the id, which the promise also has at once. Rejects with `already-exists` if the given id is
-   * taken.
+   * Adds a row. Resolves to the id, which the promise also has at once. Rejects with `already-exists` if the given id
+   * is taken.
    *
    * @example
    * ```ts
@@ -89,8 +92,8 @@ export interface Table<Own extends Fields = Fields> {
   /** The deleted rows, the last deleted first. The default limit is 1,000. */
   readonly trash: (options?: { readonly limit?: number | undefined }) => Live<readonly DeletedRow<Own>[]>;
   /**
-   * Returns the matching rows as a live value, which follows the writes of all members. Equal queries without a `filter`
-   * give the same object while it is in use.
+   * Returns the matching rows as a live value, which follows the writes of all members. Equal queries without a
+   * `filter` give the same object while it is in use.
    *
    * @example
    * ```ts
@@ -103,8 +106,8 @@ export interface Table<Own extends Fields = Fields> {
   /** Follows one row. The value is undefined while there is no such row, or it fails the schema. */
   readonly row: (id: string) => LiveRows<Row<Own> | undefined>;
   /**
-   * A live count and sum, which loads no rows. It includes rows that fail the schema, and own writes once they are on disk.
-   * Equal calls give the same object while it is in use.
+   * A live count and sum, which loads no rows. It includes rows that fail the schema, and own writes once they are on
+   * disk. Equal calls give the same object while it is in use.
    *
    * @example
    * ```ts
@@ -146,6 +149,8 @@ export function tableOf(schema: TableSchema, parts: TableParts): Table {
     ownId,
     insert(row) {
       const change = wholeRowChange(schema, row, { kind: Kind.INSERT, defaultId: () => ownId(nextId()) });
+      // `writeWith` makes the promise resolve to the id. A promise from `.then` would be unknown to the writer, which
+      // could not mark its rejection as handled.
       return Object.assign(writer.writeWith(change, change.id), { id: change.id });
     },
     update: (id, patch) => writer.write(withFields(schema, bareChange(schema, Kind.UPDATE, id), patch)),
@@ -168,11 +173,13 @@ function wholeRowChange(
   row: unknown,
   { kind, defaultId }: { readonly kind: rowsV1.Change_Kind; readonly defaultId?: () => string },
 ): rowsV1.Change {
-  // `withFields` has the error for such a row. The id only gets the call past the check in `bareChange`.
+  // `withFields` throws the usual error for a row that is not a plain object. The placeholder "-" only gets the call
+  // past the check of the id in `bareChange`.
   if (!isPlainObject(row)) return withFields(schema, bareChange(schema, kind, "-"), row);
 
   const { id = defaultId?.(), ...fields } = row;
   const change = withFields(schema, bareChange(schema, kind, id as string), fields);
+  // Under the write rule `author`, only a row's author and admins may write it, and its id says who that author is.
   if (schema.rule === "author" && authorIn(change.id) === undefined)
     throw invalid(
       `the id of a row of ${schema.name} must name its author: pass ownId(${JSON.stringify(id)}) of the table`,
@@ -215,8 +222,8 @@ async function countRows(
   const selection = selectionOf(schema, { where });
   const request = requestFieldsOf(schema, withDevices(selection, people));
   await writer.flush();
-  // The node may run in a tab of release 0.4, which lacks `countRelated`. So that is used only if the query
-  // needs it.
+  // The node may run in a tab of release 0.4, which lacks `countRelated`. So that method is used only if the query
+  // needs it: for newer conditions such as `$or`, or to leave out the rows that a deleted parent hides.
   if (!needsNewNode(schema, selection)) return (await client.count(request)).count;
   return (await client.countRelated({ ...request, relations })).count;
 }
@@ -229,8 +236,8 @@ function selectionById(id: string): Selection {
 let lastIdMs = 0;
 
 /**
- * Ids sort by their time. Each id of a program gets a later one, so that the rows of a transaction keep their
- * order.
+ * An id starts with a time, and ids decide the order of rows that were created by one write. So each new id gets a
+ * later time than the last, even within one millisecond, and the rows of a transaction keep their order.
  */
 function nextId(): string {
   lastIdMs = Math.max(Date.now(), lastIdMs + 1);

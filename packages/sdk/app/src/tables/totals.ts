@@ -56,13 +56,15 @@ export function totalsOf(
   checkTotalsOptions(schema, what, options);
   const by = schema.storedField(options.by ?? NO_FIELD);
   const sum = schema.storedField(options.sum ?? NO_FIELD);
-  // Totals have no order. The two fields are put there so that the key has them, and the request has their
-  // defaults.
+  // Totals have no order. The two fields are put into `orderBy` for two side effects: they become part of `key` below,
+  // and `requestFieldsOf` sends their defaults, which count for the rows that lack them.
   const selection = { ...selectionOf(schema, { where: options.where }), orderBy: [by, sum] };
   const { client, people, reads } = parts;
-  // Only a table with a ref that cascades can have hidden rows.
+  // *Relations* are the refs through which a deleted parent hides rows, which then do not count. A table without such a
+  // ref needs none. Any other needs those of all tables, because a parent can be hidden in turn.
   const relations = schema.relations.length > 0 ? parts.relations : [];
 
+  // `last` outlives each run of the stream, so that a restart keeps the objects that the app has.
   let last: Groups = new Map();
   return reads.streamed({
     key: JSON.stringify([what, selection]),
@@ -74,8 +76,9 @@ export function totalsOf(
       /** The groups of the step that is arriving. Undefined between two steps. */
       let next: Map<unknown, Total> | undefined;
       for await (const event of client.followTotals(request, { signal })) {
-        // After a gap the stream ends, and `run` is called again.
+        // A *gap* means that too much has changed to report. The stream then ends, and `reads` calls `run` again.
         if (event.isGap || signal.aborted) return;
+        // `isFirst` can come again, because the client restarts a broken stream by itself.
         next = event.isFirst ? new Map() : (next ?? new Map(last));
         applyTotals(next, event.totals, last);
         if (event.more) continue;
@@ -86,6 +89,7 @@ export function totalsOf(
         next = undefined;
         show(shownValueOf(last, by, people));
       }
+      // Only a store that closes ends the stream without a gap.
       throw storeClosed();
     },
   });
@@ -94,6 +98,7 @@ export function totalsOf(
 function checkTotalsOptions(schema: TableSchema, what: string, options: TotalsOptions): void {
   checkOptions(what, options, { by: "string?", sum: "string?" });
   checkOptionNames(what, options, ["where", "by", "sum"]);
+  // `$author` is not a field of the schema, but rows can be grouped by it.
   if (options.by !== undefined && options.by !== "$author")
     checkComparable(schema, options.by, ["value", "set"]);
   if (options.sum !== undefined) checkComparable(schema, options.sum, ["value"]);
@@ -105,6 +110,7 @@ function applyTotals(groups: Map<unknown, Total>, totals: readonly rowsV1.Total[
     const group: unknown = JSON.parse(key);
     const old = last.get(group);
     const isUnchanged = old?.count === total.count && old.sum === total.sum;
+    // A count of 0 is how the node says that a group is gone.
     if (total.count === 0) groups.delete(group);
     else groups.set(group, isUnchanged ? old : Object.freeze(total));
   }
@@ -121,7 +127,8 @@ function shownValueOf(groups: Groups, by: string, people: People): Groups | Tota
 }
 
 /**
- * The node groups most rows by the device that has inserted them, but an app wants one group for each person.
+ * The node groups rows by the device that has inserted them, but an app wants one group for each person. Under the
+ * write rule `author`, the node's groups are people already, and `idOf` accepts those too.
  */
 function mergeByPerson(byDevice: Groups, people: People): Groups {
   const merged = new Map<string, Total>();

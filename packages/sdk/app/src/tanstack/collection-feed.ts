@@ -40,6 +40,7 @@ export class CollectionFeed {
   async add(key: object, live: Rows): Promise<void> {
     const stop = live.subscribe(() => this.#update());
     this.#subsets.add({ key, live, stop });
+    // The listener hears only of changes, and the query may be ready already. So this updates once by itself.
     await live.ready();
     this.#update();
     await this.#lastCommit;
@@ -61,6 +62,8 @@ export class CollectionFeed {
 
   #update(): void {
     const snapshots = Array.from(this.#subsets, ({ live }) => live.getSnapshot());
+    // A query that is not ready may have a page's saved rows as a preview, which the collection must not take for
+    // current.
     this.show(snapshots.flatMap(({ value, isReady }) => (isReady ? value : [])));
   }
 

@@ -27,14 +27,15 @@ export function subsetConditions(table: Table, predicate: Predicate): Conditions
   const [left, right] = args;
   if (left?.type !== "ref" || left.path.length !== 1 || right?.type !== "val") return {};
   const field = left.path[0]!;
+  // Sets, files and rich texts cannot be compared with a constant.
   const isComparable = table.fields[field] === "value" || BUILT_IN_FIELDS.includes(field);
   const condition = conditionOf(name, right.value);
   return isComparable && condition !== undefined ? { [field]: condition } : {};
 }
 
 /**
- * A query has one `$or`, and each operator once for a field. If two parts have the same, the last wins, which
- * selects more rows.
+ * A query can have only one `$or`, and each operator only once for a field. If two parts have the same one, the earlier
+ * is dropped, which can only select more rows.
  */
 function allOf(parts: readonly Conditions[]): Conditions {
   const all: Conditions = {};
@@ -44,8 +45,8 @@ function allOf(parts: readonly Conditions[]): Conditions {
 }
 
 function anyOf(parts: readonly Conditions[]): Conditions {
-  // `$or` cannot be nested. A part that has one is replaced by its alternatives, and loses its other
-  // conditions.
+  // `$or` cannot be nested. A part that has one is replaced by its alternatives, and loses its other conditions, which
+  // can only select more rows.
   const alternatives = parts.flatMap((part) => (part["$or"] as Conditions[] | undefined) ?? part);
   const fieldsOfEach = alternatives.map((each) => Object.keys(each));
   const selectsAllRows = fieldsOfEach.some((fields) => fields.length === 0);
@@ -57,6 +58,7 @@ function anyOf(parts: readonly Conditions[]): Conditions {
 function conditionOf(operator: string, value: unknown): object | undefined {
   if (["gt", "gte", "lt", "lte"].includes(operator))
     return isBound(value) ? { [operator]: value } : undefined;
+  // Equality becomes `in`, so that each condition is an object of operators, which `allOf` can merge with others.
   if (operator === "eq") return oneOf([value]);
   return operator === "in" ? oneOf(value) : undefined;
 }
