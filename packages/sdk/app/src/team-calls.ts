@@ -50,10 +50,13 @@ export function teamOf(
     transaction: (write) => writer.transaction(write),
     undo: () => writer.move("undo"),
     redo: () => writer.move("redo"),
+    // The history does not depend on the members. They are the first source only to give it a state: ready, or failed
+    // once the team closes.
     history: live([members, localChanges], () => writer.history.state),
     activity: ((query) => liveActivity({ client, people, schemas, reads }, query)) as Team["activity"],
     orphans: deleted.orphans,
     async emptyTrash(options) {
+      // A page loads this code only at the first call, which keeps it out of the page's first script.
       const { emptyTrash } = await import("./deleting/empty-trash.ts");
       return await emptyTrash(parts, options);
     },
@@ -62,18 +65,21 @@ export function teamOf(
       return storedFileOf({ ...uploaded, name, type: content.type }, parts.download);
     },
     onError(listener) {
-      // With a wrapper, a function that is added twice is also removed one at a time.
+      // The wrapper gives each call its own entry in the set. So if a function is added twice, ending one leaves the
+      // other.
       const wrapper = (error: LatticeError): void => listener(error);
       parts.errorListeners.add(wrapper);
       return () => void parts.errorListeners.delete(wrapper);
     },
 
-    // People. The casts are for the overloads with `dryRun`, which the handle has too.
+    // People. The casts are for the overloads with `dryRun`, which the handle has too. `me` also needs the status: a
+    // device may hear of its removal only there, while its copy of the members still lists it.
     me: live([members, status], () => people.me(status.read().value.membership === "member")),
     members: live([members], () => people.members),
     formerMembers: live([members], () => people.former),
     presence: liveOf(presence.source),
     setPresence: (state) => presence.set(state),
+    // In a page, `page` makes the invite a link to that page. The app's options may name another.
     invite: (options) => store.invite({ page: pageAddress(), ...options }),
     invites: () => store.invites(),
     uninvite: ((invite, options) => {
@@ -113,6 +119,7 @@ export function teamOf(
     status: live([status, localChanges, { watch: deleted.orphans.subscribe }], () => parts.teamStatus),
     flush: () => parts.flush(),
     async confirmed(options) {
+      // `flush` never rejects. `save` does if a rich text's edits are refused, since no member could then confirm them.
       await Promise.all([parts.flush(), parts.texts.save()]);
       await store.confirmed(options);
     },
@@ -127,9 +134,10 @@ export function teamOf(
     async signOut(options) {
       // A sign-out ends all teams of the device, so it saves the edits of all.
       await saveEdits(options);
+      // `store` names the team that the user means to give up. The call may refuse, so the team closes only after it.
       await device.signOut({ ...options, store: store.id });
       await parts.close();
-      // This removes the rows that the page has saved for a reload.
+      // Without an argument, `write` removes the rows that the page has saved for a reload.
       previews?.write();
     },
     close: () => parts.close(),
@@ -151,11 +159,13 @@ function fileNameOf(content: Blob): string {
 }
 
 /**
- * A person from a row has the key of any of their devices, even a stolen one. So this asks the node which key to admit.
+ * A `Person` from a row has the key of the device that wrote it, which may be a stolen device that must stay out. So
+ * this asks the node for a key that brings the whole person back.
  */
 async function readmitKeyOf(store: StoreHandle<RowsClient>, { id, name }: Person): Promise<string> {
   const devices = await store.members();
-  // A device has a `role` if it is still a member, and a `readmitKey` if its whole person is out.
+  // A device has a `role` if it is still a member, and a `readmitKey` if its whole person is out. A person who is still
+  // a member is passed on too, so that the node gives its error for that case.
   const found = devices.find(({ person, role, readmitKey }) => person.id === id && (role ?? readmitKey));
   if (found === undefined) throw invalid(`${name} is not a former member: pass one of team.formerMembers`);
   return found.readmitKey ?? found.key;

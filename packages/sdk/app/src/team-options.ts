@@ -15,7 +15,9 @@ export interface TeamOptions {
   readonly schemas: readonly TableSchema[];
   /** The schema of the state that members show each other while they are online. */
   readonly presence: StandardSchemaV1 | undefined;
+  /** How long a new team keeps its writes before a snapshot replaces them. */
   readonly window: AppSchema["window"];
+  /** Gets a new token from the app, if the keeper has lost the team. */
   readonly keeperToken?: AppSchema["keeperToken"];
   /** Cancels the opening only. */
   readonly signal: AbortSignal | undefined;
@@ -23,11 +25,11 @@ export interface TeamOptions {
   readonly previews: PreviewPlace | undefined;
   /** Set for an app with store types of its own. It adds their stores to the team. */
   readonly addStores?: ((parts: TeamParts) => Promise<void>) | undefined;
-  /** Whether the app gives each person an account, which lists their teams. */
+  /** Whether the app gives each person an account, which lists their teams. `team.copy` then adds the copy to it. */
   readonly isForAccount?: boolean;
   /**
-   * Set for a join, which must not end before the tables have arrived. A device can also join a team that it is already
-   * in.
+   * Set for a join, which must not end before the tables have arrived. `isNewMember` is false if the device was in the
+   * team already. It then waits only if an earlier join has ended without the tables.
    */
   readonly join?: { readonly isNewMember: boolean } | undefined;
 }

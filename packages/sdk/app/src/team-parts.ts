@@ -7,7 +7,8 @@
  *   people    node ──▶ members, holdings ──▶ people, holders ──▶ the names and confirmations that rows show
  *
  * A *slice* is the first rows of one query. The follower keeps all slices current through one stream, and applies each
- * *step* of that stream to all of them at once. A write is *unsaved* until it is on this device's disk.
+ * *step* of that stream to all of them at once. Its *position* is the point in the node's log that the last step has
+ * reached. A write is *unsaved* until it is on this device's disk.
  */
 import type { Holding, MemberInfo, StoreHandle, StoreStatus } from "@lattice/handle";
 import { fromHex, LatticeError, type PubKey } from "@lattice/model";
@@ -46,7 +47,8 @@ const openTeams = new Set<TeamParts>();
 
 /**
  * Writes the edits of all open teams, before a call that concerns the whole device. Without `force`, throws if a rich
- * text cannot be saved.
+ * text cannot be saved: `texts.save` rejects then, and `texts.flush` does not. Only rich texts keep a refused edit.
+ * Other failed writes are gone and have been reported, so they stop nothing.
  */
 export async function saveEdits({ force }: { readonly force?: boolean | undefined } = {}): Promise<void> {
   for (const { texts, writer, inOwnStores } of openTeams)
@@ -68,9 +70,9 @@ export class TeamParts implements TeamStores {
   /** Aborts when the team closes, after its last edits are written. */
   readonly closed = this.#closing.signal;
 
-  /** Are notified when anything that rows show may have changed: their fields, own writes, names or confirmations. */
+  /** These are notified when anything that rows show may have changed: fields, own writes, names or confirmations. */
   readonly listeners = new Listeners();
-  /** Are notified only after each step of the follower. */
+  /** These are notified only after each step of the follower, for example to save a page's preview. */
   readonly steps = new Listeners();
   /** The listeners of `team.onError`. */
   readonly errorListeners = new Set<(error: LatticeError) => void>();
@@ -88,7 +90,7 @@ export class TeamParts implements TeamStores {
   readonly queries = new Map<string, LiveQueries>();
   /** The live values that the node computes, such as totals, the trash and activity. */
   readonly reads: LiveReads;
-  /** The refs of all tables that cascade. */
+  /** The refs of all tables that *cascade*: deleting the row that such a ref names also hides the row that has it. */
   readonly relations: rowsV1.Relation[];
   readonly deleted: DeletedRows;
   readonly download: Download;
@@ -99,7 +101,7 @@ export class TeamParts implements TeamStores {
   readonly ownStores = new Map<string, OwnStore>();
 
   readonly #schemas: readonly TableSchema[];
-  /** The rows that a page has saved before its reload, if the team was opened with them. */
+  /** The *preview*: the rows that a page has saved before its reload, if the team was opened with them. */
   readonly #preview: SavedPreview | undefined;
   /** When the follower made its first step, by `performance.now()`. */
   #firstStepMs: number | undefined;
@@ -123,6 +125,7 @@ export class TeamParts implements TeamStores {
     });
     this.reads = new LiveReads(client, closed);
     this.relations = schemas.flatMap((schema) => schema.relations);
+    // `DeletedRows` reads `this` only when it is used, so the parts below need not exist yet.
     this.deleted = new DeletedRows(client, this);
 
     this.members = this.#watchList(
@@ -132,6 +135,7 @@ export class TeamParts implements TeamStores {
     this.holdings = this.#watchList(
       (signal) => tablesStore.watchHoldings({ signal }),
       (holdings) => {
+        // Rows name their holders, and a keeper is not in the list of members.
         for (const { member, isKeeper } of holdings) if (isKeeper) people.addKeeper(member);
         holders.update(holdings);
       },
@@ -166,7 +170,10 @@ export class TeamParts implements TeamStores {
     });
   }
 
-  /** Calls one method of all `ownStores`, and waits for them. */
+  /**
+   * Calls one method of all `ownStores`, and waits for them. `save` waits until their writes are on disk, and `flush`
+   * also until their live values show them. Neither rejects.
+   */
   readonly inOwnStores = (method: "save" | "flush" | "close"): Promise<unknown> =>
     Promise.all(Array.from(this.ownStores.values(), (each) => each[method]()));
 
@@ -178,6 +185,7 @@ export class TeamParts implements TeamStores {
     this.#otherUnsavedCount += 1;
     this.listeners.notify();
     return () => {
+      // The listeners hear of the lower count with the follower's next step, which `#afterWrite` asks for.
       this.#otherUnsavedCount -= 1;
       this.#afterWrite(whenCurrent);
     };
@@ -196,6 +204,7 @@ export class TeamParts implements TeamStores {
 
   async #close(): Promise<void> {
     openTeams.delete(this);
+    // The last edits are written first, while the streams and handles are still open. No live value needs to show them.
     await Promise.all([this.writer.flush(), this.texts.close(), this.inOwnStores("save")]);
 
     this.#closing.abort(closedError());
@@ -248,9 +257,11 @@ export class TeamParts implements TeamStores {
     return new Texts({
       client: this.tablesStore.client,
       me: () => this.people.me(),
+      // A query shows a new row before the node has it. A text of that row can be opened only after that write.
       whenWritten: () => this.writer.flush(),
       onUnsaved: ({ table, id }) => {
-        // An empty change makes the row of the text count as changed, so that it does not pass for confirmed by others.
+        // While a text has unsaved edits, its row must not show that other members hold it. Showing an empty change has
+        // that effect. It is never sent.
         const hide = this.#show(rowsV1.Change.create({ table, id }));
         return this.noteUnsaved(hide);
       },
@@ -269,8 +280,9 @@ export class TeamParts implements TeamStores {
     if (preview === undefined) return undefined;
     if (this.#firstStepMs === undefined) return savedSlice(preview, slice);
 
-    // The position moves only with the tables that are watched, so another table may have lost a row although it is the
-    // same. So the saved rows count only for a short time after the node's first answer.
+    // An equal position shows that the saved rows were current at the node's first answer. From then on, the position
+    // moves only when a table with a slice changes, so another table can lose a row unnoticed. Its saved rows therefore
+    // count only for a short time.
     const isUsable =
       preview.position === this.follower.position && performance.now() - this.#firstStepMs < LATE_PREVIEW_MS;
     return isUsable ? savedSlice(preview, slice) : undefined;
@@ -293,7 +305,8 @@ export class TeamParts implements TeamStores {
   /** Runs when the node has a new write of this team. It calls `whenCurrent` once the slices have that write too. */
   #afterWrite(whenCurrent: () => void): void {
     this.status.refresh();
-    // The loop runs over a copy, because a listener may change the set.
+    // The account's status listens here, so that it stops calling this team saved before the node reports the write.
+    // The loop runs over a copy, because that listener restarts its stream, which removes it and adds it again.
     for (const listener of Array.from(afterWrites)) listener(this.store.id);
     this.#reportHeldEdits();
     this.follower.whenCurrent(whenCurrent);
@@ -303,7 +316,10 @@ export class TeamParts implements TeamStores {
     return this.writer.unsavedCount + this.#otherUnsavedCount;
   }
 
-  /** Tells the status of the account whether this team has edits that the node cannot know of. */
+  /**
+   * Tells the status of the account whether this team has edits that the node cannot know of. A closed team has none,
+   * even if some could not be saved.
+   */
   #reportHeldEdits(): void {
     heldEdits.note(this.store, !this.closed.aborted && this.#unsavedCount > 0);
   }
@@ -315,8 +331,9 @@ export class TeamParts implements TeamStores {
   }
 
   /**
-   * The node would refuse the write too, but only after the app has shown it. A device without a role gets the node's
-   * error.
+   * Throws if the team is closing, or if this device's role or the table's write rule forbids the change. The node
+   * would refuse such a change too, but only after the app has shown it. A device without a role is no longer a member,
+   * and is left to get the node's error.
    */
   #assertWritable(change: rowsV1.Change): void {
     if (this.#whenClosed !== undefined) throw closedError();
@@ -333,7 +350,7 @@ export class TeamParts implements TeamStores {
 
   /**
    * Returns whether the app listens. Its listeners run later, so that one that throws or writes cannot disturb the
-   * rollback.
+   * writer while that takes the failed write out of the queries.
    */
   #reportError(error: LatticeError): boolean {
     for (const listener of this.errorListeners) queueMicrotask(() => listener(error));

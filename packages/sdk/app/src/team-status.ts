@@ -8,7 +8,10 @@ import { INVALID_ID_COUNT_MAX } from "./limits.ts";
 import type { Watched } from "./reading/watched.ts";
 import type { TeamStatus } from "./team.ts";
 
-/** The node's status until its first report. */
+/**
+ * The node's status until its first report. It says "member", because any other value would make `team.me` lose its
+ * role meanwhile.
+ */
 export const UNKNOWN_STATUS: StoreStatus = {
   isOnline: false,
   isInSync: false,
@@ -58,13 +61,19 @@ export function teamStatusOf(
     warnings: problems.map(({ text }) => text),
     unconfirmedCount,
     isInSync: status.isInSync && unsavedCount === 0,
+    // Here "saved" means that another member or a keeper has confirmed everything. An outdated status cannot show that.
     isSaved: isCurrent && unconfirmedCount + status.unconfirmedFileCount === 0,
   };
 }
 
+/**
+ * An erasure removes the values of deleted rows. An edit that was made at the same time brings such a row back with
+ * only the edited fields, so it may fail the schema although no newer app has written it.
+ */
 function invalidRowsReason({ name: table, problemById }: InvalidTable): Reason {
   const count = problemById.size;
   const [example] = problemById.values();
+  // The data of this problem is public, and has the ids as one text, one on each line.
   const ids = [...problemById.keys()].slice(0, INVALID_ID_COUNT_MAX).join("\n");
   const text = `${counted(count, `row of "${table}" is`, `rows of "${table}" are`)} left out (for example, ${example}). A newer version of this app may have written that: reload or update it. If that does not help, as after an erasure, set the fields or delete each row by its id`;
   return coded("invalid-rows", { count, table, ids }, text);

@@ -3,7 +3,8 @@
  * joined or opened a team: the tables, and the people who share them. `team-calls.ts` implements `Team`.
  *
  * A *person* is one user with all their devices. A *keeper* is a server that stores and syncs an encrypted team, and
- * cannot read it. A recovery *phrase* is twelve words with which a person returns after the loss of all devices.
+ * cannot read it. A recovery *phrase* is twelve words with which a person returns after the loss of all devices. A team
+ * with a *window* replaces its writes by a snapshot once they have that age.
  */
 import type {
   DryRun,
@@ -34,7 +35,7 @@ import type { Table } from "./tables/table.ts";
 import type { JsonStore } from "./types/json-store.ts";
 import type { UndoState } from "./writing/undo-history.ts";
 
-/** A call that takes a right away. Writes can be lost with it, so it has a dry run. */
+/** A call that withdraws a right, as a removal does. Writes can be lost with it, so it has a dry run. */
 interface Cutting<Subject extends unknown[], Options> {
   /** With `dryRun: true`, the call changes nothing, and resolves with what would be lost. */
   (...given: [...Subject, options: Options & DryRun]): Promise<Problem[]>;

@@ -1,8 +1,9 @@
 /**
  * Reports how far a join or a recovery has come, for the option `onProgress` of an app.
  *
- * The node's own join ends when it has the root store, but the longest part is the tables, which arrive after that. So
- * this also polls the node for the number of writes so far, and merges both sources into one series of reports.
+ * The node's own join ends when it has the root store. But the tables may be in a child store, which arrives after that
+ * and takes the longest. So this also polls the node for the number of writes so far, and merges both sources into one
+ * series of reports.
  */
 import type { Device, JoinProgress } from "@lattice/handle";
 import { withCalls } from "./account/device-calls.ts";
@@ -42,12 +43,13 @@ export async function withProgress<T>(
     }
   };
 
-  // The `done` of the node's join comes before the tables.
+  // The `done` of the node's join comes before the tables, so it is dropped. Other stages keep the last poll's `step`.
   const reportOfWork: Report = (next) => {
     if (next.stage !== "done") report({ ...last, ...next });
   };
 
-  // A node in a tab of an older release lacks the call, and `work` meets all other errors itself.
+  // Errors are ignored: a node in a tab of an older release lacks the call, and `work` meets all others itself. The
+  // count of 0 is harmless, because `report` keeps the highest.
   const askNode = () =>
     withCalls(device, (calls) => calls.request("progress", invite)).catch(() => ({ writeCount: 0 }));
 
@@ -56,6 +58,7 @@ export async function withProgress<T>(
     isPolling = true;
     const found = await askNode();
     isPolling = false;
+    // A late answer must not be reported after `done`, or after the failure.
     if (hasWorkEnded) return;
 
     // A `step` is a download of known size. A recovery reports no stages, so its first writes show that it is syncing.

@@ -35,7 +35,8 @@ export async function withRetries<T>({ onRetry, signal }: RetryOptions, work: ()
       if (!TEMPORARY_PROBLEMS.includes(problemOf(error).code)) throw error;
       onRetry(LatticeError.from(error));
     }
-    // After an abort, `work` runs once more, and throws the same error as any call that is cancelled.
+    // An abort skips or ends the pause. `work` then runs once more, and throws the same error as any call that is
+    // cancelled.
     const pauseMs = backOffMs(retryCount, { minMs: RETRY_MS, maxMs: JOIN_RETRY_MS_MAX });
     if (!signal?.aborted) await pauseUntilOnline(pauseMs, signal);
   }
@@ -48,6 +49,7 @@ async function pauseUntilOnline(ms: number, signal: AbortSignal | undefined): Pr
   const end = (): void => over.abort();
   page.addEventListener?.("online", end);
   signal?.addEventListener("abort", end);
+  // These timers keep a program in Node running, which may have nothing else to wait for.
   await pause(foregroundTimers, ms, over.signal);
   page.removeEventListener?.("online", end);
   signal?.removeEventListener("abort", end);

@@ -13,13 +13,17 @@ import { withTypes } from "./with-types.ts";
 export interface AppTypes {
   /** The app's device, wrapped so that its node knows the types. */
   readonly device: Device;
-  /** Adds the JSON stores to a team at once. On an admin's device, it resolves when they are created or have failed. */
+  /**
+   * Adds the JSON stores to a team before it returns, because a page that shows saved rows does not wait for the
+   * promise. On an admin's device, that resolves when the stores are created or have failed.
+   */
   readonly addStores: (parts: TeamParts) => Promise<void>;
 }
 
 export function appTypes(device: Device, types: readonly StoreType[]): AppTypes {
   const jsonTypes = types.filter(isJsonStoreType);
-  // Parsing a window throws if it is invalid. That must happen here, because `createStores` ignores errors.
+  // A type's `window` says how long its store keeps old writes. It is parsed only to throw if it is invalid. That must
+  // happen here, because `createStores` ignores errors.
   for (const { json } of jsonTypes) if (json.window !== undefined) windowMsOf(json.window);
 
   return {

@@ -62,12 +62,14 @@ export class OwnStore {
     await Promise.allSettled(this.#writes);
   }
 
-  /** Like `save`, but also waits until the live value shows all that the node has. */
+  /** Like `save`, but also waits until the live value shows all that the node has. It never rejects either. */
   async flush(): Promise<void> {
     await this.save();
+    // A store that is not open has taken no write, and may not exist. So there is no value to wait for.
     if (!this.#isOpen) return;
 
     const value = this.#value;
+    // The stream reports a write a little late. This restarts it, and `isCurrent` is false until its first value.
     value.refresh();
     // A value that nobody watches is not ready, and one with an error may never become current.
     const isDone = (): boolean =>
@@ -92,7 +94,8 @@ export class OwnStore {
   #openChild(): Promise<StoreHandle<JsonClient>> {
     const type = this.#type;
     const { store, closed: signal } = this.#host;
-    // The type `acme:poll` has the store `acme.poll`.
+    // The type `acme:poll` has the store `acme.poll`. The store's id is derived from this name, so it must never
+    // change.
     const name = type.type.replace(":", ".");
     return store
       .child(name, { type, create: true, window: type.json.window, signal })
@@ -102,6 +105,8 @@ export class OwnStore {
       })
       .catch((cause: unknown) => {
         this.#opening = undefined;
+        // Any member can open a store that exists. So `permission-denied` means that the store is missing, and that
+        // this device may not create it.
         if (LatticeError.from(cause).code !== "permission-denied") throw cause;
         const text = `the team has no store for ${type.type} yet: an admin must open this version of the app first`;
         throw new LatticeError("unavailable", text, { cause, details: { child: "missing" } });
@@ -117,6 +122,7 @@ export class OwnStore {
 
     this.#writes.add(write);
     await write.finally(() => this.#writes.delete(write));
+    // `submit` promises that the live value shows the write.
     await this.flush();
   }
 

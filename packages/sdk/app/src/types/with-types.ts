@@ -10,12 +10,16 @@ import type { StoreType } from "@lattice/store";
 import { shareOf, withCalls } from "../account/device-calls.ts";
 
 export function withTypes(device: Device, types: readonly StoreType[]): Device {
-  /** Taking a share registers its type, so it can be closed at once. `share` keeps the node running. */
+  /**
+   * Taking a share registers its type, so it can be closed at once. `share` still keeps the node running, so that close
+   * stops nothing and need not be awaited.
+   */
   const registerTypes = (share: Share): Share => {
     for (const type of types) void share.another(type).close();
     return share;
   };
 
+  /** The share of `withCalls` keeps the node, and so its types, from the registration until the call has ended. */
   const afterRegistering = <Name extends "open" | "join" | "create" | "signOut">(method: Name) =>
     ((...args: unknown[]) =>
       withCalls(device, (_calls, share) => {

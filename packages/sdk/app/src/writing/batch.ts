@@ -16,6 +16,7 @@ export class Batch {
   readonly reply = Promise.withResolvers<rowsV1.Change[]>();
   /** Set only for typing: the JSON of the values that the typed fields had before this batch. */
   replacedFields: string | undefined;
+  /** Each promise that the app has got rejects by itself, so `markHandled` must know them all. */
   readonly #promisesOfApp: Promise<unknown>[] = [];
   #written: Promise<void> | undefined;
 

@@ -28,13 +28,14 @@ export function changedRow(
 ): StoredRow | undefined {
   const { kind } = own.change;
   if (kind === Kind.DELETE) return undefined;
-  // Only the node has the values of a deleted row.
+  // Only the node has the values of a deleted row, so a restore shows nothing until the node reports it.
   if (kind === Kind.RESTORE) return row;
   if (kind === Kind.UPDATE && row === undefined) return undefined;
   // The row has this insert already, or the node will refuse the id as taken.
   if (kind === Kind.INSERT && row !== undefined) return row;
 
-  // Queries sort a row by these times after all rows from the node, whatever the app's clock says.
+  // The node will date this write after all that it has, whatever the app's clock says. `ownTimes` marks the times that
+  // are only predicted, so that queries already sort them after all times from the node.
   const ownTimes = new Map(row === undefined ? [["$created", own.timeMs]] : row.ownTimes);
   ownTimes.set("$updated", own.timeMs);
   return new StoredRow(schema, changedMessage(row, own), ownTimes);
@@ -49,7 +50,7 @@ function changedMessage(row: StoredRow | undefined, { change, author, timeMs }: 
   for (const name of change.unset) fields[name] = undefined;
   for (const set of change.sets) fields[set.field] = changedSet(fields[set.field], set);
 
-  // A field that the change writes or removes loses its earlier file, author and conflict.
+  // A field that the change writes or removes loses its earlier file, author and conflict. Sets have none of these.
   const written = [...Object.keys(values), ...change.files.map(({ field }) => field)];
   const isUntouched = (field: string): boolean => !written.includes(field) && !change.unset.includes(field);
   const earlierWrites = before.writes.map((write) => ({
@@ -65,7 +66,8 @@ function changedMessage(row: StoredRow | undefined, { change, author, timeMs }: 
     writes: [...earlierWrites, ownWrite].filter((write) => write.fields.length > 0),
     conflicts: before.conflicts.filter(({ field }) => isUntouched(field)),
     updatedMs: Math.max(before.updatedMs, timeMs),
-    // Without tips, no other device counts as holding this state of the row.
+    // A row's tips are its latest writes, and a device that has them holds the row. Without tips, none counts as
+    // holding this state.
     tips: [],
   };
 }
@@ -75,7 +77,10 @@ function parseFields(json: string | undefined): Record<string, Json> {
   return JSON.parse(json || "{}") as Record<string, Json>;
 }
 
-/** `add` and `remove` have the JSON of each element. The result is sorted, as the node's is. */
+/**
+ * `add` and `remove` have the JSON of each element. As on the node, an element that is in both is added, and the result
+ * is sorted.
+ */
 function changedSet(before: Json | undefined, { add, remove }: rowsV1.SetChange): Json[] {
   const elements = new Set((Array.isArray(before) ? before : []).map((element) => JSON.stringify(element)));
   for (const element of remove) elements.delete(element);

@@ -38,9 +38,11 @@ export function withFields(schema: TableSchema, change: rowsV1.Change, input: un
   /** An upsert must not reset the fields that it leaves out. The node uses these only if the row is new. */
   const defaults: Record<string, Json> = {};
   for (const name of names) {
+    // This throws for a name that the table lacks.
     const field = schema.field(name);
     const given = input[name];
     const writer = new FieldWriter(change, schema, name);
+    // An insert stores the defaults of the fields that it leaves out, so a default such as a random id stays the same.
     const isWritten = change.kind === Kind.INSERT || Object.hasOwn(input, name);
 
     if (field.kind === "value") {
@@ -53,6 +55,7 @@ export function withFields(schema: TableSchema, change: rowsV1.Change, input: un
     } else if (field.kind === "file" && isWritten) {
       writer.setFile(given);
     } else if (given !== undefined) {
+      // Only a rich text gets here: a file that is not written is not in the input.
       writer.refuse("a rich text is edited through its document: use open() of the field");
     }
   }
@@ -78,8 +81,8 @@ class FieldWriter {
   }
 
   /**
-   * Returns the schema's result for a value or an element of a set, or undefined if there is nothing to store. A ref is
-   * also listed in the change, so that the node checks that its row exists.
+   * Returns the schema's result for a value or an element of a set, or undefined if there is nothing to store. A *ref*
+   * is the id of another row. It is also listed in the change, so that the node checks that this row exists.
    */
   checkValue({ schema, refersTo }: Validated, given: unknown): Json | undefined {
     const verdict = validateToStore(schema, given);
@@ -131,7 +134,8 @@ class FieldWriter {
   }
 
   #checkSize(value: unknown): void {
-    // A code unit takes at most six bytes in JSON, so a short text is surely small enough, and need not be encoded.
+    // For speed, a short text is not encoded. A code unit takes at most six bytes in JSON, so an eighth of the limit
+    // always fits, with its quotes. Numbers and booleans are always small.
     const mayBeLarge =
       typeof value === "string" ? value.length > VALUE_BYTES_MAX / 8 : typeof value === "object";
     if (!mayBeLarge) return;

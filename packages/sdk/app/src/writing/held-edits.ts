@@ -3,7 +3,8 @@
  * delay.
  *
  * The node cannot know of such edits, so its status of the account would call those teams saved. Each open team reports
- * here, and the account reads the list to correct its status.
+ * here, and the account watches the list to correct its status. Teams and the account know nothing of each other, so
+ * the list is global.
  */
 import { Listeners } from "@lattice/store/live";
 

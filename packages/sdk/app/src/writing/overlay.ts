@@ -25,8 +25,8 @@ interface Entry {
    */
   base: StoredRow | undefined;
   /**
-   * Caches the base with the changes. Undefined until that is computed, while `row` is undefined if there is no row to
-   * show.
+   * Caches the base with the changes applied. `shown` is undefined until that is computed. `shown.row` is undefined if
+   * the result is that there is no row to show.
    */
   shown: { readonly row: StoredRow | undefined } | undefined;
 }
@@ -51,6 +51,7 @@ export class Overlay {
   readonly #mergedBySlice = new Map<RowSlice, Merged>();
   /**
    * The rows that have lost a change or got another base. The next `over` drops the cached results that they concern.
+   * So a row that is outdated several times in between is computed only once.
    */
   readonly #outdatedIds = new Set<string>();
 
@@ -84,6 +85,7 @@ export class Overlay {
     const entry = this.#entryById.get(id) ?? { changes: [], base: this.#findBase(id), shown: undefined };
     this.#entryById.set(id, entry);
     entry.changes.push(own);
+    // Applying only the new change saves repeating all earlier ones.
     if (entry.shown !== undefined) entry.shown = { row: changedRow(this.#schema, entry.shown.row, own) };
     this.#updateCachedResults(id);
 
@@ -115,6 +117,7 @@ export class Overlay {
 
   #outdate(id: string, entry: Entry): void {
     entry.shown = undefined;
+    // Without cached results there is nothing to drop, and the set would only grow while nobody calls `over`.
     if (this.#mergedBySlice.size > 0) this.#outdatedIds.add(id);
   }
 
@@ -122,6 +125,7 @@ export class Overlay {
     for (const id of this.#outdatedIds) {
       const shown = this.#shownRow(id);
       for (const [slice, { placed }] of this.#mergedBySlice) {
+        // A result is affected if it may list the row now, or if the row now belongs in it.
         const mayBeListed = placed.has(id) || slice.get(id) !== undefined;
         if (mayBeListed || (shown !== undefined && slice.covers(shown))) this.forget(slice);
       }
@@ -134,6 +138,8 @@ export class Overlay {
     const entry = this.#entryById.get(id);
     if (entry === undefined) return undefined;
 
+    // A slice can get the row without a call of `rebase`, as from a page's saved rows. If no slice has it, the old base
+    // stays, because the row may only have left them.
     const base = this.#findBase(id);
     if (base !== undefined) this.rebase(id, base);
     entry.shown ??= {

@@ -30,9 +30,9 @@ interface Step {
   inverses: Promise<Changes>[];
   /** Names the row and the fields, if the writes are typing. */
   readonly typingTarget: string | undefined;
-  /** The time of the step's latest write. It matters only for typing. */
+  /** The time of the step's latest write, which `record` sets. It matters only for typing, and is 0 after a move. */
   lastMs: number;
-  /** The number of the call that has made the step. */
+  /** The number of the write, undo or redo that has put the step on its stack. See `#callCount`. */
   readonly call: number;
 }
 
@@ -72,13 +72,15 @@ export class UndoHistory {
   }
 
   /**
-   * Adds a write, given the promise of its inverse. If it fails or changes nothing, it leaves no step. This does not
-   * call `onChange`: the write is not sent yet, and a listener that wrote would overtake it.
+   * Adds a write, given the promise of its inverse. If it fails or changes nothing, it leaves no step. The writer calls
+   * `onChange` later. Here the write is not sent yet, so a listener that made another write would get that one sent
+   * first.
    */
   record(reply: Promise<Changes>, typingTarget: string | undefined): void {
     const nowMs = Date.now();
     const step = this.#stepToContinue(typingTarget, nowMs) ?? this.#addStep(typingTarget);
 
+    // This runs only when the node has answered, so `inverse` is defined by then.
     const settle = (changes: Changes): Changes => {
       this.#pending.delete(inverse);
       if (changes.length === 0) this.#removeWrite(step, inverse);
@@ -157,13 +159,14 @@ export class UndoHistory {
       if (changes.length === 0) return await this.#moveNow(direction, call);
 
       const inverse = await this.#options.write(changes);
+      // A write that was made after this call ends redo, even if the node has accepted it before this undo.
       const hasLaterWriteEndedRedo = isUndo && this.#lastWriteCall > call;
       if (inverse.length > 0 && !hasLaterWriteEndedRedo)
         to.push({ inverses: [Promise.resolve(inverse)], typingTarget: undefined, lastMs: 0, call });
       return true;
     } catch (error) {
-      // The step goes back only after a temporary error. One that can never be written, such as one that is too large,
-      // would block all earlier ones.
+      // The step goes back only after a temporary error. A step that can never be written, for example because it is
+      // too large, would block all earlier steps.
       if ((error as { retry?: boolean }).retry === true) from.splice(at, 0, step);
       throw error;
     } finally {

@@ -45,12 +45,16 @@ export async function keepUnsavedTyping(options: UnsavedTypingOptions): Promise<
   const keys = withStorage((storage) => Object.keys(storage).filter((key) => key.startsWith(prefix))) ?? [];
   // A time follows the prefix, so this is the order in which the pages have ended.
   for (const key of keys.sort()) {
+    // There are keys only if the storage is available, so these two calls need no `withStorage`.
     const isFinished = await writeEntry(options.client, localStorage.getItem(key));
     if (isFinished) localStorage.removeItem(key);
   }
 }
 
-/** A page that is only hidden keeps running, so it just writes its typing at once. `pagehide` means that it may end. */
+/**
+ * After `visibilitychange`, a page keeps running, so it just writes its typing at once. After `pagehide` it may end, so
+ * it also leaves the typing in `localStorage`.
+ */
 function saveWhenPageEnds(prefix: string, { unsaved, flush, closed }: UnsavedTypingOptions): void {
   const onEvent = ({ type }: Event): void => {
     const { changes, texts } = unsaved();
@@ -63,10 +67,11 @@ function saveWhenPageEnds(prefix: string, { unsaved, flush, closed }: UnsavedTyp
       texts: texts.map((text) => toHex(rowsV1.PushTextRequest.toBinary(text))),
     };
     if (type === "pagehide") withStorage((storage) => storage.setItem(key, JSON.stringify(entry)));
-    // If the page lives long enough to finish the write, the next one has nothing to do.
+    // If the page lives long enough to finish the write, the next one has nothing to do. `flush` never rejects.
     void flush().then(() => withStorage((storage) => storage.removeItem(key)));
   };
 
+  // `visibilitychange` is fired at the document. With capture, this listener on the window gets it first.
   const useCapture = true;
   for (const name of ["pagehide", "visibilitychange"]) {
     addEventListener(name, onEvent, useCapture);
@@ -76,7 +81,8 @@ function saveWhenPageEnds(prefix: string, { unsaved, flush, closed }: UnsavedTyp
 
 /**
  * Resolves to whether the entry is finished, or else is worth another try at the next start. Each change and text is a
- * write of its own, so one that is refused does not stop the others. A damaged entry counts as finished.
+ * write of its own, so one that is refused for good does not stop the others. After a temporary failure, the whole
+ * entry is repeated next time. A damaged entry counts as finished.
  */
 function writeEntry(client: UnsavedTypingOptions["client"], json: string | null): Promise<boolean> {
   return attempt(async () => {
@@ -95,7 +101,8 @@ function writeEntry(client: UnsavedTypingOptions["client"], json: string | null)
 }
 
 /**
- * Resolves to false if `save` does so or fails for a temporary reason, and to true if it succeeds or can never succeed.
+ * Resolves to whether `save` is finished: it has succeeded, or can never succeed. It is not finished if it fails for a
+ * temporary reason, or itself resolves to false.
  */
 async function attempt(save: () => Promise<object | boolean>): Promise<boolean> {
   try {
@@ -104,6 +111,7 @@ async function attempt(save: () => Promise<object | boolean>): Promise<boolean> 
     const error = LatticeError.from(caught);
     // oxlint-disable-next-line no-console
     console.warn(`Lattice: the last typing before this page was closed could not be saved: ${error.message}`);
+    // `closed` is final only for this page. The next one opens the team again.
     const isTemporary = error.retry || error.code === "closed";
     return !isTemporary;
   }

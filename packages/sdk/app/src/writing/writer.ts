@@ -25,7 +25,10 @@ type FieldValues = Readonly<Record<string, Json>>;
 
 export interface WriterOptions {
   readonly client: Pick<Methods<RowsClient>, "write" | "writeRelated">;
-  /** The refs of the schema that cascade. The store does not know them, so a delete of a parent row must name them. */
+  /**
+   * The refs of the schema that *cascade*: deleting a parent row also hides the rows that refer to it. The store does
+   * not know them, so such a delete must name them.
+   */
   readonly relations: rowsV1.Relation[];
   /** Throws if this device may not write the change now. */
   readonly assertWritable: (change: rowsV1.Change) => void;
@@ -80,13 +83,15 @@ export class Writer {
 
   /**
    * The typing and the single new rows that are not on disk yet, for a page that is about to close. Its next start
-   * writes them. `expected` makes each a conditional write, which leaves a later value or a deletion alone.
+   * writes them. `expected` makes each a conditional write, which leaves a later value or a deletion alone. Other
+   * unsaved writes, such as deletes and transactions of several changes, are not kept.
    */
   get unsavedTyping(): rowsV1.Change[] {
     return [...this.#unsaved].flatMap(({ changes, replacedFields }) => {
       const isTyping = replacedFields !== undefined;
       const isNewRow = changes.length === 1 && changes[0]!.kind === Kind.INSERT;
       if (!isTyping && !isNewRow) return [];
+      // An insert expects no fields. With `expected`, it does nothing if the row exists or was deleted.
       return { ...changes[0]!, expected: { fields: replacedFields ?? "", files: [] } };
     });
   }
@@ -96,7 +101,10 @@ export class Writer {
     return this.writeWith(change, undefined);
   }
 
-  /** Like `write`, but resolves with `result`. A promise that the caller derived would escape `Batch.markHandled`. */
+  /**
+   * Like `write`, but resolves with `result`. If the caller used `.then` for that, `Batch.markHandled` would not know
+   * the new promise, and a reported failure would still become an unhandled rejection.
+   */
   writeWith<Result>(change: rowsV1.Change, result: Result): Promise<Result> {
     this.#options.assertWritable(change);
 
@@ -109,6 +117,7 @@ export class Writer {
 
   /** Like `write`, but throttles a change that looks like typing. `before` has the fields that the row shows now. */
   type(change: rowsV1.Change, before: FieldValues): Promise<void> {
+    // Inside a transaction nothing is held back, because all its changes must be one write.
     const target = this.#transaction === undefined ? typingTarget(change) : undefined;
     if (target === undefined) return this.write(change);
     this.#options.assertWritable(change);
@@ -117,10 +126,12 @@ export class Writer {
     if (ongoing === undefined) this.#endTyping();
 
     const batch = ongoing?.held ?? new Batch();
-    // `seen` lists the versions that a change replaces. The typing has covered any version that arrived since the
-    // batch's first keystroke, so the person has not seen it, and it must stay as a conflict.
+    // `seen` lists the versions that a change replaces, and the batch keeps that of its first keystroke. Its typing has
+    // covered any version that arrived since, so the person has not seen that, and it must stay as a conflict.
     const { seen } = batch.changes[0] ?? change;
     batch.changes[0] = { ...change, seen: seen! };
+    // `unsavedTyping` needs the values that the node will have just before this batch. For a held batch, those are the
+    // values of the batch that was sent before it.
     batch.replacedFields ??= ongoing?.sent.changes[0]!.fields ?? fieldsReplacedBy(change, before);
     this.#show(batch, target);
 
@@ -134,6 +145,8 @@ export class Writer {
    * Makes one write of all that `collect` writes. If it throws, nothing is written. A nested call joins the outer one.
    */
   transaction(collect: () => unknown): Promise<void> {
+    // The writes after an `await` would silently fall outside the transaction. The result of `collect` is not tested,
+    // because `() => tasks.insert(…)` returns a promise too, and is fine.
     if (isAsyncFunction(collect))
       throw invalid(
         "a transaction cannot wait: await what it needs first, and pass a function that is not async",
@@ -149,6 +162,7 @@ export class Writer {
     } catch (error) {
       // An outer transaction may catch the error, and then keeps its own changes.
       batch.changes.length = earlierCount;
+      // The batch will never be sent, so this settles the promises of the writes inside it.
       if (isOutermost) batch.reply.reject(error);
       throw error;
     } finally {
@@ -162,7 +176,10 @@ export class Writer {
     return written;
   }
 
-  /** Undoes or redoes one step. Resolves to whether there was one, when live queries show the result. */
+  /**
+   * Undoes or redoes one step. Held typing is sent first, so that the undo comes after it. Resolves to whether there
+   * was a step, when live queries show the result.
+   */
   move(direction: Direction): Promise<boolean> {
     this.#endTyping();
     const moved: Promise<boolean> = this.history.move(direction).then(
@@ -184,7 +201,10 @@ export class Writer {
     await Promise.allSettled([this.history.idle, ...Array.from(this.#unsaved, ({ reply }) => reply.promise)]);
   }
 
-  /** Shows and sends a batch that is not typing. */
+  /**
+   * Shows and sends a batch that is not typing. `onChange` comes last, so that a write by a listener is sent after this
+   * one.
+   */
   #submit(batch: Batch): void {
     if (batch.changes.length === 0) return batch.reply.resolve([]);
 
@@ -202,7 +222,10 @@ export class Writer {
     if (typing?.held !== undefined) void this.#send(typing.held);
   }
 
-  /** A held batch comes here again with each keystroke. Its new change then replaces the shown one. */
+  /**
+   * A held batch comes here again with each keystroke. Its new change then replaces the shown one. Only the first time
+   * does the batch count as unsaved, and become a step of undo.
+   */
   #show(batch: Batch, target: string | undefined): void {
     batch.hide();
     for (const change of batch.changes) batch.hiders.push(this.#options.show(change));
@@ -259,10 +282,12 @@ export class Writer {
     const deletesParent = changes.some(
       ({ kind, table }) => kind === Kind.DELETE && relations.some(({ parent }) => parent === table),
     );
-    // A node in a tab of release 0.4 lacks `writeRelated`, so only the writes that need it use it.
+    // `writeRelated` is `write` with relations. A node in a tab of release 0.4 lacks it, so only the writes that need
+    // it use it.
     const send = (): Promise<rowsV1.WriteReply> =>
       deletesParent ? client.writeRelated({ changes, relations }) : client.write({ changes });
 
+    // Without a barrier, the request leaves at once, and the node takes requests in their order.
     const reply = this.#barrier?.then(send) ?? send();
     if (mayWaitForFiles || this.#barrier !== undefined) this.#makeLaterWritesWait(reply);
     return (await reply).undo;
@@ -280,7 +305,8 @@ export class Writer {
 
 /**
  * Returns a text that names the row and the fields of a change, if that could be a keystroke or the move of a slider:
- * it only sets texts or numbers. Two changes with the same target can replace each other.
+ * it only sets texts or numbers. A ref is a text too, but is chosen and not typed. Two changes with the same target can
+ * replace each other.
  */
 function typingTarget(change: rowsV1.Change): string | undefined {
   const { table, id, fields, files, sets, unset, references } = change;
