@@ -1,7 +1,7 @@
 /**
- * The entry `@lattice/rows/client`, for apps. It has the client of the service, and the rules that an app must share with nodes:
- * limits, valid names, the meaning of queries, and who may write a row. It leaves out the store type itself, so that a page which
- * only calls a node does not load that.
+ * The entry `@lattice/rows/client`, for apps. It has the client of the service, and the rules that an app must share
+ * with nodes: limits, valid names, the meaning of queries, and who may write a row. It leaves out the store type
+ * itself, so that a page which only calls a node does not load that.
  */
 export { RowsClient } from "./gen/lattice/rows/v1/rows.client.ts";
 export * as rowsV1 from "./gen/lattice/rows/v1/rows.ts";

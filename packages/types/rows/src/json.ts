@@ -1,8 +1,8 @@
 /**
  * Checks and parses JSON that comes from a request or from another member. Core; no I/O.
  *
- * Tables store each value as *canonical* JSON, which is what `JSON.stringify` writes. So equal values have equal texts, and nodes
- * can compare them without parsing. Every node must give the same verdict on a text, whatever its engine.
+ * Tables store each value as *canonical* JSON, which is what `JSON.stringify` writes. So equal values have equal texts,
+ * and nodes can compare them without parsing. Every node must give the same verdict on a text, whatever its engine.
  */
 import { LatticeError } from "@lattice/model";
 import { VALUE_DEPTH_MAX } from "./limits.ts";
@@ -18,7 +18,10 @@ export type JsonObject = Readonly<Record<string, Json>>;
  *   - a boolean
  */
 const SIMPLE_VALUE = /^(?:"[ !#-[\]-\ud7ff]*"|0|[1-9]\d{0,14}|true|false)$/;
-/** The pattern is not tried on longer texts, because an engine may run out of stack if it repeats very often. */
+/**
+ * The pattern is not tried on texts with more code units, because an engine may run out of stack if it repeats very
+ * often.
+ */
 const SIMPLE_UNIT_COUNT_MAX = 1024;
 
 /** Whether `JSON.stringify` would write this text. Malformed or too deeply nested JSON gives false. */
@@ -26,7 +29,8 @@ export function isCanonical(text: string): boolean {
   if (text.length <= SIMPLE_UNIT_COUNT_MAX && SIMPLE_VALUE.test(text)) return true;
   if ((text[0] === "[" || text[0] === "{") && depthOf(text) > VALUE_DEPTH_MAX) return false;
   try {
-    // A text that starts with white space has escaped the check of its depth, so it must not reach the parser.
+    // The line above checks the depth only if a bracket comes first. So a text that starts with white space must not
+    // reach the parser. It is not canonical anyway.
     return text[0]! > " " && JSON.stringify(JSON.parse(text)) === text;
   } catch {
     // The text is not JSON.
@@ -34,7 +38,10 @@ export function isCanonical(text: string): boolean {
   }
 }
 
-/** Parses an object of values, such as the fields of a row. An empty text is an empty object. `what` names the text in errors. */
+/**
+ * Parses an object of values, such as the fields of a row. An empty text is an empty object. `what` names the text in
+ * errors.
+ */
 export function parseObject(text: string, what: string): JsonObject {
   if (text === "") return {};
   // The limit is for each value, so the object around them adds one level.
@@ -43,8 +50,13 @@ export function parseObject(text: string, what: string): JsonObject {
   throw new LatticeError("invalid-argument", `${what} must be a JSON object, such as {"title":"Hello"}`);
 }
 
+/**
+ * Parses a value from a request. Errors name `VALUE_DEPTH_MAX`, because `depthMax` is higher only by the object around
+ * the values.
+ */
 export function parseJson(text: string, what: string, depthMax: number = VALUE_DEPTH_MAX): Json {
-  // For speed, the depth is counted only if it can be too great. Each level takes two brackets.
+  // For speed, the depth is counted only if it can be too great. That needs a bracket after the first character, and
+  // two characters for each level.
   const hasInnerBrackets = text.includes("[", 1) || text.includes("{", 1);
   const mayBeTooDeep = hasInnerBrackets && text.length > 2 * depthMax;
   if (mayBeTooDeep && depthOf(text) > depthMax)
@@ -73,7 +85,9 @@ function hasOnlyFiniteNumbers(value: Json): boolean {
   return typeof value !== "object" || value === null || Object.values(value).every(hasOnlyFiniteNumbers);
 }
 
-/** Counts the levels of brackets. It does not parse, because the depth at which a parser fails differs between machines. */
+/**
+ * Counts the levels of brackets. It does not parse, because the depth at which a parser fails differs between machines.
+ */
 function depthOf(text: string): number {
   let depth = 0;
   let deepest = 0;

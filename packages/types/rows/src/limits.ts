@@ -1,8 +1,9 @@
 /**
  * The limits of core:rows, the store type for tables. They are in bytes of UTF-8, unless the name says otherwise.
  *
- * Those of the first group decide which ops are valid, or what the state stores. Changing one makes nodes of different releases
- * disagree. The others do not affect the part of the state that nodes compare.
+ * Those of the first group decide which ops are valid, or what the state stores. Changing one makes nodes of different
+ * releases disagree. The others do not affect the part of the state that nodes compare. Each comment names what its
+ * limit counts.
  */
 
 import { MINUTE_MS } from "@lattice/model/internal/time-units";
@@ -23,7 +24,10 @@ export const ELEMENT_BYTES_MAX = 512;
 export const FILE_LABEL_BYTES_MAX = 255;
 /** The latest time that a `Date` can hold. It bounds the time at which a row was created. */
 export const TIME_MS_MAX = 8.64e15;
-/** In layout 2 of the state, one *record* packs a row. It lists this many *cells*, such as fields. Others have their own entries. */
+/**
+ * From schema 2 on, the state packs a row into one entry, its *record*. That lists up to this many *cells*, such as
+ * fields. Further cells have their own entries.
+ */
 export const RECORD_CELL_COUNT_MAX = 64;
 /** A record holds values up to this size. A larger one has its own entry. */
 export const RECORD_VALUE_BYTES_MAX = 2 << 10;
@@ -66,11 +70,13 @@ export const RELATION_COUNT_MAX = 1000;
 // What readers get of one row. Together, these keep it below gRPC's 4 MiB.
 
 /**
- * The *weight* of a row is an upper bound for its size in a reply. Readers get only its first fields and elements, up to this
- * weight. A row within the limits of commands always weighs less.
+ * The *weight* of a row is an upper bound for its size in a reply. Readers get only its first fields and elements, up
+ * to this weight. A row within the limits of commands always weighs less.
  */
 export const READ_WEIGHT_MAX = 1536 << 10;
-/** What a field or an element weighs besides its name and value. That covers the id and author of its write in a reply. */
+/**
+ * What a field or an element weighs besides its name and value. That covers the id and author of its write in a reply.
+ */
 export const ENTRY_WEIGHT = 120;
 /** The concurrent writes of one field that readers compare. */
 export const VERSION_COUNT_MAX = 32;
@@ -78,24 +84,25 @@ export const VERSION_COUNT_MAX = 32;
 export const CONFLICTS_BYTES_MAX = 1 << 20;
 /** The rich texts of a row, as plain text. */
 export const TEXTS_BYTES_MAX = 1 << 20;
-/** The concurrent latest writes to a row. */
+/** The *tips* of a row: its latest writes, of which there are several if they are concurrent. */
 export const TIP_COUNT_MAX = 256;
 
 // Replies and events.
 
-/** An event or a page is larger only if it has a single row. */
+/** The size at which an event or a page ends. Its last row, or its only one, may take it beyond that. */
 export const REPLY_BYTES_MAX = 1 << 20;
 /** The rows in one event of a stream. */
 export const EVENT_ROW_COUNT_MAX = 200;
 /** The rows in a page if the request has no limit, and the highest limit that counts. */
 export const PAGE_COUNT_DEFAULT = 1000;
 export const PAGE_COUNT_MAX = 10_000;
-/** The tables that people see in a list, and also the fields of each. */
+/** The tables that the command or a node's page lists, and also the fields of each. */
 export const NAME_COUNT_MAX = 1000;
 /** The changes that undo a write. If they are larger, the reply has none. */
 export const UNDO_BYTES_MAX = 3 << 20;
 
-// One *step* of a stream, which has the rows that have changed since the last. Beyond these, it tells its caller to load again.
+// One *step* of a stream, which has the rows that have changed since the last. Beyond these, it tells its caller to
+// load again.
 
 /** The changed rows. */
 export const STEP_ROW_COUNT_MAX = 500;
@@ -110,16 +117,21 @@ export const STEP_WRITE_COUNT_MAX = 5000;
 export const ACTIVITY_PAUSE_MS = MINUTE_MS;
 /** An entry leaves out a larger value. */
 export const ACTIVITY_VALUE_BYTES_MAX = 4 << 10;
-/** If the tables have more entries in the state, reading the log backwards is faster than following the writes of each row. */
+/**
+ * If the tables have more entries in the state, reading the log backwards is faster than following the writes of each
+ * row.
+ */
 export const ACTIVITY_START_COUNT_MAX = 200;
 
 // Work and memory.
 
-/** The work of a long query between two pauses, in which the node answers others. Passing a small stored entry costs 1. */
+/**
+ * The work of a long query between two pauses, in which the node answers others. Passing a small stored entry costs 1.
+ */
 export const TURN_COST_MAX = 4000;
 /** The UTF-16 code units of a text that an index in memory keeps. */
 export const INDEXED_UNIT_COUNT_MAX = 64;
-/** The elements of the largest array or set that it keeps. */
+/** The elements of the largest array or set that such an index keeps. */
 export const INDEXED_ELEMENT_COUNT_MAX = 16;
 /** The conditions of one query that use an index. */
 export const INDEXED_CONDITION_COUNT_MAX = 8;
@@ -127,5 +139,7 @@ export const INDEXED_CONDITION_COUNT_MAX = 8;
 export const INDEX_COUNT_MAX = 24;
 /** The searched texts that one store keeps in memory. */
 export const TEXT_COLUMNS_BYTES_MAX = 32 << 20;
-/** The lists of relations, such as those of two versions of an app, for which a store keeps the links between its rows. */
+/**
+ * The lists of relations, such as those of two versions of an app, for which a store keeps the links between its rows.
+ */
 export const GRAPH_COUNT_MAX = 4;

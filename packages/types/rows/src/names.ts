@@ -1,8 +1,8 @@
 /**
  * Decides what tables, fields and rows may be called. Core; no I/O.
  *
- * Each `…Problem` says why a name is invalid, or returns undefined. `apply` uses those to refuse an op, so every release must
- * accept the same names. Each `check…` throws the problem, for requests.
+ * Each `…Problem` says why a name is invalid, or returns undefined. The store type's `apply` uses those on every node
+ * to refuse an op, so every release must accept the same names. Each `check…` throws the problem, for requests.
  */
 import { LatticeError } from "@lattice/model";
 import { ID_BYTES_MAX, NAME_BYTES_MAX } from "./limits.ts";
@@ -10,8 +10,8 @@ import { splitName } from "./rules.ts";
 import { byteCount, fitsInBytes } from "./utf8.ts";
 
 /**
- * Control characters, because keys use them as separators. Lone surrogates, because UTF-8 cannot encode them. And the byte order
- * mark, because some decoders drop it at the start of a text.
+ * Control characters are forbidden because keys use them as separators, and lone surrogates because UTF-8 cannot encode
+ * them. The byte order mark is forbidden because some decoders drop it at the start of a text.
  */
 const FORBIDDEN_LETTER = /[\p{Cc}\p{Cs}\uFEFF]/u;
 
@@ -19,7 +19,10 @@ export function checkTableName(name: string): void {
   throwIfAny(tableProblem(name));
 }
 
-/** Like `checkTableName`, but also accepts a name that ends with a write rule, in the form in which such a table is stored. */
+/**
+ * Like `checkTableName`, but also accepts a name that ends with a write rule, in the form in which such a table is
+ * stored.
+ */
 export function checkStoredName(table: string): void {
   // A caller without types may pass anything, which must get the usual error.
   checkTableName(typeof table === "string" ? splitName(table).name : table);
@@ -53,6 +56,7 @@ export function idProblem(id: string): string | undefined {
 }
 
 function textProblem(what: string, text: string, bytesMax: number): string | undefined {
+  // Apps use these checks too, and a caller without types may pass anything.
   if (typeof text !== "string" || text === "") return `${what} must be a text that is not empty`;
   if (!fitsInBytes(text, bytesMax))
     return `${what} has ${byteCount(text)} bytes; at most ${bytesMax} are allowed`;

@@ -1,9 +1,10 @@
 /**
- * The query `Activity`, from which an app shows who has done what. It lists the latest writes to some tables, or to one row, from
- * the signed log, latest first. So no writer can change the list afterwards.
+ * The query `Activity`, from which an app shows who has done what. It lists the latest writes to some tables, or to one
+ * row, from the signed log, latest first. So no writer can change the list afterwards.
  *
- * Each entry says what one write has done to one row. Typing causes many writes, so an author's repeated changes of the same
- * fields are merged. Such an entry has the values and the time of the last write, and the id of the first.
+ * Each entry says what one write has done to one row. Typing causes many writes, so an author's repeated changes of the
+ * same fields are merged. Such an entry has the values and the time of the last write, and the id of the first. Apps
+ * make the entry's key from that id, which stays the same while the typing goes on.
  */
 import { bytesKey, type IntentionId } from "@lattice/model";
 import type { Op, QueryContext } from "@lattice/store";
@@ -36,6 +37,7 @@ export async function activity(
 ): Promise<ActivityReply> {
   request.tables.forEach(checkStoredName);
   if (request.id !== ANY_ID) checkRowId(request.id);
+  // A limit of 0 means that the request has none. It needs no maximum, because `REPLY_BYTES_MAX` ends the list too.
   const limit = request.limit || PAGE_COUNT_DEFAULT;
 
   const writes = writesBackwards(context, request);
@@ -47,9 +49,10 @@ export async function activity(
   for (;;) {
     const next = writes.next();
     if (next.done === true) return { entries, end: next.value };
-    // It is undefined for a write that does not count, which has no rows here.
+    // `op` is undefined for a write that does not count, such as a cut one. `wantedRows` then returns no rows.
     const op = next.value;
 
+    // The list is latest first, so the rows within one write are reversed too.
     for (const row of wantedRows(op, request).reverse()) {
       // A deletion that replaces no write only prepares an erasure. No user has deleted anything.
       if (row.isDeleted && row.supersedes.length === 0) continue;
@@ -62,18 +65,24 @@ export async function activity(
         continue;
       }
 
+      // A full list ends only at the first write that needs a new entry. So its last entries still absorb earlier
+      // typing.
       if (entries.length === limit || bytes > REPLY_BYTES_MAX) return { entries, end: "limit" };
       entries.push(entry);
       earliestEntries.set(key, entry);
       bytes += ActivityEntry.toBinary(entry).length;
     }
+    // A write without rows costs as much as one row, so that a long run of them pauses too.
     if (turn.isOverAfter(ROW_COST * (op?.payload.rows.length || 1))) await context.pause?.();
   }
 }
 
-/** A *cell* is the write of one field, or of one element of a set. The entry names all fields, but has only the small values. */
+/**
+ * A *cell* is the write of one field, or of one element of a set. The entry names all fields. To stay small, it leaves
+ * out files, large values, and the ids of the writes that each cell replaces.
+ */
 function entryOf({ id: write, author }: Op<RowsOp>, row: RowWrite): ActivityEntry {
-  // That set is internal: a delete notes in it which child rows it has seen.
+  // `SEEN_FIELD` is an internal set, in which a delete notes which child rows it has seen.
   const written = row.cells.filter(({ field }) => field !== SEEN_FIELD);
   const fields = [...new Set([...written, ...row.texts].map(({ field }) => field))].sort();
   const cells = written
@@ -90,7 +99,10 @@ function actionOf({ isDeleted, birth }: RowWrite, fields: readonly string[]): st
   return fields.length > 0 ? "changed" : "restored";
 }
 
-/** The pause is measured from the earliest write that `later` has absorbed, so continuous typing stays one entry. */
+/**
+ * `later.write` is the id of the earliest write that the entry has absorbed, and an id contains its time. The pause is
+ * measured from that write, so continuous typing stays one entry.
+ */
 function canMerge(later: ActivityEntry, earlier: ActivityEntry): boolean {
   if (!onlyReplacesValues(later) || !onlyReplacesValues(earlier)) return false;
   const hasSameFields = later.fields.join("\0") === earlier.fields.join("\0");

@@ -1,9 +1,9 @@
 /**
  * Finds the writes to some rows, latest first, for a list of activity. Core; no I/O.
  *
- * There are two ways. Each write to a row lists in `supersedes` the row's latest writes before it, and the state has the very
- * latest, its *heads*. So for a few rows, it follows those links, which needs no search however old the writes are. For many rows,
- * it reads the log backwards instead.
+ * There are two ways. Each write to a row lists in `supersedes` the row's latest writes before it, and the state has
+ * the very latest, its *heads*. So for a few rows, it follows those links, which needs no search however old the writes
+ * are. For many rows, it reads the log backwards instead.
  */
 import { HEAD_COUNT_MAX, readHeads } from "@lattice/kvstore/internal";
 import { compareBytes, equalBytes, ID_BYTES, type IntentionId } from "@lattice/model";
@@ -17,8 +17,8 @@ import { decodeUtf8 } from "../utf8.ts";
 type Context = QueryContext<RowsOp>;
 
 /**
- * It yields undefined for a write that does not count, so that the caller can still pause there. It returns why the writes end:
- * there are no earlier ones, or a checkpoint has replaced them.
+ * It yields undefined for a write that does not count, so that the caller can still pause there. It returns why the
+ * writes end: there are no earlier ones, or a checkpoint has replaced them.
  */
 type Writes = Generator<Op<RowsOp> | undefined, "start" | "checkpoint">;
 
@@ -31,6 +31,7 @@ export function* writesBackwards(context: Context, request: ActivityRequest): Wr
   const rows = rowsIfFew(context, request);
   if (rows !== undefined) return yield* alongLinks(context, request, rows);
 
+  // `rowsIfFew` returns undefined only if there is a log.
   for (let id = log!.idBefore(); id !== undefined; id = log!.idBefore(id)) yield op(id);
   return log!.isPruned() ? "checkpoint" : "start";
 }
@@ -42,8 +43,9 @@ export function wantedRows(op: Op<RowsOp> | undefined, { tables, id }: ActivityR
 }
 
 /**
- * Returns the wanted rows, also deleted ones. A row is listed once for each of its entries in the state. Undefined if there are
- * many, and the log can be read instead. A state of the past has no log, so it always gets the rows.
+ * Returns the wanted rows, also deleted ones, or undefined if there are many and the log can be read instead. A view of
+ * the store at an earlier time has no log, so it always gets the rows. A row is listed once for each of its entries in
+ * the state, which is harmless, because `takeLatest` drops the repeated ids.
  */
 function rowsIfFew({ read, log }: Context, { tables, id }: ActivityRequest): RowName[] | undefined {
   if (id !== ANY_ID) return tables.map((table) => ({ table, id }));
@@ -58,7 +60,8 @@ function rowsIfFew({ read, log }: Context, { tables, id }: ActivityRequest): Row
 }
 
 function* alongLinks(context: Context, request: ActivityRequest, rows: readonly RowName[]): Writes {
-  // Every write to a row also writes whether it exists. So the heads of that register are the row's latest writes.
+  // Every write to a row also writes the cell that says whether it exists. So the heads of that cell are the row's
+  // latest writes.
   const cells = readCells(context.read);
   const heads = rows.flatMap((row) => readHeads(cells, cellKey(row, EXISTENCE), HEAD_COUNT_MAX));
   const pending = heads.map(({ id }) => id);
@@ -69,6 +72,7 @@ function* alongLinks(context: Context, request: ActivityRequest, rows: readonly 
     const countingOp = context.op(id);
     // A write that counts may build on one that a revocation has cut. That is not listed, but its links are followed.
     const op = countingOp ?? context.cutOp?.(id);
+    // If the log begins at a checkpoint, that has replaced the missing write. Without a log to ask, this is assumed.
     if (op === undefined) isPruned = context.log?.isPruned() ?? true;
 
     for (const earlier of wantedRows(op, request).flatMap(({ supersedes }) => supersedes)) {
@@ -81,7 +85,9 @@ function* alongLinks(context: Context, request: ActivityRequest, rows: readonly 
   return isPruned ? "checkpoint" : "start";
 }
 
-/** Removes the latest id, with all its copies, because several links can lead to one write. An id starts with its time. */
+/**
+ * Removes the latest id, with all its copies, because several links can lead to one write. An id starts with its time.
+ */
 function takeLatest(ids: IntentionId[]): IntentionId {
   ids.sort(compareBytes);
   const latest = ids.pop()!;

@@ -1,10 +1,10 @@
 /**
- * Tells a stream which rows writes have touched since its last step. The stream then reads those rows, and sends them as they
- * are now. A *position* is an opaque point in this node's log.
+ * Tells a stream which rows were written since its last *step*, which is one update that it sends to its caller. The
+ * stream then reads those rows, and sends them as they are now. A *position* is an opaque point in this node's log.
  *
- * The store notifies streams with a `Change` once writes are on disk. Its events name the touched rows. But the state may already
- * show later writes. A step with only the rows of the change would show a part of such a later write: the rows that both have
- * touched. So a step always goes up to the present position, and takes the rest from the log.
+ * The store notifies streams with a `Change` once writes are on disk. Its events name the touched rows. But the state
+ * may already show later writes. A step with only the rows of the change would show a part of such a later write: the
+ * rows that both have touched. So a step always goes up to the present position, and takes the rest from the log.
  *
  *   last step        end of the change        now
  *       ├─── its events ───┼──── the log ──────┤
@@ -26,8 +26,8 @@ export class ChangeTracker {
   #nextChangeStart: Uint8Array;
 
   /**
-   * Create it right after the call of `context.changes`, without an `await`, so that the first change begins here. `since` is the
-   * position of a caller that resumes.
+   * Create it right after the call of `context.changes`, without an `await`, so that the first change begins here.
+   * `since` is the position of a caller that resumes.
    */
   constructor(context: Context, since?: Uint8Array) {
     this.#context = context;
@@ -40,13 +40,15 @@ export class ChangeTracker {
   }
 
   /**
-   * Moves to the present position, and returns the touched rows of these tables. Pass each change of the subscription, in order.
-   * Returns undefined if too much has changed, or if the log no longer knows the last position. The stream then reports a gap.
+   * Moves to the present position, and returns the touched rows of these tables. Pass each change of the subscription,
+   * in order, and none for the stream's first step. Returns undefined if too much has changed, or if the log no longer
+   * knows the last position. The stream then reports a gap.
    */
   advance(tables: ReadonlySet<string>, change?: Change<string>): RowName[] | undefined {
     const now = this.#context.position();
-    // The events are only for speed: they save decoding a write, which may be huge. They fit only if the change begins where the
-    // last step has ended.
+    // The events are only for speed: they save decoding a write, which may be huge. They fit only if the change begins
+    // where the last step has ended. Otherwise that step may have covered some of them, so all rows since that step
+    // come from the log.
     const usableChange = equalBytes(this.#nextChangeStart, this.#position) ? change : undefined;
     if (change !== undefined) this.#nextChangeStart = change.position;
     if (equalBytes(now, this.#position)) return [];
@@ -64,6 +66,7 @@ export class ChangeTracker {
     let decodedRowCount = 0;
     for (const { payload } of ops) {
       for (const row of payload.rows) if (tables.has(row.table)) keys.add(rowKey(row));
+      // Rows of other tables count here too. This loop cannot pause, so all its work must be bounded.
       decodedRowCount += payload.rows.length;
       if (keys.size > STEP_ROW_COUNT_MAX || decodedRowCount > STEP_WRITE_COUNT_MAX) return undefined;
     }

@@ -1,8 +1,9 @@
 /**
  * Packs the rows that the stream `Follow` sends into events of a bounded size. Core; no I/O.
  *
- * The stream sends *steps*. The first has the results of the caller's queries, and each has the rows that have changed. A step
- * can take several events, and only its last has a position. The caller collects them up to that one, and applies them at once.
+ * The stream sends *steps*. The first has the results of the caller's queries, and each has the rows that have changed.
+ * A step can take several events, and only its last has a position. The caller collects them up to that one, and
+ * applies them at once.
  *
  * The packer fills one open event. When that is full or its step ends, it joins those that `take` returns.
  */
@@ -31,7 +32,7 @@ export class EventPacker {
 
   /** Adds a row that has changed. Without `row`, the event reports it as deleted, with only its id. */
   addChange({ table, id }: RowName, row: Sized<Row> | undefined): void {
-    // The name of the table is counted for each row, because any may be the first of its table.
+    // The size is an upper bound. An event names each table once, but any row may be the first of its table there.
     this.#makeRoom(NAME_BYTES_MAX + (row?.bytes ?? ID_BYTES_MAX));
     const change = this.#changeOf(table);
     if (row === undefined) change.deleted.push(id);
@@ -44,8 +45,8 @@ export class EventPacker {
   }
 
   /**
-   * Returns the event that ends the stream and makes the caller start again. It replaces all events that were not taken, so it is
-   * marked as the stream's first if one of those was.
+   * Returns a *gap*: the event that ends the stream and makes the caller start again. The stream sends it in place of
+   * all events that were not taken, so it is marked as the stream's first if one of those was.
    */
   gap(): FollowEvent {
     const firstUntaken = this.#complete[0] ?? this.#open;
@@ -72,7 +73,10 @@ export class EventPacker {
     return changes.at(-1)!;
   }
 
-  /** Counts one more row, in a new event if the open one is full. A row that is too large by itself gets an event of its own. */
+  /**
+   * Counts one more row, in a new event if the open one is full. A row that is too large by itself gets an event of its
+   * own.
+   */
   #makeRoom(bytes: number): void {
     const wouldBeTooLarge = this.#rowCount > 0 && this.#bytes + bytes > REPLY_BYTES_MAX;
     if (this.#rowCount === EVENT_ROW_COUNT_MAX || wouldBeTooLarge) this.#completeEvent();
@@ -88,7 +92,9 @@ export class EventPacker {
   }
 }
 
-/** `isFirst` marks the first event of a stream, by which a caller notices that its client has started the stream again. */
+/**
+ * `isFirst` marks the first event of a stream, by which a caller notices that its client has started the stream again.
+ */
 function emptyEvent(isFirst: boolean): FollowEvent {
   return { isFirst, results: [], changes: [], position: new Uint8Array(), isGap: false };
 }

@@ -1,19 +1,21 @@
 /**
- * The stream `Follow`, behind an app's live queries. It sends the results of the queries, and then the rows that change.
+ * The stream `Follow`, behind an app's live queries. It sends the results of the queries, and then the rows that
+ * change.
  *
- * Events come in *steps*. Each ends with a position, from which the caller can resume with `since`. If the stream cannot say what
- * has changed, it sends a *gap* and ends, and the caller loads everything again.
+ * Events come in *steps*. Each ends with a position, from which the caller can resume with `since`. If the stream
+ * cannot say what has changed, it sends a *gap* and ends, and the caller loads everything again.
  *
- * The queries pause, so the state can change under them. The rows that were touched meanwhile come again at the end of the first
- * step. All changed rows of a step are read at once, so each write in it is whole.
+ * A long query pauses so that the node can answer others, and the state can change meanwhile. The rows that those
+ * writes have touched come again at the end of the first step. All changed rows of a step are read at once, so each
+ * write in it is whole.
  *
- * A request can name *relations*, through which a deleted parent row hides its child rows. Those count as deleted, although no
- * write has touched them. So the position then also names the set of hidden rows:
+ * A request can name *relations*, through which a deleted parent row hides its child rows. Those count as deleted,
+ * although no write has touched them. So the position then also names the set of hidden rows:
  *
  *   position  position in the log ‖ digest of the hidden rows [32], only with relations
  *
- * With that, a resumed stream can report what was hidden or has returned since. Rows that were saved under other relations lead
- * to a gap.
+ * With that, a resumed stream can report what was hidden or has returned since. Rows that were saved under other
+ * relations lead to a gap.
  */
 import { concatBytes, equalBytes, LatticeError } from "@lattice/model";
 import type { Change } from "@lattice/store";
@@ -50,15 +52,18 @@ export async function* follow(
   const sinceInLog = relations.length === 0 ? since : since.slice(0, -DIGEST_BYTES);
   const sinceDigest = since.slice(sinceInLog.length);
 
+  // The subscription begins before its loop. This controller ends it even if a gap or an error comes before that loop.
   const subscription = new AbortController();
   try {
     // Subscribing comes before the first read, so that no write is missed.
     const changes = context.changes(AbortSignal.any([signal, subscription.signal]));
     const tracker = new ChangeTracker(context, isResumed ? sinceInLog : undefined);
     const packer = new EventPacker();
+    // `packStep` would notice an unknown position too, but only after all queries have run in vain.
     if (isResumed && context.opsSince(sinceInLog) === undefined) return yield packer.gap();
 
-    // A caller that resumes has rows from an earlier set of hidden rows. The node remembers only the last few such sets.
+    // A caller that resumes has rows from an earlier set of hidden rows. The node remembers only the last few such
+    // sets.
     const hiddenAtStart = await withHidden(context, relations, (hidden) => hidden);
     const isCallersSet = ({ digest }: Hidden): boolean => equalBytes(digest, sinceDigest);
     const hiddenForCaller =
@@ -67,10 +72,14 @@ export async function* follow(
         : graphOf(context, relations).recent.find(isCallersSet);
     if (hiddenForCaller === undefined) return yield packer.gap();
 
-    // What was hidden when the caller's rows were read: its old ones, and the results below. After a step, there is one set.
+    // The caller's rows were read under two sets of hidden rows: its old rows under the first, and the results below
+    // under the second. The first step reports the differences to both. After that, there is one set.
     let knownHidden = [hiddenForCaller, hiddenAtStart];
 
-    /** Packs the rows of these tables that have changed since the last step. Resolves to false if there is a gap. */
+    /**
+     * Packs the rows of these tables that have changed since the last step. Resolves to false if there is a gap.
+     * `withHidden` may pause first, but no write comes between its result and the callback.
+     */
     const packStep = (tables: ReadonlySet<string>, change?: Change<string>): Promise<boolean> =>
       withHidden(context, relations, (hidden) => {
         const written = tracker.advance(tables, change);
@@ -83,7 +92,7 @@ export async function* follow(
 
         const hasFitted = packChanges(context, packer, { touched, hidden });
         if (!hasFitted) return false;
-        // The first step is sent even if it is empty.
+        // The first step is sent even if it is empty, because it completes the results and gives the caller a position.
         const isFirstStep = change === undefined;
         if (isFirstStep || touched.length > 0) packer.endStep(concatBytes(tracker.position, hidden.digest));
         return true;
@@ -91,6 +100,7 @@ export async function* follow(
 
     const visible = selections.map((each) => ({ ...each, hidden: hiddenAtStart.ids.get(each.table) }));
     yield* loadResults(context, visible, { packer, signal });
+    // An abort cuts the results short, so they must not be completed by a step.
     if (signal.aborted) return;
 
     // The first step also corrects the results of queries whose tables the caller does not follow.
@@ -100,6 +110,7 @@ export async function* follow(
     yield* packer.take();
 
     for await (const change of changes) {
+      // The subscription has dropped changes, because this stream was too slow.
       if (change.kind === "gap") return yield packer.gap();
       const isPacked = await packStep(followedTables, change);
       if (!isPacked) return yield packer.gap();
@@ -133,7 +144,10 @@ async function* loadResults(
   }
 }
 
-/** Reads all rows without a pause. Returns false if they are too many or too large for that. */
+/**
+ * Reads all rows without a pause, so that no write is seen in part. Returns false if they are too many or too large for
+ * that.
+ */
 function packChanges(
   { read }: Context,
   packer: EventPacker,

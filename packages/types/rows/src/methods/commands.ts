@@ -1,9 +1,10 @@
 /**
- * The methods with which people change one row, through the command or a node's page: `Insert`, `Update`, `Attach`, `Delete` and
- * `Restore`. Apps use `Write` instead.
+ * The methods with which people change one row, through the command or a node's page: `Insert`, `Update`, `Attach`,
+ * `Delete` and `Restore`. Apps use `Write` instead.
  *
- * People mistype names, and a node knows no schema. So these methods accept only the tables and fields that rows already have,
- * unless the request has `new`. Each edits a *draft* of its row in memory, and submits the difference as one write.
+ * People mistype names, and a node knows no schema. So these methods accept only the tables and fields that rows
+ * already have, unless the request has `new`. Each edits a *draft* of its row in memory, and submits the difference as
+ * one write.
  */
 import { LatticeError } from "@lattice/model";
 import type * as v1 from "../gen/lattice/rows/v1/rows.ts";
@@ -19,10 +20,11 @@ import { TableEditor } from "./table-editor.ts";
 export async function insert(context: Context, request: v1.InsertRequest): Promise<v1.InsertReply> {
   const { table, files } = request;
   const input = parseRowInput(request.fields);
-  // The id can be in the request, in the fields, or in neither.
+  // The id can be in the request, in the fields, or in neither. A request without one has the empty text.
   const givenId = request.id || (input.id ?? freshId());
   assertSameId(input, givenId);
-  // Under the write rule `author`, the stored id also names this node's person.
+  // In a table with the write rule `author`, an id must name the person who owns the row. This adds this node's person
+  // to an id that names nobody.
   const id = storedId(context, table, givenId);
 
   const editor = await TableEditor.open(context.read, request, [input]);
@@ -66,7 +68,10 @@ export async function remove(context: Context, request: v1.DeleteRequest): Promi
   });
 }
 
-/** A deleted row keeps its values until an erasure, so it comes back whole. `unset` leaves out fields, such as a lost file. */
+/**
+ * A deleted row keeps its values until an erasure, so it comes back whole. `unset` leaves out fields. That is for a
+ * file whose content is lost, which would make the restore fail.
+ */
 export async function restore(context: Context, request: v1.RestoreRequest): Promise<v1.RestoreReply> {
   assertTable(context.read, request.table);
   return await changeRow(context, request, (draft) => {
@@ -80,7 +85,10 @@ export async function restore(context: Context, request: v1.RestoreRequest): Pro
   });
 }
 
-/** `edit` runs again on a new draft if the node first has to fetch a file. Returns the empty reply. */
+/**
+ * If the node first has to fetch a file, others may write meanwhile, so `edit` then runs again on a new draft. Returns
+ * the empty reply.
+ */
 async function changeRow(context: Context, name: RowName, edit: (draft: RowDraft) => void): Promise<object> {
   await submitDrafts(context, () => {
     const draft = new RowDraft(context.read, name);

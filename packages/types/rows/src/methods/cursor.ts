@@ -1,8 +1,9 @@
 /**
  * The cursor with which `List` and `Dump` continue on the next page. Core; no I/O.
  *
- * It has the last row of a page as a JSON array in UTF-8: the id, and then its value for each field of the order. For example,
- * `["a1","todo",3]`. So the next page starts at the right place even if that row has changed or is deleted by then.
+ * It has the last row of a page as a JSON array in UTF-8: the id, and then its value for each field of the order. For
+ * example, `["a1","todo",3]`. So the next page starts at the right place even if that row has changed or is deleted by
+ * then.
  */
 import { LatticeError, utf8 } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
@@ -21,7 +22,10 @@ export function encodeCursor(row: StoredRow, selection: Selection): Uint8Array {
   return utf8(JSON.stringify([row.id, ...values.map(shortened)]));
 }
 
-/** Returns the last row of the previous page, as far as sorting needs it. The cursor comes from the caller, and may be anything. */
+/**
+ * Returns the last row of the previous page, as far as sorting needs it. The cursor comes from the caller, and may be
+ * anything.
+ */
 export function decodeCursor(read: StateReader, selection: Selection, cursor: Uint8Array): FieldReader {
   const text = decodeUtf8(cursor);
   // `isCanonical` also ensures that the JSON is valid, and not nested too deeply.
@@ -30,7 +34,9 @@ export function decodeCursor(read: StateReader, selection: Selection, cursor: Ui
   if (typeof id !== "string" || idProblem(id) !== undefined || values.length !== selection.orderBy.length)
     throw invalidCursor();
 
-  // The row has the rest of a shortened text, if that still starts the same. A deleted row keeps its values too.
+  // A shortened text sorts at another place, which could repeat or skip rows. So the whole text is taken from the
+  // stored row, if it still starts the same. A deleted row keeps its values too. `existence` is undefined only for a
+  // row that was never written, whose values cannot be read.
   const row = new StoredRow(read, { table: selection.table, id });
   const valueByField = new Map<string, Json>();
   for (const [at, field] of selection.orderBy.map(orderedField).entries()) {

@@ -1,11 +1,11 @@
 /**
- * The method `Dump`, with which an export reads a table page by page. Each row is a JSON object in the form that `Load` takes, so
- * loading them into an empty table gives the same rows:
+ * The method `Dump`, with which an export reads a table page by page. Each row is a JSON object in the form that `Load`
+ * takes, so loading them into an empty table gives the same rows:
  *
  *   {"id":"a1","title":"Crash","labels":["bug"],"$created":"2026-01-31T12:00:00.000Z","$kinds":{"labels":"set"}}
  *
- * That form has no files, only the shown version of a field in conflict, and rich texts without their formatting. The reply counts
- * these, so that the export can say what it lacks.
+ * That form has no files, only the shown version of a field in conflict, and rich texts without their formatting. The
+ * reply counts these, so that the export can say what it lacks.
  */
 import { LatticeError } from "@lattice/model";
 import type { QueryContext, StateReader } from "@lattice/store";
@@ -29,11 +29,14 @@ import type { Form } from "./table-editor.ts";
 interface PlainText {
   readonly field: string;
   readonly text: string;
-  /** Whether its document consists of blocks, such as paragraphs. An import must create the form that the app's editor reads. */
+  /**
+   * Whether its document consists of blocks, such as paragraphs. An import must create the form that the app's editor
+   * reads.
+   */
   readonly hasBlocks: boolean;
 }
 
-/** `next` is empty after the last page. That page can have no rows. */
+/** `next` is empty in the last page. That page may have no rows, because a full page always gets a cursor. */
 export async function dump(
   context: QueryContext<RowsOp>,
   { table, cursor }: DumpRequest,
@@ -61,10 +64,14 @@ export async function dump(
   return reply;
 }
 
-/** An empty text is the same as none, and is left out. An export must not shorten a text, so too large ones are an error. */
+/**
+ * Returns the rich texts of a row as plain text. An empty one is the same as none, and is left out. An export must not
+ * shorten a text, so too large ones are an error.
+ */
 async function textsOf(read: StateReader, row: StoredRow): Promise<PlainText[]> {
   const fields = shownTextsOf(read, row);
   if (fields.length === 0) return [];
+  // This loads Yjs, which only a row with rich texts needs.
   const { readText } = await loadEditing();
   const texts = fields.map((field) => ({ field, ...readText(read, documentName(row, field)) }));
   if (byteCount(JSON.stringify(texts)) <= TEXTS_BYTES_MAX) return texts.filter(({ text }) => text !== "");
@@ -79,8 +86,8 @@ function rowJson(
   row: StoredRow,
   { values, texts }: { values: JsonObject; texts: readonly PlainText[] },
 ): string {
-  // `$kinds` says how a field is stored. Without it, an import goes by the other rows of the table. So a plain value needs it
-  // too, if the field is a set or a rich text in any row.
+  // `$kinds` says how a field is stored. Without it, an import goes by the other rows of the table. So a plain value
+  // needs it too, if the field is a set or a rich text in any row. `values` has each set as an array.
   const forms = new Map<string, Form>();
   for (const { field, hasBlocks } of texts) forms.set(field, hasBlocks ? "blocks" : "text");
   for (const field of Object.keys(values)) {

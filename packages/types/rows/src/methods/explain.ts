@@ -1,8 +1,9 @@
 /**
- * Explains the conflict of a field to a person who asks why it shows its value. Core; no I/O.
+ * Answers the command `explain`, with which a person asks why a field shows its value. Core; no I/O.
  *
- * A field keeps all concurrent writes as its versions, and shows one. The answer lists them, the shown one first, with the rule
- * that has chosen it. For each version, it also has the call that would keep that one, and so end the conflict.
+ * A field keeps all concurrent writes as its versions, and shows one. The answer lists them, the shown one first, with
+ * the rule that has chosen it. For each version, it also has the call that would keep that one, and so end the
+ * conflict.
  */
 import { cutText, LatticeError, sizeText, utf8 } from "@lattice/model";
 import type { Contest, ContestResolution, QueryContext } from "@lattice/store";
@@ -24,6 +25,7 @@ const SUBJECT_BYTES_MAX = 1024;
 /** The characters of a value that the label of a resolution shows. */
 const SHOWN_LENGTH_MAX = 60;
 
+/** `subject` is the text that the person has typed. A row that is missing or deleted has no versions. */
 export function explain({ read }: QueryContext<unknown>, subject: Uint8Array): Contest {
   const [, table, id = "", field = ""] =
     SUBJECT.exec(decodeUtf8(subject.subarray(0, SUBJECT_BYTES_MAX))) ?? [];
@@ -39,10 +41,12 @@ export function explain({ read }: QueryContext<unknown>, subject: Uint8Array): C
   const heads = versions.map(({ head, content }) => ({
     id: head.id,
     author: head.author,
+    // People read this value, so a file is described in words. A removal has no value.
     value: isFile(content) ? utf8(`(${fileText(content)})`) : head.value,
   }));
 
-  // `Update` takes the table's name as people type it, and not the stored one.
+  // A table with a write rule has another stored name than people type. `Update` takes the typed one, so this passes
+  // `table` and not `name`.
   const hasConflict = versions.length > 1;
   const resolutions = hasConflict
     ? versions.map(({ content }) => keeping({ table, id }, field, content))
@@ -59,13 +63,13 @@ function keeping(row: RowName, field: string, content: string): ContestResolutio
   });
   if (content === REMOVED) return update({ unset: [field] }, "it removed");
   if (isFile(content)) return update({ files: [fileOf(field, content)] }, `the ${fileText(content)}`);
-  // Each character counts as 1.
+  // The callback gives the width of a character, so the limit counts characters.
   const shown = cutText(content, SHOWN_LENGTH_MAX, () => 1);
   return update({ fields: `{${JSON.stringify(field)}:${content}}` }, shown);
 }
 
 function fileText(content: string): string {
-  // The text does not name the field, so any will do.
+  // `fileOf` wants the name of a field, which this text does not use.
   const { name, size } = fileOf("", content);
   return `file ${JSON.stringify(name)}, ${sizeText(size)}`;
 }

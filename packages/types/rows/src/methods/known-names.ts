@@ -1,11 +1,12 @@
 /**
  * Catches the typing errors of people who use a table through the command or a node's page. Core; no I/O.
  *
- * A node knows no schema, so a mistyped name would create a new table or field, or silently match nothing. These checks therefore
- * accept only the tables, fields and *kinds* of values that rows already have. A kind is a type of JSON, or "set", "file" or
- * "text". That last one is a rich text, while a plain text is a "string".
+ * A node knows no schema, so a mistyped name would create a new table or field, or silently match nothing. These checks
+ * therefore accept only the tables, fields and *kinds* of values that rows already have. A kind is a type of JSON, or
+ * "set", "file" or "text". That last one is a rich text, while a plain text is a "string".
  *
- * `mayCreate` does not skip a check. It says that the method has the option `new`, which would, so that the error can advise it.
+ * `mayCreate` does not skip a check. It says that the method has the option `new`, which would, so that the error can
+ * advise it. Each error has the detail `unknown`, by which an import sees that the table, the field or the kind is new.
  */
 import { advice, didYouMean, LatticeError, reason } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
@@ -16,7 +17,7 @@ import { BUILT_IN_FIELDS, orderedField, type Selection } from "../select/selecti
 import { fieldsOf, isKnownTable, kindsOf, rowCount, tableNames } from "../state/catalog.ts";
 import { kindOf } from "../state/content.ts";
 
-/** Each program words this in its own way, for example as a flag. */
+/** The advice to set the request's field `new`. Each program words it in its own way, for example as a flag. */
 const OPTION_NEW = advice("field", "the option new", "new");
 
 export function assertTable(read: StateReader, table: string, { mayCreate = false } = {}): void {
@@ -57,8 +58,8 @@ export function assertField(
 }
 
 /**
- * Checks the kind of a value against the `kinds` that the field has in the table. Another one is usually a mistake, and fails the
- * app's schema. Any field may be null.
+ * Checks the kind of a value against the `kinds` that the field has in the table. Another one is usually a mistake, and
+ * fails the app's schema. Any field may be null.
  */
 export function assertKind(
   field: string,
@@ -76,12 +77,14 @@ export function assertKind(
       details,
     });
 
-  // The value is in a query. Comparing it with a list probably means to ask for an element.
+  // Only queries call this without `mayCreate`. A person who compares a list with a value probably means to ask for an
+  // element.
   const holdsLists = heldKinds.includes("set") || heldKinds.includes("array");
   const queryRemedy = holdsLists ? 'use the operator "has"' : remedy;
   throw new LatticeError("invalid-argument", `${problem}: ${queryRemedy}`, { details });
 }
 
+/** The command reads `name=12` as a number and `price=12kg` as a text, so these two mistakes are the usual ones. */
 function remedyFor(kind: string, heldKinds: readonly string[]): string {
   if (heldKinds.includes("string")) return `write a text in double quotes, in a shell as '"12"'`;
   if (heldKinds.includes("number") && kind === "string")
@@ -94,14 +97,18 @@ function pluralOf(kind: string): string {
   return kind === "string" ? "texts" : `${kind}s`;
 }
 
-/** Checks the table, the values and the fields of a query. Parsing the query has checked the condition for `$author`. */
+/**
+ * Checks the table, the values and the fields of a query. Parsing the query has checked the condition for `$author`.
+ */
 export function assertSelectable(read: StateReader, { table, where, orderBy }: Selection): void {
   assertTable(read, table);
   const conditions = allConditions(where).filter(([field]) => field !== "$author");
 
   for (const [field, condition] of conditions) {
-    // The other fields with "$" are the two times.
+    // The other fields with "$" are `$created` and `$updated`.
     const kinds = field.startsWith("$") ? ["number"] : [...kindsOf(read, table, field).keys()];
+    // The next loop has the better error for a field with only files or rich texts. One that has them in some rows
+    // accepts any value.
     if (kinds.some(isInvisibleToQueries)) continue;
     for (const value of comparedValues(condition)) assertKind(field, kindOf(value), { kinds });
   }
@@ -110,6 +117,7 @@ export function assertSelectable(read: StateReader, { table, where, orderBy }: S
     if (BUILT_IN_FIELDS.includes(field)) continue;
     assertField(read, table, { field });
     const kinds = [...kindsOf(read, table, field).keys()];
+    // A field has no kinds if the table has no rows.
     if (kinds.length > 0 && kinds.every(isInvisibleToQueries))
       throw new LatticeError(
         "invalid-argument",

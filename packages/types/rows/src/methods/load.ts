@@ -1,9 +1,10 @@
 /**
- * The method `Load`, with which an import inserts or updates many rows of a table. Each is a JSON object. One with the id of an
- * existing row updates that, and one without an id gets a new one.
+ * The method `Load`, with which an import inserts or updates many rows of a table. Each is a JSON object. One with the
+ * id of an existing row updates that, and one without an id gets a new one.
  *
- * The rows can take several writes, and a write cannot be taken back. So it makes two passes: the first only checks all rows, and
- * the second writes them. Others can write between two batches, so the second pass plans each batch again just before it writes it.
+ * The rows can take several writes, and a write cannot be taken back. So it makes two passes: the first only checks all
+ * rows, and the second writes them. Others can write between two batches, so the second pass plans each batch again
+ * just before it writes it.
  */
 import { counted, LatticeError } from "@lattice/model";
 import type { LoadReply, LoadRequest, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
@@ -14,6 +15,7 @@ import { assertAllowed, checkSize, opOf, rowBytes, type Context } from "../write
 import { freshId, parseRowInput, storedId, type RowInput } from "./row-input.ts";
 import { TableEditor } from "./table-editor.ts";
 
+/** Parsing pauses after this many rows, so that the node can answer others. */
 const PARSED_ROWS_PER_TURN = 4 * BATCH_ROW_COUNT_MAX;
 
 /** `unset` has the fields to remove, from the row's `$unset`. */
@@ -27,6 +29,8 @@ interface Batch {
 }
 
 export async function load(context: Context, request: LoadRequest): Promise<LoadReply> {
+  // With `new`, opening the editor does not check the table. An invalid name must not be reported as the fault of a
+  // row.
   checkStoredName(request.table);
   const rows = await parseRows(context, request.rows);
   const editor = await TableEditor.open(context.read, request, rows);
@@ -43,6 +47,7 @@ async function parseRows(context: Context, jsons: readonly string[]): Promise<Na
   for (const [index, json] of jsons.entries()) {
     const row = withRowNumber(index, () => {
       const parsed = withUnset(parseRowInput(json));
+      // Each row is planned against the store alone, and a write may name a row only once. So ids must not repeat.
       const earlierIndex = parsed.id === undefined ? undefined : indexById.get(parsed.id);
       if (earlierIndex === undefined) return parsed;
       throw new LatticeError("invalid-argument", `it has the same id as row ${earlierIndex + 1}`);
@@ -53,7 +58,8 @@ async function parseRows(context: Context, jsons: readonly string[]): Promise<Na
     if (rows.length % PARSED_ROWS_PER_TURN === 0) await context.pause?.();
   }
 
-  // Ids from the same millisecond are in random order. They are handed out lowest first, so that the rows keep their order.
+  // Ids from the same millisecond are in random order. They are handed out lowest first, so that the rows keep their
+  // order.
   freshIds.sort().reverse();
   return rows.map((row) => ({ ...row, id: row.id ?? freshIds.pop()! }));
 }
@@ -114,10 +120,11 @@ class Loader {
         continue;
       }
       bytes += rowBytes(write);
+      // This row is not counted, so the next batch begins with it.
       if (bytes > WRITE_BYTES_MAX) break;
 
       writes.push(write);
-      // Only an insertion has a birth.
+      // Only an insertion has a `birth`, which records when the row was created.
       if (write.birth === undefined) counts.updated += 1;
       else counts.inserted += 1;
     }
@@ -136,13 +143,18 @@ class Loader {
 
     const write = draft.write();
     if (write === undefined) return undefined;
+    // These checks are made for each row, so that the first pass finds a row that is too large or that the table's
+    // write rule forbids.
     checkSize([write]);
     assertAllowed(this.#context, write);
     return write;
   }
 }
 
-/** Runs `body`, and adds to its error which row that is about. The number in the message and in the detail `row` counts from 1. */
+/**
+ * Runs `body`, and adds to its error which row that is about. The number in the message and in the detail `row` counts
+ * from 1.
+ */
 function withRowNumber<T>(index: number, body: () => T): T {
   try {
     return body();
@@ -153,7 +165,7 @@ function withRowNumber<T>(index: number, body: () => T): T {
   }
 }
 
-/** Tells the caller how many rows are loaded, and stay so. */
+/** Tells the caller how many rows were loaded before the error. They are not taken back. */
 function stoppedError(count: number, cause: LatticeError): LatticeError {
   const details = { ...cause.details, count: String(count) };
   return new LatticeError(cause.code, `stopped after ${counted(count, "row")}: ${cause.message}`, {

@@ -1,6 +1,7 @@
 /**
- * A row as `List`, `Get` and `Watch` give it to people. Apps open rich texts in an editor, so the usual message of a row lacks
- * them. People have none, so here each rich text is added to the row's JSON as plain text.
+ * A row as `List`, `Get` and `Watch` give it to people. Apps open rich texts in an editor, so the usual message of a
+ * row lacks them. The command and a node's page have no editor, so here each rich text is added to the row's JSON as
+ * plain text.
  */
 import { cutText } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
@@ -39,6 +40,7 @@ export async function plainRow(read: StateReader, row: StoredRow): Promise<Sized
 export function shownTextsOf(read: StateReader, row: StoredRow): string[] {
   return textFieldsOf(read, row).filter((field) => {
     const content = row.fields.get(field)?.content ?? REMOVED;
+    // `REMOVED` also stands for a field that never had a value.
     return content === REMOVED && !row.sets.has(field);
   });
 }

@@ -1,10 +1,12 @@
 /**
- * The methods with which people read tables, through the command or a node's page, and the two with which apps count rows.
+ * The methods with which people read tables, through the command or a node's page, and the two with which apps count
+ * rows.
  *
- * A node knows no schema. So the methods for people refuse tables and fields that no row has, which are probably mistyped.
+ * A node knows no schema. So the methods for people refuse tables and fields that no row has, which are probably
+ * mistyped.
  *
- * A list comes in pages. `next` is the cursor for the following page, and is empty after the last. `partial` says that a page has
- * ended before its limit, because of its size or the work.
+ * A list comes in pages. `next` is the cursor for the following page, and is empty after the last. `partial` says that
+ * a page has ended before its limit, because of its size or the work.
  */
 import { readRegister } from "@lattice/kvstore/internal";
 import { compareBytes, LatticeError } from "@lattice/model";
@@ -38,14 +40,23 @@ import { storedTableName, typedTableName } from "./table-names.ts";
 
 type Context = QueryContext<v1.RowsOp>;
 
-/** Imports keep the order of columns in this table. It is listed only for a prefix that matches it. */
+/**
+ * Imports keep the order of columns in this table. It is internal, so `tables` lists it only if the request has a
+ * prefix that matches it.
+ */
 const COLUMN_ORDERS = "$columns";
 /** After this size, the further tables of a reply come without their fields. */
 const TABLE_FIELDS_BYTES_MAX = 2 * REPLY_BYTES_MAX;
 
-/** The search pauses by itself, but does not count the work of parsing rich texts. So a list also pauses after this many rows. */
+/**
+ * The search pauses by itself, but does not count the work of parsing rich texts. So a list also pauses after this many
+ * rows.
+ */
 const ROWS_PER_TURN = 50;
-/** The size of a row includes `ENTRY_WEIGHT` for each field. Most of that is for naming its write, which a list leaves out. */
+/**
+ * The estimated size of a row includes `ENTRY_WEIGHT` for each field. A list leaves out which write has set a field,
+ * and so needs only about 20 bytes of that. Subtracting the rest lets a page have more rows.
+ */
 const UNLISTED_ENTRY_WEIGHT = ENTRY_WEIGHT - 20;
 
 /** The cursor of conflicts is a key of the state, and no such key is longer. */
@@ -54,8 +65,10 @@ const KEY_BYTES_MAX = 1024;
 const CONFLICTS_COST_MAX = 4 * TURN_COST_MAX;
 
 export function tables({ read }: Context, { prefix }: v1.TablesRequest): v1.TablesReply {
-  // People write a table's rule after "@", but the stored name has another character there. So the search ends before it.
+  // People write a table's write rule after "@", but the stored name has another character there. So the search uses
+  // only the part before it, and the loop compares the whole prefix.
   const storedPrefix = prefix.split("@")[0]!;
+  // No name has a longer prefix, and it might be too long for a key.
   const candidates = storedPrefix.length > NAME_BYTES_MAX ? [] : tableNames(read, storedPrefix);
 
   const listed: v1.Table[] = [];
@@ -95,6 +108,7 @@ export async function list(context: Context, request: v1.ListRequest): Promise<v
     if (last !== undefined && bytes > REPLY_BYTES_MAX)
       return { rows, next: encodeCursor(last, selection), partial: true };
 
+    // A list leaves out which writes have made the row. `get` has those.
     rows.push({ ...plain.message, writes: [], tips: [] });
     last = row;
     if (rows.length % ROWS_PER_TURN === 0) await context.pause?.();
@@ -125,7 +139,10 @@ export function download({ read }: Context, { table, id, field }: v1.DownloadReq
   throw new LatticeError("not-found", `${draft.label} has no file in "${field}"`);
 }
 
-/** Only apps give `defaults`. They use stored names, know their schema, and may count tables and fields that have no rows yet. */
+/**
+ * Both people and apps call this. Apps always give `defaults`, at least "{}", and people do not, which tells them
+ * apart. Apps use stored names, know their schema, and may count tables and fields that have no rows yet.
+ */
 export async function count(context: Context, request: v1.CountRequest): Promise<v1.CountReply> {
   const isFromPerson = request.defaults === "";
   const table = isFromPerson ? storedTableName(context.read, request.table) : request.table;
@@ -143,8 +160,10 @@ export async function countRelated(context: Context, request: v1.TotalsRequest):
 /**
  * Lists the fields that have different concurrent values, in one table or, without a name, in all.
  *
- * It walks an index of all cells with concurrent writes. The key of a field there is `table 0 id 0 "f" field`, with `0` for a zero
- * byte. Many entries are not conflicts for a reader: other kinds of cells, equal values, deleted rows, and fields that a set hides.
+ * It walks an index of all *cells* with concurrent writes. A cell is a field, an element of a set, or a fact such as
+ * whether the row exists. The key of a field there is `table 0 id 0 "f" field`, with `0` for a zero byte. Many entries
+ * are not conflicts for a reader: other kinds of cells, equal values, deleted rows, and fields that a set of the same
+ * name hides. The reply's `conflicted` makes the command print how to end a conflict.
  */
 export function conflicts(
   { read }: Context,
@@ -186,6 +205,7 @@ export function conflicts(
 function rangeOfConflicts(table: string, cursor: Uint8Array): StateRange {
   // Keys are UTF-8, which has no byte 0xff.
   const { gte, lt } = table === "" ? { gte: NO_BYTES, lt: Uint8Array.of(0xff) } : rangeUnder(table);
+  // For all tables, the empty lower bound is left out, which means the same.
   if (cursor.length === 0) return table === "" ? { lt } : { lt, gte };
 
   const isWithinTable = compareBytes(cursor, gte) >= 0 && compareBytes(cursor, lt) < 0;

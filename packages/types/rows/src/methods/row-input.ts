@@ -40,7 +40,10 @@ export function parseRowInput(json: string): RowInput {
   return { id: parseId(id), createdMs: parseCreated(created), values, forms: parseForms(kinds ?? {}) };
 }
 
-/** A number or a boolean becomes a text. Null and the empty text mean that no id is given. */
+/**
+ * Imported files often have numeric ids or empty cells. So a number or a boolean becomes a text, and null or the empty
+ * text means that no id is given.
+ */
 function parseId(id: Json | undefined): string | undefined {
   if (id === undefined || id === null || id === "") return undefined;
   if (typeof id === "object") throw new LatticeError("invalid-argument", "the id of a row must be a text");
@@ -71,8 +74,9 @@ export function freshId(): string {
 }
 
 /**
- * Returns the id under which a row is stored. In a table with the write rule `author`, an id starts with the person who may write
- * the row. So one that names nobody gets this node's person in front.
+ * Returns the id under which a row is stored. In a table with the write rule `author`, an id starts with the person who
+ * may write the row. So one that names nobody gets this node's person in front. In a cluster, a node has no person, and
+ * its own key counts instead.
  */
 export function storedId({ author, person = author }: Context, table: string, id: string): string {
   const needsAuthor = splitName(table).rule === "author" && authorIn(id) === undefined;

@@ -1,11 +1,13 @@
 /**
- * Puts the fields that people type or import into the draft of a row, in the way that the table's app expects.
+ * Puts the fields that people type or import into the draft of a row, in the way that the table's app expects. A
+ * *draft* is a row in memory, with the changes that a command is about to write.
  *
- * JSON does not say whether an array is meant as a set, or a text as a rich text, and a node knows no schema. So a request can
- * give the *form* of a field in `$kinds`. Otherwise the *kinds* that the field has in the other rows decide, such as "string",
- * "set", or "text" for a rich text.
+ * JSON does not say whether an array is meant as a set, or a text as a rich text, and a node knows no schema. So a
+ * request can give the *form* of a field in `$kinds`. Otherwise the *kinds* that the field has in the other rows
+ * decide, such as "string", "set", or "text" for a rich text.
  *
- * Unless the request has `new`, it also refuses tables, fields and kinds that no row has, because those are probably mistyped.
+ * Unless the request has `new`, it also refuses tables, fields and kinds that no row has, because those are probably
+ * mistyped.
  */
 import { LatticeError } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
@@ -67,7 +69,8 @@ export class TableEditor {
       const value = isValue(content) ? given.values[field] : undefined;
       const form = given.forms.get(field);
 
-      // A row that has a plain value in a field of rich texts keeps that form.
+      // Other rows may have rich texts in this field. A row that has a plain value there still keeps that form, unless
+      // the request gives another.
       const hasNoValue = draft.content(field) === REMOVED;
       const takesSet = form === undefined ? kinds.has("set") : form === "set";
       const takesRichText = form === undefined ? kinds.has("text") && hasNoValue : isRichText(form);
@@ -80,6 +83,7 @@ export class TableEditor {
         this.#assertKind(field, "text", kinds);
         this.#replaceText(draft, field, { text: typeof value === "string" ? value : "", form });
       } else {
+        // Any field may be null. Files and removals have no `value`.
         if (value !== undefined && value !== null) assertTakesPlainValue(field, form, kinds);
         if (content !== REMOVED) this.#assertKind(field, value === undefined ? "file" : kindOf(value), kinds);
         draft.set(field, content);
@@ -91,7 +95,7 @@ export class TableEditor {
     if (!this.#target.new) assertKind(field, kind, { kinds: [...kinds.keys()], mayCreate: true });
   }
 
-  /** Also checks that the field is known. */
+  /** Also checks that the field is known, unless the request has `new`. */
   #kindsOf(field: string): Kinds {
     const { table, new: mayBeNew } = this.#target;
     if (!this.#kindsByField.has(field)) {
@@ -119,10 +123,12 @@ export class TableEditor {
       sample: this.#sampleDocument(table, field),
       hasBlocks: form === undefined ? undefined : form === "blocks",
     });
-    // A value or a set of the same name would hide the text.
+    // A value or a set of the same name would hide the text, so it is removed even if the text is right already and
+    // needs no update.
     draft.set(field, REMOVED);
     if (update === undefined) return;
 
+    // A larger update must be split over several writes, which only the methods for editors do.
     if (update.length > PART_BYTES_MAX)
       throw new LatticeError(
         "too-large",
@@ -131,7 +137,10 @@ export class TableEditor {
     draft.addText({ field, generation, update });
   }
 
-  /** Finds a rich text that an existing row has in this field. It shows whether the app's editor uses letters or blocks. */
+  /**
+   * Finds a rich text that an existing row has in this field. It shows whether the app's editor uses letters or blocks,
+   * so that a new text gets the same form.
+   */
   #sampleDocument(table: string, field: string): string | undefined {
     for (const name of documentsOf(this.#read, table, field)) {
       const owner = generationOf(name);
@@ -146,14 +155,20 @@ function isRichText(form: Form): boolean {
   return form === "text" || form === "blocks";
 }
 
-/** `set` empties the set. The draft writes only differences, so the elements that it had already cost nothing. */
+/**
+ * Removing the field empties its set, which then gets the new elements. The draft writes only differences, so an
+ * element that stays is not written again.
+ */
 function replaceElements(draft: RowDraft, field: string, values: readonly Json[]): void {
   const elements = values.map((value) => elementOf(field, value));
   draft.set(field, REMOVED);
   for (const element of elements) draft.add(field, element);
 }
 
-/** A plain value would take the place of a set or a rich text, which the app expects. A field of mixed kinds takes anything. */
+/**
+ * A plain value would take the place of a set or a rich text, which the app expects. A field of mixed kinds takes
+ * anything.
+ */
 function assertTakesPlainValue(field: string, form: Form | undefined, kinds: Kinds): void {
   if (form === undefined && kinds.size > 1) return;
   if (form === undefined ? kinds.has("set") : form === "set")

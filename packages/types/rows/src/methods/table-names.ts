@@ -1,9 +1,9 @@
 /**
  * Translates between the stored name of a table and the one that people type and see. Core; no I/O.
  *
- * A table's write rule is stored after its name and the character U+001F, which nobody can type. People write "@" instead. But
- * any writer can create a table without a rule whose name has that "@". It must not pass for the protected one, or an admin might
- * write into it. So it gets a further ending:
+ * A table's *write rule* restricts who may write its rows. It is stored after the name and the character U+001F, which
+ * nobody can type. People write "@" instead. But any writer can create a table without a rule whose name has that "@".
+ * It must not pass for the protected one, or an admin might write into it. So it gets a further ending:
  *
  *   stored               typed
  *   posts                posts
@@ -36,10 +36,12 @@ export function withTypedTableName<
 export function storedTableName(read: StateReader, typed: string): string {
   if (typed.endsWith(NO_RULE_SUFFIX)) {
     const withoutSuffix = typed.slice(0, -NO_RULE_SUFFIX.length);
-    // A table whose stored name really has the suffix goes first.
+    // The suffix is only removed from a name that needs it. If a table's stored name really ends with it, that table is
+    // meant.
     if (asTableWithRule(withoutSuffix) !== undefined && !isKnownTable(read, typed)) return withoutSuffix;
   }
   const withRule = asTableWithRule(typed);
+  // In a store with schema 1, "@author" is only a part of the name.
   return withRule === undefined || isTableOfSchema1(read, typed) ? typed : withRule;
 }
 
@@ -56,7 +58,10 @@ function asTableWithRule(name: string): string | undefined {
   return storedName(plainName!, rule as WriteRule);
 }
 
-/** A query is not told the schema. But from schema 2 on, the first entry of each row is a *record*, which schema 1 lacks. */
+/**
+ * A method is not told the store's schema, so this looks at the table's first key. From schema 2 on, each row begins
+ * with a *record*, an entry that packs its fields, which schema 1 lacks. False if the table was never written.
+ */
 function isTableOfSchema1(read: StateReader, table: string): boolean {
   const [first] = read.table(CELLS).range({ ...rangeUnder(table), limit: 1 });
   if (first === undefined) return false;

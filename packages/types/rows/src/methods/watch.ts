@@ -5,7 +5,8 @@
  *    ▲                                                        │ too much has changed at once
  *    └──────────────────────────── GAP ◄──────────────────────┘
  *
- * After a `GAP`, the caller discards its rows, and gets them all again. A `DELETE` can also mean that a row no longer matches.
+ * After a `GAP`, the caller discards its rows, and gets them all again. A `DELETE` can also mean that a row no longer
+ * matches.
  */
 import { ChangeTracker, type Context } from "../follow/change-tracker.ts";
 import { WatchEvent, WatchEvent_Kind, type WatchRequest } from "../gen/lattice/rows/v1/rows.ts";
@@ -28,6 +29,7 @@ export async function* watch(
     const outcome = yield* new Watcher(context, selection).run(signal);
     if (outcome === "ended") return;
     yield WatchEvent.create({ kind: WatchEvent_Kind.GAP });
+    // The next round reads the whole table again, so the node first gets to answer others.
     await context.pause?.();
   }
 }
@@ -47,12 +49,14 @@ class Watcher {
   async *run(signal: AbortSignal): AsyncGenerator<WatchEvent, "gap" | "ended"> {
     const context = this.#context;
     const tables = new Set([this.#selection.table]);
+    // The subscription begins before its loop. This controller ends it even if the round ends before that loop.
     const subscription = new AbortController();
     try {
       // Subscribing comes before the first read, so that no write is missed.
       const changes = context.changes(AbortSignal.any([signal, subscription.signal]));
       const tracker = new ChangeTracker(context);
       for await (const row of selectRows(context, this.#selection, signal)) yield await this.#putEvent(row);
+      // An abort cuts the first read short, so `READY` must not follow.
       if (signal.aborted) return "ended";
 
       // Others can write during the first read, so the rows that they have touched come again before `READY`.
@@ -62,6 +66,7 @@ class Watcher {
       yield WatchEvent.create({ kind: WatchEvent_Kind.READY });
 
       for await (const change of changes) {
+        // There is a gap if the subscription has dropped changes, or if the tracker finds too many.
         const touched = change.kind === "gap" ? undefined : tracker.advance(tables, change);
         if (touched === undefined) return "gap";
         yield* this.#eventsFor(touched);
