@@ -12,7 +12,7 @@ import type { LiveReads } from "../reading/live-reads.ts";
 import { invalid } from "../schema/table-schema.ts";
 import type { Activity, ActivityQuery, ActivitySource } from "./load-activity.ts";
 
-/** The largest limit that a request can carry. */
+/** The largest limit that a request can carry. The smallest is 1, because a node takes 0 for its own default. */
 const REQUEST_LIMIT_MAX = 2 ** 32 - 1;
 /** How a request asks for all rows of its tables. */
 const ALL_ROWS = "";
@@ -22,6 +22,8 @@ export function liveActivity(
   query: ActivityQuery = {},
 ): Live<Activity> {
   const request = requestOf(query, source.schemas);
+  // Calls with the same `key` share one live value. `empty` is its value until the first load. An `end` of "start"
+  // means that there are no earlier entries.
   return reads.refreshed<Activity>({
     key: JSON.stringify(["activity", request]),
     empty: { entries: [], end: "start" },
@@ -46,6 +48,7 @@ function requestOf(query: ActivityQuery, schemas: ActivitySource["schemas"]): ro
   if (!Number.isInteger(limit) || limit < 1 || limit > REQUEST_LIMIT_MAX)
     throw invalid("the limit of activity must be a whole number from 1");
 
+  // The node knows each table by its *stored* name, which may differ from the app's name for it.
   const selected = schemas.filter(({ name }) => table === undefined || name === table);
   return { tables: selected.map(({ storedName }) => storedName), id: id ?? ALL_ROWS, limit };
 }

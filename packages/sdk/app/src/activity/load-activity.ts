@@ -2,9 +2,10 @@
  * The types of `team.activity`, and the call that loads it. `live-activity.ts` repeats that call after each
  * change.
  *
- * An *entry* says what one write has done to one row. The node reports it with stored names and the key of a
- * device. This file gives it the app's names of tables and fields, and the person. It leaves out the fields
- * and values that the app's schema does not accept.
+ * An *entry* says what one write has done to one row. The node reports it with the key of a device, and with the
+ * *stored* names of tables and fields, which stay the same if an app renames them. This file gives it the person and
+ * the app's names. Members may run other versions of the app, so it leaves out the fields that this schema lacks, and
+ * the values that fail it.
  */
 import { toHex } from "@lattice/model";
 import type { RowsClient, rowsV1 } from "@lattice/rows/client";
@@ -76,6 +77,7 @@ function entryOf({ people, schemas }: ActivitySource, entry: rowsV1.ActivityEntr
     return patchValuesOf(schema.field(name), cells).map((value) => [name, value] as const);
   });
   return {
+    // One write can change several rows, and then has an entry for each.
     key: `${toHex(entry.write)}/${schema.name}/${entry.id}`,
     by: people.get(entry.author),
     at: entry.timeMs,
@@ -95,8 +97,11 @@ function entryOf({ people, schemas }: ActivitySource, entry: rowsV1.ActivityEntr
  * A *cell* is the write of one value, or of one element of a set.
  */
 function patchValuesOf(field: FieldSchema, cells: readonly rowsV1.CellWrite[]): unknown[] {
+  // Another version of the app may have written a set where this one has a value, or the reverse. The two filters by
+  // `isOfElement` leave out such cells.
   if (field.kind === "value")
     return cells.filter((cell) => !isOfElement(cell)).flatMap(({ value }) => validValues(field, value));
+  // The entries have no values for files and rich texts.
   if (field.kind !== "set") return [];
 
   const ofElements = cells.filter(isOfElement);
@@ -115,7 +120,10 @@ function isRemoval({ value }: rowsV1.CellWrite): boolean {
   return value === NO_JSON;
 }
 
-/** Returns a list with the parsed value, or an empty one if that fails the schema. */
+/**
+ * Returns a list with the parsed value, or an empty one if that fails the schema. It does not return the schema's
+ * output, which would turn a removal into the field's default.
+ */
 function validValues({ schema }: Pick<Validated, "schema">, json: string): unknown[] {
   const value: unknown = json === NO_JSON ? undefined : JSON.parse(json);
   return validate(schema, value).problem === undefined ? [value] : [];

@@ -30,7 +30,10 @@ export interface DeletedParts {
 type Client = Pick<Methods<RowsClient>, "trash" | "followOrphans">;
 
 const TRASH_COUNT_DEFAULT = 1000;
-/** Its `value` is used for every empty list, so that watchers see no change from one to the next. */
+/**
+ * The snapshot of an app that can have no orphans. The stream also shows its `value` whenever the node reports none, so
+ * that watchers see the same array, and so no change.
+ */
 const NO_ORPHANS = { value: [], isReady: true, error: undefined };
 
 export class DeletedRows {
@@ -41,7 +44,10 @@ export class DeletedRows {
    * the schema.
    */
   #orphanCount = 0;
-  /** This is one object for the life of the team. It starts the node's stream only when it is used. */
+  /**
+   * This is one object for the life of the team. It looks up the shared stream at each use, so the stream starts only
+   * when it is needed, and starts again if it has ended for lack of watchers.
+   */
   readonly orphans: Live<readonly Orphan[]> = liveOf({
     read: () => this.#streamedOrphans()?.getSnapshot() ?? NO_ORPHANS,
     watch: (onChange) => this.#streamedOrphans()?.subscribe(onChange) ?? (() => undefined),
@@ -61,11 +67,12 @@ export class DeletedRows {
     return [coded("orphans", { count }, text)];
   }
 
-  /** `table` is the stored name. */
+  /** `table` is the stored name, by which the node knows the table. */
   trash(
     table: string,
     { limit = TRASH_COUNT_DEFAULT }: { readonly limit?: number | undefined } = {},
   ): Live<readonly DeletedRow[]> {
+    // The request has 32 bits for the limit, and the node takes 0 for its own default.
     const isUint32 = limit === limit >>> 0;
     if (!isUint32 || limit === 0) throw invalid("limit must be a whole number above 0");
     return this.#parts.reads.refreshed<readonly DeletedRow[]>({
@@ -95,9 +102,11 @@ export class DeletedRows {
       empty: NO_ORPHANS.value,
       run: async (show, signal) => {
         for await (const { orphans, count } of this.#client.followOrphans({ relations }, { signal })) {
+          // A stream that was replaced may still deliver a list. `show` ignores that by itself, and the count must too.
           if (!signal.aborted) this.#orphanCount = count;
           show(count === 0 ? NO_ORPHANS.value : orphans.flatMap((each) => this.#orphanOf(each) ?? []));
         }
+        // The node never ends this stream while the store is open. After an abort, the error is ignored.
         throw storeClosed();
       },
     });

@@ -15,7 +15,10 @@ export interface DeletedRow<Own extends Fields = Fields> extends Signature {
   readonly row: Row<Own>;
 }
 
-/** A row below a deleted one, whose delete had not seen it as it is now. */
+/**
+ * A row that stays visible below a deleted one, because it was added or changed without the deleting device having seen
+ * that. The type is a union with one member for each table, so that a test of `table` narrows the type of `row`.
+ */
 export type Orphan<All extends Tables = Tables> = {
   [Name in keyof All]: {
     readonly table: Name;
@@ -30,7 +33,7 @@ type DeletedParent<All extends Tables> = {
   [Name in keyof All]: {
     readonly table: Name;
     readonly id: string;
-    /** Undefined if nothing can be restored, as after an erasure. */
+    /** Undefined if nothing can be restored, as after an erasure, or if the row fails the schema. */
     readonly row: Row<All[Name]["fields"]> | undefined;
   };
 }[keyof All];

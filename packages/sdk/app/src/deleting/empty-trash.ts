@@ -2,10 +2,13 @@
  * `team.emptyTrash`: erases the deleted rows of a team for good, with the rows that they hide and the
  * history. It loads on first use.
  *
- * If a device edits a row before it hears of its delete, the row stays. After an erasure, it would return
- * without its other values. So without `force`, the call first makes sure that each device that may write has
- * confirmed the deletes, and that this device has what those wrote before, such as a restore. Then it deletes
- * the hidden rows, so that the erasure covers them too, and erases.
+ * If a device edits a row before it hears of its delete, the edit wins, and the row returns. But an erasure removes the
+ * values of deleted rows, so the row would then have only the edited fields. So without `force`, the call first makes
+ * sure that each device that may write has confirmed the deletes, and that this device has all that they wrote before,
+ * such as a restore.
+ *
+ * Deleting a parent only *hides* the rows that refer to it with a ref that cascades (a *relation*). The call really
+ * deletes those, so that the erasure covers them too, and then erases.
  */
 import type { Holding } from "@lattice/handle";
 import { advice, checkOptions, coded, LatticeError, reason, toHex } from "@lattice/model";
@@ -23,9 +26,10 @@ export async function emptyTrash(
 ): Promise<void> {
   checkOptions("emptyTrash", options, { force: "boolean?" });
   const { tablesStore, relations } = parts;
+  // The app's own last deletes must reach the node before the checks.
   await parts.flush();
-  // The checks come before `deleteHidden`. If the erasure failed after that, restoring a parent would not
-  // bring its rows back.
+  // `erase` would refuse these cases too, but only after `deleteHidden`. Restoring a parent would then no longer bring
+  // its rows back.
   assertErasable(parts);
   if (options.force !== true) await untilDeletesConfirmed(parts, options.signal);
   await tablesStore.client.deleteHidden({ relations }, { signal: options.signal });
@@ -36,7 +40,8 @@ function assertErasable({ people, store, tablesStore }: TeamParts): void {
   const { role } = people.me();
   if (role !== "admin" && role !== "owner")
     throw new LatticeError("permission-denied", "only admins may empty the trash: ask one");
-  // The tables of a team with a window are in a child store. Without one, they are in the root store.
+  // Only a child store with a *window*, after which snapshots replace its old writes, can be erased. The tables of a
+  // team without a window are in the root store.
   if (tablesStore.id === store.id)
     throw new LatticeError(
       "failed-precondition",
@@ -49,7 +54,8 @@ function assertErasable({ people, store, tablesStore }: TeamParts): void {
  * still lacks a delete.
  */
 async function untilDeletesConfirmed(parts: TeamParts, signal: AbortSignal | undefined): Promise<void> {
-  // This passes without any receipt if the trash has no deletes that another device must confirm.
+  // The empty list counts nobody as having confirmed anything. So this passes only if no other device has a delete to
+  // confirm, and the call then need not wait for receipts.
   let missing = await namesOfLaggingDevices(parts, [], signal);
   if (missing.length === 0) return;
 
@@ -61,9 +67,11 @@ async function untilDeletesConfirmed(parts: TeamParts, signal: AbortSignal | und
       if (missing.length === 0) return;
     }
   } catch (error) {
+    // The timeout is not the error to report. The one below names the devices.
     if (!timeout.aborted) throw error;
   }
 
+  // An abort ends the watch without an error.
   signal?.throwIfAborted();
   const members = missing.join(", ");
   const text = reason`some deletes are not confirmed by ${members}, whose offline work on those rows would be lost: try again when they are online, or ${FORCE}, for example if a device is lost`;
@@ -79,13 +87,15 @@ async function namesOfLaggingDevices(
   holdings: readonly Holding[],
   signal: AbortSignal | undefined,
 ): Promise<string[]> {
+  // With `wait: false`, this throws `unavailable` if nobody is reachable.
   await tablesStore.synced({ wait: false, signal }).catch((cause: unknown) => {
     if (LatticeError.from(cause).code !== "unavailable") throw cause;
     const text = reason`no member or keeper is reachable, and the work of others on the deleted rows would be lost: try again when one is online, or ${FORCE}`;
     throw new LatticeError("unavailable", text, { cause });
   });
 
-  // Each reply has the latest deletion by each device, whatever the limit is.
+  // The keys of `queries` are the app's tables. Each reply has the latest deletion by each device, whatever the limit
+  // is, so this asks for as few rows as possible. A device that has that deletion also has its author's earlier ones.
   const replies = await Promise.all(
     Array.from(queries.keys(), (table) => tablesStore.client.trash({ table, limit: 1 }, { signal })),
   );
@@ -98,7 +108,7 @@ async function namesOfLaggingDevices(
     );
   };
 
-  // A former member has no role.
+  // A reader cannot edit a row, and neither can a former member, which has no role.
   return (await store.members({ signal }))
     .filter(({ role, isMe }) => !isMe && role !== undefined && role !== "reader")
     .filter(({ key }) => lacksAny(key))

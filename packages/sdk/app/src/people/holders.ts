@@ -35,7 +35,10 @@ const NO_SEQ = -1;
 export class Holders {
   readonly #options: HoldersOptions;
   #holdings: readonly Holding[] = [];
-  /** Counts the updates of the holdings. The node is asked about a file at most once in each round. */
+  /**
+   * Counts the updates of the holdings. The node is asked about a file at most once in each round. It also sends the
+   * holdings again when the holders of a file change, so no answer stays outdated.
+   */
   #round = 0;
   readonly #fileByHash = new Map<string, KnownFile>();
   readonly #filesToAsk: FileRef[] = [];
@@ -45,7 +48,7 @@ export class Holders {
     this.#options = options;
   }
 
-  /** Grows whenever `of` may give another answer. */
+  /** Grows whenever `of` may give another answer: with each round, and with each answer about files. */
   get version(): number {
     return this.#version;
   }
@@ -62,7 +65,8 @@ export class Holders {
    */
   of(row: rowsV1.Row): string[] {
     const { tips } = row;
-    // A row has no tips if it is deleted, or shows an own write that the node has not reported yet.
+    // A row has no tips if it is deleted, or shows an own write that the node has not reported yet. Without this
+    // return, `every` below would count everybody as a holder.
     if (tips.length === 0) return [];
     const writes = tips.map(({ author, seq }) => ({ author: toHex(author), seq }));
     const holderKeysOfFiles = filesOf(row).map((file) => this.#holderKeysOf(file));
@@ -83,9 +87,11 @@ export class Holders {
     let latestWrites: Write[] | undefined;
     return () => {
       if (checkedVersion === this.#version) return false;
+      // This passes over all rows, so it runs only once, and only when the holdings have changed.
       latestWrites ??= latestWritesOf(rows.map(({ message }) => message));
       if (latestWrites === undefined || !areSameUpTo(latestWrites, checkedHoldings, this.#holdings))
         return true;
+      // The next call has nothing to compare until the version grows again.
       checkedVersion = this.#version;
       checkedHoldings = this.#holdings;
       return false;
@@ -122,7 +128,10 @@ export function heldSeq(holding: Holding | undefined, author: string): number {
   return holding?.seqs[author] ?? NO_SEQ;
 }
 
-/** Whether both lists have the same holders, and differ only in writes that are later than `latestWrites`. */
+/**
+ * Whether both lists have the same holders in the same order, and differ only in writes that are later than
+ * `latestWrites`. `Math.min` hides those later writes.
+ */
 function areSameUpTo(
   latestWrites: readonly Write[],
   before: readonly Holding[],
@@ -149,7 +158,7 @@ function latestWritesOf(rows: readonly rowsV1.Row[]): Write[] | undefined {
   return Array.from(seqByAuthor, ([author, seq]) => ({ author, seq }));
 }
 
-/** Includes the files in the versions of a conflict. */
+/** Includes the files in the versions of a conflict, because a user may still choose one of those. */
 function filesOf({ files, conflicts }: rowsV1.Row): FileRef[] {
   return [...files, ...conflicts.flatMap(({ versions }) => versions.flatMap(({ file }) => file ?? []))];
 }

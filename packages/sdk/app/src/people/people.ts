@@ -113,13 +113,16 @@ export class People {
   authorOf(signer: Uint8Array, namedIdStart: string | undefined): Person {
     const signing = this.get(signer);
     if (namedIdStart === undefined) return signing;
+    // The signer comes first, so that a person who has written their own row shows with the device that they have used.
+    // If nobody fits, the result is a placeholder.
     const candidates = [signing, ...this.#personByKey.values()];
     return candidates.find(({ id }) => id.startsWith(namedIdStart)) ?? this.get(namedIdStart);
   }
 
   /**
-   * Returns all values that a node may see as the `$author` of a person's rows: the starts of their id and of
-   * their keys.
+   * Returns all values that a node may see as the `$author` of a person's rows: the start of their id under the write
+   * rule `author`, and otherwise the start of a device's key. They are sorted, because queries are compared by their
+   * JSON.
    */
   authorsOf(id: string): string[] {
     const keys = [...this.#personByKey.values()].filter((person) => person.id === id).map(({ key }) => key);
@@ -136,8 +139,8 @@ export class People {
   }
 
   /**
-   * Gives a keeper a name for `$heldBy`. A keeper holds a copy of the team, but is not in the list of
-   * members.
+   * Gives a keeper a name for `$heldBy`, which lists who has a copy of a row. A keeper is not in the list of members.
+   * The team calls this before any row lists the keeper, so `version` need not grow.
    */
   addKeeper(key: string): void {
     if (this.#personByKey.get(key)?.isKeeper) return;
@@ -149,10 +152,11 @@ export class People {
   }
 
   /**
-   * Takes the node's list of all current and former devices. Returns whether a device is new, or has another
-   * name or person.
+   * Takes the node's list of all current and former devices. Returns whether a device is new, or has another name or
+   * person. A query with a condition on `$author` may then select other rows.
    */
   update(infos: readonly MemberInfo[]): boolean {
+    // This comes first, because the two lists below are built from those `Person` objects.
     const hasChanged = this.#updatePersons(infos);
     this.#own = infos.find(({ isMe }) => isMe);
     this.#former = this.#formerOf(infos);
@@ -168,7 +172,8 @@ export class People {
       if (JSON.stringify(known) === JSON.stringify(person)) continue;
       this.#personByKey.set(info.key, person);
       hasChanged = true;
-      // No row object can show a key that `get` was never asked for, so a new key outdates none.
+      // If a row object shows a key, `get` has left at least a placeholder for it. So a key without an entry outdates
+      // no row.
       if (known !== undefined) this.#version += 1;
     }
     return hasChanged;
@@ -177,7 +182,8 @@ export class People {
   #formerOf(infos: readonly MemberInfo[]): Person[] {
     const formerById = new Map<string, Person>();
     for (const { key, person, readmitKey } of infos) {
-      // A device has this key only if its whole person is out. The key need not be that of a listed device.
+      // A device has a `readmitKey` only if its whole person is out. That key need not be of a listed device. If it is
+      // not, the entry takes the names from this device.
       if (readmitKey === undefined) continue;
       formerById.set(person.id, this.#personByKey.get(readmitKey) ?? { ...this.get(key), key: readmitKey });
     }

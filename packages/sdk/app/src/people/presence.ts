@@ -62,6 +62,7 @@ export class Presence {
       stream: (signal) => this.#follow(signal),
       closed: options.closed,
     });
+    // The list is computed again when the clients or the names change. It is ready when the clients are.
     this.source = derived([this.#clients, options.names], () =>
       this.#clients.read().value.flatMap((each) => this.#presentOf(each) ?? []),
     );
@@ -90,8 +91,9 @@ export class Presence {
   }
 
   /**
-   * Adds a watcher that never stops, so the stream runs until the team closes. If this tab dies, the state
-   * ends with the stream.
+   * `#clients` runs its stream only while it has a watcher, and the app may set a state without watching the others. So
+   * this adds a watcher that never stops, and the stream runs until the team closes. If this tab dies, the state ends
+   * with the stream.
    */
   #keepStreamOpen(): void {
     if (this.#keepsStreamOpen) return;
@@ -101,6 +103,7 @@ export class Presence {
 
   #send(): void {
     this.#cancelRenewal?.();
+    // Nothing cancels the timer when the team closes, so the renewals end here.
     if (this.#options.closed.aborted) return;
     if (this.#ownJson !== NO_STATE) this.#cancelRenewal = later(RENEWAL_MS, () => this.#send());
     // An error can be ignored: the next renewal tries again, and a state that could not be ended expires.
@@ -111,8 +114,8 @@ export class Presence {
     // This starts as true, so that the state is also sent if the first list of a new stream lacks it.
     let wasListed = true;
     for await (const { clients } of this.#options.client.followPresence({ client: this.#id }, { signal })) {
-      // When another tab takes over the node, it knows nothing of the state. That is sent again once, and not
-      // for each list.
+      // When another tab takes over the node, the new node knows nothing of the state. So this client sends it again
+      // when it vanishes from the list. It does so once, and not for each further list that lacks it.
       const isListed = clients.some(({ client }) => client === this.#id);
       if (wasListed && !isListed && this.#ownJson !== NO_STATE) this.#send();
       wasListed = isListed;
@@ -123,6 +126,8 @@ export class Presence {
   /** Undefined for this client itself, and for a state that fails the schema. */
   #presentOf({ author, client, state }: rowsV1.Present): Present<unknown> | undefined {
     const member = this.#options.people.get(author);
+    // Clients choose their own ids, so another member could use the same one. That is also why the `id` below has the
+    // key.
     if (member.isMe && client === this.#id) return undefined;
     const verdict = validate(this.#options.schema ?? ANYTHING, parseOrUndefined(state));
     if (verdict.problem !== undefined || verdict.value === undefined) return undefined;

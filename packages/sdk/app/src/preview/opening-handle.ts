@@ -15,7 +15,8 @@ type Handle = StoreHandle<RowsClient>;
 type Functions = Record<PropertyKey, (...args: unknown[]) => unknown>;
 
 /**
- * The methods of a handle and of its client that return an `AsyncIterable`. A stand-in for any other returns a promise.
+ * The methods of a handle and of its client that return an `AsyncIterable`. A stand-in must return the right kind of
+ * result before the real method exists. For any other method, it returns a promise.
  */
 const STREAMS: ReadonlySet<PropertyKey> = new Set([
   "watchStatus",
@@ -27,8 +28,8 @@ const STREAMS: ReadonlySet<PropertyKey> = new Set([
 ]);
 
 /**
- * Promises, frameworks and printers look for such properties on any object. With a `then`, a stand-in would pass for a
- * promise.
+ * Promises, frameworks and printers look for such properties on any object, so a stand-in must not invent them. With a
+ * `then`, for example, it would pass for a promise.
  */
 const PROBED_NAME = /^(then|toJSON)$|^[$_@]/;
 
@@ -38,7 +39,7 @@ export function openingHandle(opening: Promise<Handle>, store: SavedStore, saved
   const noteOpened = (handle: Handle): void => {
     opened = handle;
   };
-  // Each call that waits for the store gets the error.
+  // The error is ignored only here. Each call that waits for the store gets it.
   opening.then(noteOpened).catch(() => undefined);
 
   /** Returns a watch that starts with a saved value, unless the store is open by then. */
@@ -56,6 +57,7 @@ export function openingHandle(opening: Promise<Handle>, store: SavedStore, saved
     );
 
   return standInFor(() => opening, {
+    // The saved values may be outdated: the team may have a new name, or its tables may have moved to a child store.
     get id() {
       return (opened ?? store).id;
     },
@@ -66,6 +68,7 @@ export function openingHandle(opening: Promise<Handle>, store: SavedStore, saved
     // Only the handle from a join has other values for these two.
     isInviteUnused: false,
     joinProblems: [],
+    // These two are objects with methods, and not methods, so each needs a stand-in of its own.
     client: standInFor(async () => (await opening).client),
     operations: standInFor(async () => (await opening).operations),
     // `at` returns a client for the past, and does so synchronously.

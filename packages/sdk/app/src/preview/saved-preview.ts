@@ -3,8 +3,8 @@
  * before its node has started. It has the *slice* of each loaded query, which is its first rows, and their *position*
  * in the log. The node then reports only what has changed since that position.
  *
- * Each change removes the preview at once, and a new one is saved a moment later. So it never outlasts a deletion or an
- * erasure.
+ * Each change removes the preview at once, and a new one is saved a moment later. So even if the page crashes in
+ * between, a reload does not show a row that was deleted or erased.
  */
 import type { Holding, MemberInfo, StoreHandle } from "@lattice/handle";
 import { fromHex, toHex } from "@lattice/model";
@@ -64,7 +64,7 @@ interface TeamState extends Omit<SavedPreview, "queries" | "extents"> {
 /** A preview with another number is ignored. */
 const FORMAT = 1;
 
-/** A missing or damaged preview gives undefined. */
+/** A missing preview, or one that is not JSON of this format, gives undefined. The fields are not checked. */
 export function parsePreview(text: string | null | undefined): SavedPreview | undefined {
   try {
     const saved = JSON.parse(text ?? "") as SavedPreview & { format: unknown };
@@ -85,7 +85,8 @@ export function savedSlice(
       (hex) => new StoredRow(slice.schema, rowsV1.Row.fromBinary(fromHex(hex)!)),
     );
 
-    // Without a position, the slice shows the saved rows, but loads all of them again.
+    // The slice continues only if the query has an extent, and the app's defaults have not changed since. Otherwise it
+    // gets no position. It then shows the saved rows, but loads all of them again.
     const { hasMore = false, defaults } = extents?.[key] ?? {};
     const canContinue = defaults === slice.query.defaults && isPosition(position);
     return rows && { rows, hasMore, position: canContinue ? position : undefined };
@@ -107,11 +108,14 @@ export function keepPreview(place: PreviewPlace, current: () => TeamState, close
     place.write(encodePreview(current()));
   };
 
+  // A page that ends cannot wait for the timer.
   addEventListener("pagehide", saveIfChanged, { signal: closed });
+  // A closed team saves nothing, because the app may just have left it and removed its preview.
   closed.addEventListener("abort", () => cancelTimer?.());
   return () => {
     if (closed.aborted) return;
-    // This removes the outdated preview.
+    // This removes the outdated preview. A timer that is running is not restarted, or steady changes would prevent a
+    // save.
     place.write();
     cancelTimer ??= later(PREVIEW_SAVE_MS, saveIfChanged);
   };
@@ -141,11 +145,13 @@ function encodeSlices(slices: readonly RowSlice[]): Required<Pick<SavedPreview, 
   let freeLength = PREVIEW_LENGTH_MAX;
 
   for (const slice of slices) {
+    // A slice has some spare rows beyond the query's limit. They are saved too, but do not count as shown.
     const rows = slice.rows.slice(0, PREVIEW_ROW_COUNT_MAX + SPARE_ROW_COUNT);
     const shownCount = Math.min(rows.length, slice.selection.limit ?? Infinity);
+    // A slice that needs a load is not at the saved position, or lacks some of its rows.
     if (slice.needsLoad || shownCount > PREVIEW_ROW_COUNT_MAX) continue;
 
-    // Hex takes at least two letters for each letter of the fields, so rows that cannot fit need not be encoded.
+    // Hex at least doubles the JSON of the fields, so rows that cannot fit need not be encoded.
     const lengthMin = rows.reduce((sum, { message }) => sum + 2 * message.fields.length, 0);
     if (lengthMin > freeLength) continue;
 

@@ -17,6 +17,7 @@ export function derived<Value>(
     read() {
       const { isReady, error } = first.read();
       const value = compute();
+      // The JSON of an error would lack its message.
       const json = JSON.stringify([value, isReady, error?.message]);
       if (last?.json !== json) last = { json, snapshot: { value, isReady, error } };
       return last.snapshot;

@@ -54,6 +54,7 @@ export function addToStep(
     const slice = loading[query]!;
     const result = step.resultBySlice.get(slice)!;
     for (const message of rows) result.rows.push(storedRowOf(slice.schema, message, find));
+    // The rows of a query may come in several parts. Only the last says whether the limit has left rows out.
     result.hasMore = hasMore;
   }
   for (const { table, rows, deleted } of event.changes) {

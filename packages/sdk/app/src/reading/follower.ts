@@ -39,14 +39,15 @@ export interface FollowerOptions {
    * deleted.
    */
   readonly onRow: (table: string, id: string, row: StoredRow | undefined) => void;
-  /** Runs after the slices have taken a step, and after an error that queries show. */
+  /** Runs after the slices have taken a step, after an error that queries show, and after a start without slices. */
   readonly onStep: () => void;
 }
 
 /**
- * `related` calls `followRelated`, and the others call `follow`. `plain` is for when no slice needs more.
- * `fallback` is for when the node has refused `followRelated`, and leaves out the relations and the slices
- * that need them.
+ * `related` calls `followRelated`, and the others call `follow`. The two methods are the same, but release 0.4 lacks
+ * the first, and so refuses a request that it would answer wrongly. `plain` is for an app without relations, while no
+ * slice needs a newer node. `fallback` is for when the node has refused `followRelated`. It leaves out the relations,
+ * and the slices that need a newer node.
  */
 type StreamKind = "plain" | "related" | "fallback";
 
@@ -65,8 +66,8 @@ export class Follower {
   #cancelRetry: (() => void) | undefined;
   #error: LatticeError | undefined;
   /**
-   * The error with which the node has refused `followRelated`. It is set until a stream other than a
-   * `fallback` takes a step.
+   * The error with which the node has refused `followRelated`. It is set until a stream other than a `fallback` takes a
+   * step. Meanwhile it stays the same object, so that the snapshots of queries do not change.
    */
   #refusal: LatticeError | undefined;
 
@@ -118,6 +119,7 @@ export class Follower {
     const slices = this.#slicesBySchema.get(slice.schema);
     if (slices === undefined || !slices.has(slice)) return;
     slices.delete(slice);
+    // The stream reports whole tables, so it need not change while the table has another slice.
     if (slices.size > 0) return;
     // The next stream no longer asks for the changes of this table.
     this.#slicesBySchema.delete(slice.schema);
@@ -134,8 +136,9 @@ export class Follower {
   }
 
   /**
-   * Calls back when the slices have all writes that the node has now, before `onStep`. Also calls back after
-   * a lasting error.
+   * Calls back when the slices have all writes that the node has now, before `onStep`. A running stream does not say
+   * when it has caught up, so this starts a new one, whose first step has all of those. Also calls back after a lasting
+   * error.
    */
   whenCurrent(callback: () => void): void {
     if (this.#state === "closed") return callback();
@@ -154,7 +157,10 @@ export class Follower {
     queueMicrotask(() => void this.#run());
   }
 
-  /** Loads all slices again, and drops the answers that are on their way. */
+  /**
+   * Loads all slices again, because the conditions of some have changed. The abort drops the answers that are on their
+   * way, which are for the old conditions.
+   */
   reload(): void {
     this.#stream?.abort();
     this.#startOver();
@@ -171,6 +177,7 @@ export class Follower {
     if (this.#state === "closed") return;
     this.#cancelRetry?.();
     this.#stream?.abort();
+    // Without slices there is nothing to follow, no rows that a position could describe, and nothing to wait for.
     if (this.#slicesBySchema.size === 0) {
       this.#state = "idle";
       this.#position = NO_POSITION;
@@ -186,6 +193,7 @@ export class Follower {
       if (needsRelated) await this.#followRelatedOrFallBack(signal);
       else await this.#follow("plain", signal);
     } catch (error) {
+      // A stream that was aborted has been replaced or closed, so its error means nothing.
       if (!signal.aborted) this.#noteError(LatticeError.from(error));
     }
   }
@@ -196,12 +204,12 @@ export class Follower {
     } catch (caught) {
       const error = LatticeError.from(caught);
       if (error.code !== "unimplemented" || signal.aborted) throw error;
-      // An older tab has taken over a stream that was past its first step. A new run meets the refusal while
-      // it is `loading`.
+      // Outside `loading`, the stream has worked until an older tab took over the node. A fallback can begin only in
+      // `loading`, so this starts a new run, which gets the same refusal in that state.
       if (this.#state !== "loading") return this.refresh();
 
       this.#refusal ??= error;
-      // The fallback will not keep these slices current, so they must drop their rows.
+      // The fallback will not keep the slices current that need a newer node, so those that have rows must drop them.
       for (const slice of this.slices)
         if (slice.needsNewNode && (slice.isLoaded || slice.saved)) slice.reset();
       await this.#follow("fallback", signal);
@@ -227,11 +235,11 @@ export class Follower {
 
     for await (const event of this.#options.client[method](request, { signal })) {
       if (signal.aborted) return;
-      // Too much has changed to report, or the node does not know the position.
+      // A *gap* means that too much has changed to report, or that the node does not know the position.
       if (event.isGap) return this.#startOver();
       if (event.isFirst) {
-        // The client repeats a broken request by itself. After the first step, its position and queries are
-        // outdated.
+        // The client repeats a broken request by itself, so a first event can come again. Before the first step ends,
+        // that only discards the events so far. After it, the position and the queries of the request are outdated.
         if (this.#state !== "loading") return this.refresh();
         step = emptyStep(context.loading);
       }
@@ -239,8 +247,9 @@ export class Follower {
       const endsStep = event.position.length > 0;
       if (!endsStep) continue;
 
-      // The old rows of a postponed slice must not show beside new ones. It drops them, unless it has got a
-      // watcher meanwhile.
+      // A postponed slice has rows from before the gap, which must not show beside new ones. So it drops them, and
+      // `#endStep` starts the stream that loads it. If it has got a watcher meanwhile, its list must not turn empty, so
+      // all slices load again together.
       if (postponed.some(isWatched)) return this.#startOver();
       for (const slice of postponed) slice.reset();
       postponed = [];
@@ -250,19 +259,28 @@ export class Follower {
       this.#position = toHex(event.position);
       this.#endStep(coveredWaiterCount);
       step = emptyStep();
+      // Only the first step ends a wait.
       coveredWaiterCount = 0;
     }
+    // Without a gap, the node ends the stream only if the store closes.
     throw storeClosed();
   }
 
-  /** When all slices must load again, as after a gap, those that nobody watches wait for a later stream. */
+  /**
+   * When all slices must load again, as after a gap, those that nobody watches wait for a later stream, so that the
+   * visible lists come sooner. A slice that has never loaded does not wait: its component may be about to mount. If no
+   * slice is watched, none has a reason to wait.
+   */
   #slicesToPostpone(): RowSlice[] {
     if (this.#position !== NO_POSITION) return [];
     const { slices } = this;
     return slices.some(isWatched) ? slices.filter((slice) => slice.isLoaded && !isWatched(slice)) : [];
   }
 
-  /** Leaves out the slices that an old node cannot serve. */
+  /**
+   * Leaves out the slices that an old node cannot serve. A request passes `isNodeOld` itself, because a `related` one
+   * must ask for all slices even after a refusal, in case a newer tab has taken over.
+   */
   #servableSlices(isNodeOld: boolean = this.#refusal !== undefined): RowSlice[] {
     return this.slices.filter((slice) => !(isNodeOld && slice.needsNewNode));
   }
@@ -287,8 +305,8 @@ export class Follower {
   }
 
   /**
-   * `schemas` has the tables whose changes are in the step. Slices of further tables may have been added
-   * since the request.
+   * Loads the results first, because the changes are later than those. `schemas` has the tables whose changes are in
+   * the step. A saved slice of a table that was added since the request has missed its changes, and so cannot continue.
    */
   #applyStep({ resultBySlice, changes }: Step, schemas: StreamContext["schemas"]): void {
     for (const slice of this.#servableSlices())
@@ -308,19 +326,20 @@ export class Follower {
 
   #endStep(coveredWaiterCount: number): void {
     if (this.#state === "loading") {
-      // A fallback does not show whether a newer tab has taken over between the refusal and its first step,
-      // so ask again.
+      // A newer tab may have taken over between the refusal and the fallback's first step, and the stream would not
+      // show that. So the follower asks for `followRelated` again after a pause, for as long as it is refused.
       if (this.#refusal) this.#refreshLater();
       this.#state = "following";
     }
 
     const slices = this.#servableSlices();
-    // Waiters take own writes off the rows. A slice without its first rows may be showing such a write, and
-    // would lose it.
+    // A query shows the app's own writes on top of its slice, until a waiter removes them there. A slice without its
+    // first rows does not have those writes yet, and its query would lose them. So the waiters wait for all slices.
     const areAllLoaded = slices.every(({ isLoaded }) => isLoaded);
     const doneWaiters = areAllLoaded ? this.#waiters.splice(0, coveredWaiterCount) : [];
 
-    // These are the reasons for the calls of `refresh` that did nothing while the stream was `loading`.
+    // These are the reasons for the calls of `refresh` that did nothing while the stream was `loading`. A slice also
+    // still needs a load if this stream has left it out.
     const isUnused = this.#slicesBySchema.size === 0;
     if (isUnused || this.#waiters.length > 0 || slices.some(({ needsLoad }) => needsLoad)) this.refresh();
     this.#notify(undefined, doneWaiters);
@@ -344,7 +363,7 @@ export class Follower {
     if (this.#state === "starting") return;
     this.#state = "idle";
     if (error.code !== "closed") this.#refreshLater();
-    // Queries do not show a temporary error, and waiters keep waiting.
+    // `retry` marks a temporary error. Queries do not show such an error, and waiters keep waiting.
     if (!error.retry) this.#notify(error, this.#waiters.splice(0));
   }
 

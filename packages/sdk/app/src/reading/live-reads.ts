@@ -47,6 +47,7 @@ export class LiveReads {
       empty,
       run: (show, signal) =>
         this.#reloadAfterChanges(tables, signal, async () => {
+          // This call may have waited for an earlier one, while the value was restarted or released.
           if (signal.aborted) return;
           last = await load({ signal, last });
           show(last);
@@ -60,10 +61,11 @@ export class LiveReads {
   }
 
   /**
-   * Resolves when each value includes the writes that the node has now, or has an error. It restarts all
-   * values.
+   * Resolves when each value includes the writes that the node has now, or has an error. A running stream does not say
+   * when it has caught up, so this restarts all values.
    */
   async settled(): Promise<void> {
+    // The waits begin before the restart, which answers synchronously if the team is closed.
     const answers = Array.from(this.#entryByKey.values(), ({ shared }) => shared.nextAnswer());
     this.restart();
     await Promise.all(answers);
@@ -88,9 +90,11 @@ export class LiveReads {
   }
 
   /**
-   * Calls `reload` at the start, and after each change of the tables. At most one call runs and one waits,
-   * which then covers all changes until it begins. Resolves if the node ends the stream with a gap, and
-   * rejects if the stream or a call fails.
+   * Calls `reload` at the start, and after each change of the tables. At most one call runs and one waits, which then
+   * covers all changes until it begins. Rejects if the stream or a call fails.
+   *
+   * The node's `follow` stream serves only as a signal, and its rows are ignored. If too much has changed to report, it
+   * ends with a *gap*. This then resolves after the last call, and `SharedRead` runs it again at once.
    */
   #reloadAfterChanges(
     tables: readonly string[],
@@ -107,11 +111,13 @@ export class LiveReads {
       const follow = async (): Promise<void> => {
         for await (const event of this.#client.follow({ tables: [...tables] }, { signal })) {
           if (event.isGap) return await lastReload;
-          // Only the last event of a step has a position. The first step comes even if nothing has changed.
+          // The events come in *steps* of whole writes, and only the last event of a step has a position. The first
+          // step comes even if nothing has changed, and so causes the first call.
           if (event.position.length === 0 || isReloadWaiting) continue;
           lastReload = lastReload.then(beginReload).catch(reject);
           isReloadWaiting = true;
         }
+        // Without a gap, the node ends the stream only if the store closes.
         throw storeClosed();
       };
       follow().then(resolve, reject);

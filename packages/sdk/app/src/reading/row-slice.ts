@@ -2,9 +2,9 @@
  * The first rows of one query, in the app's memory. The team's `Follower` loads them, and passes on each
  * change of their table.
  *
- * A slice has exactly the matching rows up to its *edge*, which is the last row that the node sent. So it can
- * place any changed row without asking the node. It loads some rows beyond the query's limit, and must load
- * again only when too few are left.
+ * A slice has exactly the matching rows up to its *edge*, which is the last row that the node sent. So it can place any
+ * changed row without asking the node. The edge only marks a place in the order, and stays even if that row changes or
+ * is deleted. A slice loads some rows beyond the query's limit, and must load again only when too few are left.
  *
  *     empty ── load ──► current ── outdate, grow ──► outdated ── load ──► current
  *
@@ -37,7 +37,7 @@ export interface SavedSlice {
 
 export class RowSlice {
   readonly schema: TableSchema;
-  /** Whether anybody waits for the rows or shows them. After a gap in the stream, such slices load first. */
+  /** Whether anybody waits for the rows or shows them. When all slices must load again, such slices load first. */
   readonly isWatched: () => boolean;
   /** The selection as the app gave it, with people as authors. */
   readonly #asked: Selection;
@@ -47,7 +47,7 @@ export class RowSlice {
   #byId = new Map<string, StoredRow>();
   /** Undefined if the slice has all matching rows. */
   #edge: StoredRow | undefined;
-  /** How many rows the next load asks for. */
+  /** How many rows the next load asks for. It is infinite for a query without a limit. */
   #wantedCount: number;
   #state: "empty" | "outdated" | "current" = "empty";
   #saved: SavedSlice | undefined;
@@ -113,13 +113,14 @@ export class RowSlice {
     return this.#byId.get(id);
   }
 
-  /** Set while the slice shows a preview. */
+  /** Set while the slice shows the rows that a page has saved before its reload. */
   get saved(): SavedSlice | undefined {
     return this.#saved;
   }
 
   /** Drops the rows. Until the next load, the slice has only the `saved` ones, if any. */
   reset(saved?: SavedSlice): void {
+    // `load` puts the rows in place. It also clears `saved` and makes the slice `current`, so it must come first.
     this.load(saved?.rows ?? [], false);
     this.#saved = saved;
     this.#state = "empty";
@@ -135,12 +136,18 @@ export class RowSlice {
     this.#state = "current";
   }
 
-  /** Asks for a load, and keeps the rows until then. */
+  /**
+   * Asks for a load, and keeps the rows until then. An `empty` slice needs a load anyway, and must go on ignoring
+   * changes.
+   */
   outdate(): void {
     if (this.isLoaded) this.#state = "outdated";
   }
 
-  /** Asks for a load with at least twice as many rows as the slice has. */
+  /**
+   * Asks for a load with at least twice as many rows as the slice has. A query calls this if it cannot fill its limit,
+   * because rows have gone, or fail its `filter` or the schema.
+   */
   grow(): void {
     this.#wantedCount = Math.max(this.#wantedCount, 2 * this.#rows.length);
     this.outdate();
@@ -149,9 +156,11 @@ export class RowSlice {
   /** Applies the new state of any row of the table. `row` is undefined if it was deleted. */
   change(id: string, row: StoredRow | undefined): void {
     const old = this.#byId.get(id);
+    // A row that has not changed arrives as the same object.
     if (old === row || !this.isLoaded) return;
     if (old !== undefined) this.#rows.splice(this.#rows.indexOf(old), 1);
     const isPlaced = row !== undefined && this.place(row, this.#rows);
+    // The row was not in the slice and does not enter it, so `version` must stay.
     if (!isPlaced && old === undefined) return;
 
     if (isPlaced) this.#byId.set(id, row);
@@ -161,8 +170,8 @@ export class RowSlice {
   }
 
   /**
-   * Rows that arrive before the edge would let a slice grow without bound. So at twice the wanted size, the
-   * edge moves up.
+   * Rows that arrive before the edge would let a slice grow without bound. So at twice the wanted size, the slice drops
+   * the rows beyond that size, and its last row becomes the edge.
    */
   #trim(): void {
     if (this.#rows.length <= 2 * this.#wantedCount) return;

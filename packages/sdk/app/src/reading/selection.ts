@@ -1,6 +1,6 @@
 /**
- * Checks the query that an app passes to a table, and turns it into a *selection*: its conditions, order and
- * limit, with the stored names of fields, as nodes take them.
+ * Checks the query that an app passes to a table, and turns it into a *selection*: its conditions, order and limit, as
+ * nodes take them. Those know a field only by its *stored* name, which stays the same if the app renames it.
  *
  * The checks are strict because all live queries of a team share one stream. A query that the node refused
  * would stop all others. So a bad query must throw here, at the call that has made it.
@@ -59,9 +59,11 @@ export function selectionOf(schema: TableSchema, query: Query<Fields>): Selectio
   if (limit !== undefined && !(Number.isSafeInteger(limit) && limit >= 0))
     throw invalid(`${what}: limit must be a whole number from 0 up, not ${limit}`);
 
+  // `String` is for a caller without types: a term of another type then fails as an unknown field.
   const order = [orderBy].flat().map(String);
   for (const term of order) checkComparable(schema, fieldOfOrderTerm(term), ["value"]);
   const conditions = whereOf(schema, where);
+  // The node has the same limits. It counts the alternatives of `$or` too, because those may have no conditions.
   const conditionCount = Math.max(allConditions(conditions).length, alternativesIn(conditions)?.length ?? 0);
   if (order.length > ORDER_COUNT_MAX || conditionCount > CONDITION_COUNT_MAX)
     throw invalid(
@@ -86,8 +88,9 @@ export function checkOptionNames(what: string, options: object, names: readonly 
 }
 
 /**
- * Whether a node of release 0.4 would refuse the query, or include the rows that a deleted parent hides. In a
- * browser, the node may run in a tab that still has that release.
+ * Whether a node of release 0.4 would refuse the query, or include the rows that a deleted parent hides, which happens
+ * if the table has `relations`. In a browser, the node may run in a tab that still has that release. The operator
+ * `words` inside `$or` needs no test of its own.
  */
 export function needsNewNode({ relations }: TableSchema, { where }: Selection): boolean {
   return (
@@ -107,8 +110,8 @@ export function withDevices(selection: Selection, people: People): Selection {
 }
 
 /**
- * The fields of a request that say which rows count. The node has no schema, so it also gets the defaults of
- * the fields that the query compares or sorts by.
+ * The fields of a request that say which rows count. The node has no schema, so it also gets the defaults of the fields
+ * that the query compares or sorts by. They count for the rows that lack those fields.
  */
 export function requestFieldsOf(
   schema: TableSchema,
@@ -141,6 +144,7 @@ function alternativesOf(schema: TableSchema, list: unknown): Where[] {
 
 /** Takes one id or `{ in: […] }`, and always returns the second form. */
 function authorConditionOf(schema: TableSchema, condition: unknown): Condition {
+  // An object must have `in` and nothing else. Any other value is taken for one id, and the next line checks that.
   const ids =
     isPlainObject(condition) && definedEntriesOf(condition).length === 1 ? condition["in"] : [condition];
   if (Array.isArray(ids) && ids.every(isAuthor)) return conditionOf(schema, "$author", { in: ids });
@@ -161,6 +165,8 @@ export function checkComparable(schema: TableSchema, name: string, kinds: readon
 
 function conditionOf(schema: TableSchema, name: string, condition: unknown): Condition {
   const path = `the condition for ${schema.name}.${name}`;
+  // A set never equals a single value, so that query would silently select nothing. A built-in field is not in
+  // `fields`.
   if (isScalar(condition) && schema.fields.get(name)?.kind === "set")
     throw invalid(`${path} must be { has: … }, because the field is a set`);
   if (isScalar(condition)) return condition as Condition;

@@ -36,8 +36,8 @@ export class SharedRead<Value> {
   constructor(read: StreamedRead<Value>, closed: AbortSignal, onRelease: () => void) {
     this.#snapshot = { value: read.empty, isReady: false, error: undefined };
     this.#stream = new RetryingStream({
-      // This function is not `async`, so that the snapshot has the error of a closed team as soon as
-      // `restart` returns.
+      // This function is not `async`, so it throws synchronously if the team is closed. The snapshot then has that
+      // error as soon as `restart` returns.
       read: (signal) => {
         closed.throwIfAborted();
         return read.run((value) => this.#noteValue(value, signal), signal);
@@ -48,6 +48,7 @@ export class SharedRead<Value> {
     this.#watchers = new Watchers({
       lingerMs: LINGER_MS,
       release: () => {
+        // `LiveReads` forgets this value, so that the next equal call gets a new one.
         onRelease();
         this.#stream.stop();
       },
@@ -59,6 +60,7 @@ export class SharedRead<Value> {
   }
 
   start(): void {
+    // This starts the time to the release, in case no watcher ever comes. The first watcher cancels it.
     this.#watchers.linger();
     this.#stream.restart();
   }
@@ -83,11 +85,15 @@ export class SharedRead<Value> {
     return answered.then(stopWatching);
   }
 
+  /** A run that was restarted or stopped may still show a value, which is outdated. */
   #noteValue(value: Value, signal: AbortSignal): void {
     if (!signal.aborted) this.#publish({ value, isReady: true, error: undefined });
   }
 
-  /** Watchers do not see a temporary error, because the stream is retried. */
+  /**
+   * Watchers do not see a temporary error, which has `retry`, because the stream is retried. After a lasting one, the
+   * snapshot keeps its last value.
+   */
   #noteError(error: LatticeError): void {
     if (!error.retry) this.#publish({ ...this.#snapshot, error });
   }

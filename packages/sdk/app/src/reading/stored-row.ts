@@ -15,13 +15,19 @@ import type { TableSchema } from "../schema/table-schema.ts";
  */
 type OwnTimes = ReadonlyMap<string, number>;
 
-/** Later than any time that a node gives to a write. */
+/** Later than any time that a node gives to a write. The own time is added to it, so own writes keep their order. */
 const AFTER_ALL_MS = 2 ** 48;
 
 export class StoredRow {
-  /** It has no `tips` while the row shows own writes that the node has not reported yet. */
+  /**
+   * Its `tips` are the latest writes to the row. It has none while the row shows own writes that the node has not
+   * reported yet, so that the row does not pass for confirmed by others.
+   */
   readonly message: rowsV1.Row;
-  /** The values by their stored names, including those of fields that the app does not know. */
+  /**
+   * The values by their *stored* names, which nodes use, and which stay the same if an app renames a field. It includes
+   * the fields that the app does not know.
+   */
   readonly fields: Readonly<Record<string, Json>>;
   /**
    * The values that the app sees, by its own names. If the row fails the schema, this is the problem as a
@@ -38,6 +44,9 @@ export class StoredRow {
    * The node will date those writes after all that it has, so the row sorts now where it will sort then.
    */
   readonly readToSort: FieldReader;
+  /**
+   * Undefined for a row from the node. It is public because a further own write to the row takes over its `$created`.
+   */
   readonly ownTimes: OwnTimes | undefined;
 
   constructor(schema: TableSchema, message: rowsV1.Row, ownTimes?: OwnTimes) {
@@ -49,6 +58,7 @@ export class StoredRow {
       if (name === "$author") return authorOf({ table: schema.storedName, id: message.id }, message.author);
       if (name === "$created") return message.createdMs;
       if (name === "$updated") return message.updatedMs;
+      // `??` would not do: a stored null is a value, and must not become the default.
       return Object.hasOwn(fields, name) ? fields[name] : schema.defaultOf(name);
     };
     this.ownTimes = ownTimes;

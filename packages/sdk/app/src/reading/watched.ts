@@ -2,16 +2,16 @@
  * Turns a stream of whole values into a live value, for the members and the status of a team, an account,
  * presence and JSON stores.
  *
- * The stream runs while anybody watches, and for `LINGER_MS` longer. It reports a change a little late. So
- * after an own write, the owner calls `refresh`, which restarts the stream: the first value of a new stream
- * includes all that has happened before it began.
+ * The stream runs while anybody watches, and for `LINGER_MS` longer. Then the value is *released*. The stream reports a
+ * change a little late. So after an own write, the owner calls `refresh`, which restarts the stream: the first value of
+ * a new stream includes all that has happened before it began.
  *
  *     stopped ── watch ──► current ── refresh ──► refreshing ── refresh ──► outdated
  *                             ▲                     │    ▲                     │
  *                             └────── a value ──────┘    └─ a value: restart ──┘
  *
- * An `outdated` stream is restarted only after its first value, or frequent writes could keep it from ever
- * sending one. Each state goes back to `stopped` when the value is released.
+ * An `outdated` stream is restarted only after its first value, or frequent writes could keep it from ever sending one.
+ * That value is still shown, unless a prediction is. Each state goes back to `stopped` when the value is released.
  */
 import { LatticeError } from "@lattice/model";
 import { RetryingStream } from "@lattice/model/internal/retrying-stream";
@@ -76,6 +76,7 @@ export class Watched<Value> implements LiveSource<Snapshot<Value>> {
    * it arrives.
    */
   refresh(prediction?: Value): void {
+    // Nobody uses the value, and the next watcher starts a new stream anyway.
     if (this.#state === "stopped") return;
     if (prediction !== undefined) {
       this.#showsPrediction = true;
@@ -104,6 +105,7 @@ export class Watched<Value> implements LiveSource<Snapshot<Value>> {
       if (signal.aborted) return;
       this.#noteValue(value);
     }
+    // The node ends the stream only if the store closes. After an abort, the error is ignored.
     throw storeClosed();
   }
 
@@ -117,10 +119,10 @@ export class Watched<Value> implements LiveSource<Snapshot<Value>> {
     if (!this.#showsPrediction) this.#publish({ value, isReady: true, error: undefined });
   }
 
-  /** Watchers see neither a temporary error, nor the same error again after each retry. */
+  /** Watchers see neither a temporary error, which has `retry`, nor the same error again after each attempt. */
   #noteError(error: LatticeError): void {
-    // `in-use` counts as temporary. But the program that has the data folder may never give it up, and
-    // `ready()` would then hang.
+    // `in-use` means that another program has locked the data folder, and counts as temporary. But that program may
+    // never give it up, and an app that waits for the first value would then hang.
     const blocksFirstValue = error.code === "in-use" && !this.#snapshot.isReady;
     if (error.retry && !blocksFirstValue) return;
     if (error.message !== this.#snapshot.error?.message) this.#publish({ ...this.#snapshot, error });

@@ -2,10 +2,10 @@
  * The rows of one table that a query has met, and that still fail the app's schema. The team's status reports
  * them as a problem.
  *
- * The query that met such a row may end before the row is repaired or deleted, and the problem would then
- * stay for good. So this class gives the team's `Follower` a slice of its own, which is a query for the ids
- * of those rows. That keeps the changes of the table coming, and `LiveQueries` updates `problems` for each
- * row that arrives.
+ * The query that met such a row may end before the row is repaired or deleted, and the problem would then stay for
+ * good. The team's `Follower` gets the changes of a table only while it has a *slice* of it, which is the loaded rows
+ * of one query. So this class gives it a slice of its own, for the ids of those rows. `LiveQueries` then updates
+ * `problems` for each row that arrives.
  */
 import { CHOICE_COUNT_MAX } from "@lattice/rows/client";
 import type { Follower } from "../reading/follower.ts";
@@ -25,8 +25,8 @@ export class InvalidRows {
   }
 
   /**
-   * Brings the slice in line with `problems`. It is called after each step of the follower, and after other
-   * additions.
+   * Brings the slice in line with `problems`. It is called after each *step*, in which the follower applies some
+   * changes. It is also called when a row that comes from no query, such as an orphan, was added to `problems`.
    */
   noteStep(follower: Follower): void {
     this.#forgetDeleted();
@@ -37,8 +37,8 @@ export class InvalidRows {
   }
 
   /**
-   * After a gap in its stream, the node does not report what was deleted. Such rows are only missing from the
-   * loaded slice.
+   * If too much has changed, the node does not report what was deleted, and all slices load again. A deleted row is
+   * then only missing from the slice. That says nothing while the slice still needs its load.
    */
   #forgetDeleted(): void {
     const slice = this.#slice;
@@ -51,6 +51,7 @@ export class InvalidRows {
     const selection = { where: { id: { in: ids } }, orderBy: [], limit: undefined };
     this.#followedIds = ids;
     this.#slice = ids.length > 0 ? new RowSlice(this.#schema, selection) : undefined;
+    // The new slice comes before the old one goes, so that the follower never drops the table in between.
     if (this.#slice) follower.add(this.#slice);
     if (old) follower.remove(old);
   }
