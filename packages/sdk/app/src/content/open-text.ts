@@ -35,7 +35,10 @@ export interface TrackedText extends OpenText {
 export async function openText(place: TextPlace, options: OpenTextOptions): Promise<TrackedText> {
   const doc = new Doc();
   const client = textClient(options.client, place);
-  /** The local updates since the text was last saved completely. */
+  /**
+   * The local updates since the text was last saved completely. Some may be on disk already, which does no harm,
+   * because Yjs can apply an update twice.
+   */
   const edits: Uint8Array[] = [];
   /** Set while the team counts this text as unsaved. */
   let reportSaved: (() => void) | undefined;
@@ -52,12 +55,14 @@ export async function openText(place: TextPlace, options: OpenTextOptions): Prom
   // The provider has no event for a finished write, so this wraps the call with which it writes.
   const push: typeof client.push = async (request, callOptions) => {
     const reply = await client.push(request, callOptions);
-    // The provider must first see the reply.
+    // The provider counts the edits as unsaved until it has seen this reply, so the check runs in a later task. After a
+    // failed write they stay unsaved, and need no check.
     setTimeout(checkSaved);
     return reply;
   };
 
   const provider = new LatticeProvider({ ...client, push }, place.field, doc, { mergeMs: TYPING_MS });
+  // This listener must come after the provider's own, so that `hasUnsavedEdits` already includes the update.
   doc.on("update", (update, origin) => {
     const isLocal = origin !== provider;
     if (isLocal) edits.push(update);
@@ -66,10 +71,11 @@ export async function openText(place: TextPlace, options: OpenTextOptions): Prom
   reportErrors(provider, options);
   provider.awareness.setLocalStateField("user", userOf(options.me));
 
+  /** Rejects if the edits are refused. The text closes in that case too, and those edits are lost. */
   const saveAndClose = async (): Promise<void> => {
     try {
       if (!provider.hasUnsavedEdits) return;
-      // An editor may have disconnected the provider.
+      // An editor may have disconnected the provider, and `flush` would then wait forever.
       provider.connect();
       await provider.flush();
     } finally {
@@ -99,7 +105,8 @@ export async function openText(place: TextPlace, options: OpenTextOptions): Prom
 
 function reportErrors(provider: LatticeProvider, options: Pick<OpenTextOptions, "onError">): void {
   provider.on("error", options.onError);
-  // The provider retries after a lost connection. A closed store never comes back, so it would wait forever.
+  // The provider retries after a lost connection. A closed store never comes back, so it would wait forever. Destroying
+  // it rejects the calls that wait. The app hears of the close only if that loses edits.
   provider.on("connection-error", (error) => {
     if (error.code !== "closed") return;
     if (provider.hasUnsavedEdits) options.onError(error);

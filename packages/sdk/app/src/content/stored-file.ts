@@ -29,7 +29,7 @@ export type Download = (file: FileRef, options?: TransferOptions) => Promise<Blo
 
 /**
  * The types without scripts. A page that opens the URL of an HTML or SVG blob runs its scripts, with access to the
- * identity of this site.
+ * identity of this site. The author of a file chooses its type, so any type that is not listed here is replaced.
  */
 const PASSIVE_TYPE =
   /^(image\/(png|jpeg|gif|webp|avif|bmp)|(audio|video)\/[\w.-]+|text\/plain|application\/pdf)$/i;
@@ -41,7 +41,8 @@ export function storedFileOf(
   place?: { readonly table: string; readonly row: string },
 ): StoredFile {
   const blobType = PASSIVE_TYPE.test(type) ? type : "application/octet-stream";
-  // A download knows only the size and the hash, so its error cannot name the file.
+  // `file-too-large` means that the team's keeper has no room for the file, so this device cannot fetch it there. A
+  // download knows only the size and the hash, so its error cannot name the file.
   const rethrowWithName = (error: unknown): never => {
     const { code, data } = problemOf(error);
     if (code !== "file-too-large") throw error;

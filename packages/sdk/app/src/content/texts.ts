@@ -11,6 +11,7 @@ import type { OpenTextOptions, TrackedText } from "./open-text.ts";
 import type { RichText } from "./rich-text.ts";
 
 export interface TextsOptions extends Pick<OpenTextOptions, "client" | "onError"> {
+  /** Returns this device's person. It is asked at each opening, because the person's name can change. */
   readonly me: () => OpenTextOptions["me"];
   /** Resolves when the node has the rows that the app has inserted. */
   readonly whenWritten: () => Promise<void>;
@@ -20,6 +21,7 @@ export interface TextsOptions extends Pick<OpenTextOptions, "client" | "onError"
 
 export class Texts {
   readonly #options: TextsOptions;
+  /** The values that `at` has returned. They are small, and stay for as long as the team is open. */
   readonly #valueByPlace = new Map<string, RichText>();
   readonly #open = new Set<TrackedText>();
 
@@ -41,14 +43,15 @@ export class Texts {
   }
 
   /**
-   * Resolves when all edits so far are on disk. Rejects if some are refused: unlike writes of rows, they stay in their
-   * text.
+   * Resolves when all edits so far are on disk. Rejects if some are refused. A refused write of a row is taken back,
+   * but refused edits stay in their document, where the user still sees them. So a call that must not lose them uses
+   * this.
    */
   async save(): Promise<void> {
     await Promise.all(this.#unsaved().map(({ provider }) => provider.flush()));
   }
 
-  /** Like `save`, but never rejects. */
+  /** Like `save`, but never rejects. It is for callers that only wait until the edits are written or refused. */
   async flush(): Promise<void> {
     // `onError` reports the edits that are refused.
     await Promise.allSettled(this.#unsaved().map(({ provider }) => provider.flush()));

@@ -29,7 +29,7 @@ export interface TableDefinition<Own extends Fields = Fields> {
 export interface TableOptions {
   /**
    * Who may write a row: its `author` and admins, or only `admins`. Default: every writer. All nodes enforce the rule.
-   * It is part of the table's stored name, so changing the rule starts an empty table.
+   * It is part of the name under which nodes store the table, so changing the rule starts an empty table.
    */
   readonly write?: WriteRule | undefined;
 }

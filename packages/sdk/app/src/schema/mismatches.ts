@@ -28,7 +28,7 @@ const DECLARATION_BY_KIND: Readonly<Record<string, string>> = {
 };
 const IS_UNKNOWN = "but is not in the schema. If you renamed it, use storedAs";
 
-/** Compares now, and again whenever live queries get writes or another member confirms some. */
+/** Compares now, and again whenever the data may have changed, until the team closes. */
 export function warnOfMismatches(parts: TeamParts, schemas: readonly TableSchema[]): void {
   const warnedSubjects = new Set<string>();
   let lastCheck = Promise.resolve();
@@ -38,7 +38,7 @@ export function warnOfMismatches(parts: TeamParts, schemas: readonly TableSchema
   const queueCheck = (): void => {
     if (isCheckQueued) return;
     isCheckQueued = true;
-    // The app's own queries report a store that cannot be read.
+    // An error is ignored, because the app's own queries report a store that cannot be read.
     lastCheck = lastCheck.then(check).catch(() => undefined);
   };
 
@@ -53,19 +53,26 @@ export function warnOfMismatches(parts: TeamParts, schemas: readonly TableSchema
     }
   };
 
+  // `steps` reports the writes to tables with a live query. A write to any other table shows only in `holdings`, when
+  // another member confirms it.
   parts.steps.add(queueCheck);
   parts.holdings.watch(queueCheck);
   queueCheck();
 }
 
-/** The node names a table together with its write rule, as in `posts@author`. */
+/**
+ * The node names a table together with its write rule, as in `posts@author`. `shownName` gives that form for the name
+ * under which the app stores a table.
+ */
 function mismatchesOfTable(table: rowsV1.Table, schemas: readonly TableSchema[]): Mismatch[] {
   const { name, count, fields } = table;
   const schema = schemas.find(({ storedName }) => shownName(storedName) === name);
   if (schema !== undefined) return fields.flatMap((field) => mismatchesOfField(field, schema));
+  // This is only defensive: the node lists the tables that have rows.
   if (count === 0) return [];
 
   const plainName = withoutRule(name);
+  // The rule is part of the stored name, so an app that changes it gets a new, empty table.
   const hasOtherRule = schemas.some(({ storedName }) => withoutRule(shownName(storedName)) === plainName);
   const explanation = hasOtherRule
     ? "under another write rule, which the app does not show. Put the rule back, or copy the rows"

@@ -21,12 +21,15 @@ export interface OrderField extends StandardSchemaV1<string | undefined, string>
 const RANK = /^[\da-z]*[1-9a-z]$/;
 const RADIX = 36;
 const DIGIT_CHARS = 9;
-/** The number of values of one digit. */
+/** The number of values of one digit. It is below 2 ** 53, so the arithmetic is exact. */
 const BASE = RADIX ** DIGIT_CHARS;
 const RANDOM_CHARS = 4;
 /** The fraction zero. It is not a valid rank, and sorts before all of them. */
 const START_OF_LIST = "";
-/** The rank that counts for the rows from before the table had the field. They come first. */
+/**
+ * The rank that counts for the rows from before the table had the field. It sorts before the time of any new row, so
+ * they come first, and it leaves room to move a row above them.
+ */
 export const MISSING_RANK = "001";
 
 /** The time in this program's last new rank. It always grows, so rows from the same millisecond keep their order. */
@@ -47,7 +50,7 @@ let lastMs = 0;
  * ```
  */
 export function order(): OrderField {
-  // The default of the parameter is the default of the field.
+  // A new row has no value, so the default of the parameter gives it a new rank.
   const validate = (value: unknown = nextRank()): StandardSchemaV1.Result<string> =>
     isRank(value) ? { value } : { issues: [{ message: "expected the result of between()" }] };
   return { "~lattice": "order", "~standard": { version: 1, vendor: "lattice", validate } };
@@ -67,6 +70,7 @@ export function between(above: string | undefined, below: string | undefined): s
 
   const low = above ?? START_OF_LIST;
   if (below === undefined) return rankAtEnd(low);
+  // Rows can have equal ranks, such as `MISSING_RANK`, and nothing fits between those.
   const start = low < below ? prefixBetween(low, below) : low;
   return start + randomEnd();
 }
@@ -91,6 +95,7 @@ function prefixBetween(above: string, below: string | undefined): string {
     const hasFreeDigit = high - low > 1;
     if (hasFreeDigit) {
       // At an end of the list, the smallest step leaves the most room for further moves there, which keeps ranks short.
+      // Between two rows, the middle does.
       if (above === START_OF_LIST) return prefix + textOf(high - 1);
       if (below === undefined) return prefix + textOf(low + 1);
       return prefix + textOf(Math.floor((low + high) / 2));

@@ -24,7 +24,9 @@ type ValueOf<Field> =
         ? StoredFile | undefined
         : Output<Field>;
 
-/** The type that the app passes for a field. */
+/**
+ * The type that the app passes for a field. A set and a file include `undefined`, so that a new row may leave them out.
+ */
 type InputOf<Field> =
   Field extends SetField<infer Element>
     ? readonly Input<Element>[] | undefined
@@ -45,6 +47,7 @@ type Optional<Own> = {
 
 /**
  * The names of the fields that have one value at a time, and so can be in conflict. Sets and rich texts merge instead.
+ * A `ref()` and an `order()` are Standard Schemas too.
  */
 type Single<Own> = NamesOf<Own, StandardSchemaV1 | FileField>;
 
@@ -222,7 +225,10 @@ export interface Query<Own extends Fields> {
 /** The names by which `totals` can group rows. */
 export type GroupName<Own extends Fields> = NamesOf<Own, StandardSchemaV1 | SetField> | "$author";
 
-/** The names of the fields that can hold a number: their type includes `number`, or is unknown. */
+/**
+ * The names of the fields that can hold a number: their type includes `number`, or is unknown. The brackets are the
+ * usual test for `never`.
+ */
 type NumberName<Own> = {
   [Name in keyof Own]: [Extract<Output<Own[Name]>, number>] extends [never]
     ? unknown extends Output<Own[Name]>

@@ -33,9 +33,11 @@ export function storedAs<Inner extends Field | TableDefinition>(name: string, in
       'storedAs takes the old name and the field or table, as in storedAs("due", z.string())',
     );
 
+  // Lattice's own definitions are plain objects, and are copied whole. A library's schema is reduced to the part that
+  // validates, so it has no methods that would return a schema without the stored name.
   const isFromLattice = "~lattice" in inner;
   const kept: object = isFromLattice ? inner : { "~standard": inner["~standard"] };
-  // The `optional()` of a ref would return a field without the stored name.
+  // A ref has one such method too, `optional()`, which this removes.
   return { ...kept, optional: undefined, "~stored": name } as unknown as Stored<Inner>;
 }
 

@@ -53,7 +53,9 @@ export class TableSchema {
   readonly defaults = new Map<string, Json>();
   /** The refs of this table that cascade, in the form that requests to the node take. */
   readonly relations: rowsV1.Relation[] = [];
-  /** The stored names of the fields whose default no row has needed yet. */
+  /**
+   * The stored names of the fields whose default no row has needed yet. It limits the warning to one for each field.
+   */
   readonly #unusedDefaults = new Set<string>();
   readonly #storedNameByName = new Map<string, string>();
   readonly #nameByStoredName = new Map<string, string>();
@@ -62,6 +64,7 @@ export class TableSchema {
   constructor(name: string, tables: Tables) {
     const definition = tables[name]!;
     checkTableName(nameInData(name, definition));
+    // An app without types can pass anything as a table, even undefined.
     if (!isPlainObject((definition as Partial<TableDefinition> | undefined)?.fields))
       throw invalid(`${name} must be a table({ … })`);
 
@@ -122,12 +125,15 @@ export class TableSchema {
   #addField(name: string, definition: Field, tables: Tables): void {
     const path = `${this.name}.${name}`;
     checkFieldName(name);
+    // Rows and patches are objects, so one that lacks a field such as `constructor` would still seem to have it.
     if (name in Object.prototype) throw invalid(`${path}: every object has that name; use another`);
     const field = fieldSchemaOf(path, definition, tables);
+    // Nodes refuse this too: an edit that breaks the rule has no effect, and could hide the author's next letters.
     if (field.kind === "text" && this.rule !== undefined)
       throw invalid(`${path}: a table with a write rule cannot have a rich text; use a plain text`);
 
     const stored = nameInData(name, definition);
+    // After `storedAs`, this is a second name, which must be valid too.
     checkFieldName(stored);
     const duplicate = this.fieldCalled(stored);
     if (duplicate !== undefined) throw sameStoredName(path, duplicate);
@@ -140,7 +146,8 @@ export class TableSchema {
     if (cascades(definition))
       this.relations.push({ table: this.storedName, field: stored, parent: field.refersTo! });
 
-    // A Standard Schema shows its default only as its result for a missing value.
+    // A Standard Schema shows its default only as its result for a missing value. A required field gives a problem, and
+    // an optional one without a default gives undefined.
     const verdict = validateToStore(field.schema, undefined);
     if (verdict.problem !== undefined || verdict.value === undefined) return;
     // The default of an order is a new rank each time, but all devices must sort the older rows alike.
@@ -149,9 +156,9 @@ export class TableSchema {
   }
 
   /**
-   * An insert stores the defaults, so only rows from before the field was added lack it. If the schema now gives
-   * another default than `value`, as for a random id, each device shows something else in those rows. An order always
-   * differs here.
+   * An insert stores the defaults, so only rows from before the field was added lack it. This asks the schema for the
+   * default a second time. If that differs from `value`, as for a random id, each device shows something else in those
+   * rows. An order always differs here, and gets a warning of its own: all those rows have the same rank.
    */
   #warnIfDefaultVaries(stored: string, value: Json | undefined): void {
     const name = this.fieldCalled(stored)!;
@@ -205,6 +212,7 @@ function fieldSchemaOf(path: string, definition: unknown, tables: Tables): Field
   const refersTo = latticeKindOf(schema) === "ref" ? (schema as RefField).table : undefined;
   if (refersTo !== undefined && !tableNames.includes(refersTo))
     throw invalid(`${path} refers to "${refersTo}", which is not a table${didYouMean(refersTo, tableNames)}`);
+  // The node finds the parent of a row only in a field that holds a single id.
   if (kind === "set" && cascades(schema))
     throw invalid(`${path}: a ref in a set cannot cascade; use a table with a row for each pair`);
 
