@@ -23,7 +23,10 @@ import { withRetries } from "./with-retries.ts";
 export interface AppContext {
   /** Checks the options of a call, and returns its device together with the app's schema. */
   readonly teamOptions: (options: OpenOptions) => Promise<TeamOptions>;
-  /** In an app with accounts, the option for each call of the device. Other apps must leave it out, not pass false. */
+  /**
+   * In an app with accounts, the option for each call of the device. Other apps must leave it out, and not pass false:
+   * if it is present at all, a page remembers each team that it opens as its last one.
+   */
   readonly forAccount: { readonly isForAccount: boolean } | undefined;
   readonly window: AppSchema["window"];
 }
@@ -36,14 +39,16 @@ export async function start(
   if (invite === undefined) return await resume(app, options);
 
   return await join(app, invite, options).catch(async (error: unknown) => {
-    // An app that retries has chosen to wait for this invite.
+    // An app that retries has chosen to wait for this invite. The `?.` is for a caller without types that passes null,
+    // which `join` has just refused.
     if (!options?.onRetry) await dropInviteIfInTeam(app, options);
     throw error;
   });
 }
 
 /**
- * While a failing invite is in the address, each reload would throw, and so hide the team that this device already has.
+ * Removes a failing invite from the address if this device has a team already. Otherwise each reload would throw, and
+ * so hide that team. The team is opened only to learn that it exists.
  */
 async function dropInviteIfInTeam(app: AppContext, options: ResumeOptions): Promise<void> {
   // The error of the join is the one to show.
@@ -64,10 +69,12 @@ export async function resume(
   // A page that has saved its last rows shows those, and does not wait for its node.
   const teamOptions = await app.teamOptions(options);
   const preview = await teamOptions.previews?.read(options.store);
+  // Neither the read above nor `previewTeam` looks at the signal.
   options.signal?.throwIfAborted();
   if (preview !== undefined) return await previewTeam(preview, teamOptions);
 
   try {
+    // This gives the same options as `teamOptions`. The second call has no special reason.
     const opening = await app.teamOptions(options);
     const { store: wanted, signal } = options;
     const store = await opening.device.open(wanted, { type: rowsService, signal, ...app.forAccount });
@@ -76,7 +83,8 @@ export async function resume(
     const { code } = LatticeError.from(error);
     if (code === "not-found") return undefined;
 
-    // An account brings all its teams to a device, so the app may have no team to name yet. It then gets the first.
+    // `ambiguous` means that several teams fit. An account brings all its teams to a device, so the app may have no
+    // team to name yet. It then gets the first. If it has named one, the error stays.
     const mayChoose = app.forAccount && code === "ambiguous" && !options.store;
     const store = mayChoose ? await firstTeam(teamOptions.device) : undefined;
     if (!store) throw error;
@@ -114,7 +122,8 @@ async function joinOnce(app: AppContext, invite: string, options: JoinOptions): 
   const { device } = teamOptions;
 
   return await withProgress({ device, invite, onProgress: options.onProgress }, async (report) => {
-    // A device that is a member already only opens its copy, and never reaches the stage `syncing`.
+    // A device that is a member already only opens its copy, and never reaches the stage `syncing`. `openTeam` must
+    // know which case it is: a new member has to wait for the tables, but an existing one may be offline.
     let isNewMember = false;
     const onProgress = (progress: JoinProgress): void => {
       if (progress.stage === "syncing") isNewMember = true;
@@ -138,15 +147,17 @@ export async function create(
   const options = typeof first === "object" ? first : { ...second, name: first };
   checkOptions("create", options, { name: "string" });
   const { name, token, keeper, phrase, signal }: NewTeamOptions = options;
-  // A name with a token means a keeper too, or a caller without types would get a team that is not encrypted.
+  // The second overload means a keeper too if its options have the key `token` or `keeper`, even with the value
+  // undefined. Otherwise a caller without types would get a team that is not encrypted.
   const hasKeeper = typeof first === "object" || "token" in second || "keeper" in second;
 
   const { forAccount, window } = app;
   const teamOptions = await app.teamOptions(options);
   const { device } = teamOptions;
   const root = { type: rowsService, phrase, signal, ...forAccount };
-  // The window belongs to the child store with the tables. A team on a keeper or in an account gets that child together
-  // with its root. For any other, `openTeam` creates it.
+  // The *window* is the time after which a snapshot replaces old writes. It belongs to the child store with the tables.
+  // A team on a keeper or in an account gets that child together with its root. In an account, the node knows the
+  // child's name without being told. For any other team, `openTeam` creates the child if the app has a window.
   const store = hasKeeper
     ? await device.create({ ...root, name, token, keeper, child: TABLES_CHILD, window })
     : await device.create(name, { ...root, ...(forAccount && { window }) });

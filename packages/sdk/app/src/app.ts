@@ -37,8 +37,8 @@ export interface NewTeamOptions extends CreateOptions, KeeperOptions {
 /** The options of {@link App.join}. */
 export interface JoinOptions extends OpenOptions, RetryOptions {
   /**
-   * A recovery phrase. With an invite, it is a new one, as in `create`. With the result of `team.link()`, it is that of
-   * a member, and this device becomes one of that person's devices.
+   * A recovery phrase. If the call gets an invite, pass a new phrase, as in `create`. If it gets the result of
+   * `team.link()`, pass the phrase of a member, and this device becomes one of that person's devices.
    */
   readonly phrase?: string | undefined;
   /** The name of this device in the list of members. */
@@ -82,8 +82,9 @@ export interface App<Schema extends AppSchema = AppSchema> extends WithAccount<S
   /** Creates a team that this person owns. */
   readonly create: {
     /**
-     * Creates an encrypted team on a keeper, with the app's window or one of 30 days. If the keeper refuses or is
-     * unreachable, it creates nothing. If this device owns a team of that name already, it opens that one.
+     * Creates an encrypted team on a keeper. Snapshots replace its old writes after the app's `window`, or after 30
+     * days if it has none. If the keeper refuses or is unreachable, it creates nothing. If this device owns a team of
+     * that name already, it opens that one.
      */
     (team: NewTeamOptions): Promise<Team<Schema>>;
     /** Creates a team that is not encrypted and has no keeper. A page cannot do that. */

@@ -35,6 +35,7 @@ import type { AppSchema } from "./team.ts";
  * ```
  */
 export function defineApp<const Schema extends AppSchema>(schema: Schema): App<Schema> {
+  // Older browsers lack some built-in functions that this package uses. Every app calls `defineApp` first.
   addPolyfills();
   // The code is the same for every schema. Only the types know its tables.
   return appOn(schema, {}) as unknown as App<Schema>;
@@ -45,18 +46,23 @@ function appOn(schema: AppSchema, defaultPlace: OpenOptions): App {
   checkSchema(schema);
   const { tables, presence, window, keeperToken, types } = schema;
   const schemas = tableSchemasOf(tables);
+  // Without accounts this must be undefined, and not false: a page acts on the mere presence of the option.
   const forAccount = schema.account && { isForAccount: true };
 
   const teamOptions = async (given: OpenOptions = {}): Promise<TeamOptions> => {
     checkOptions("an app", given, { folder: "string?", database: "string?", device: "object?" });
+    // A place in the call replaces the whole default, or a default `device` would win over the call's `folder`.
+    // Otherwise the default comes last, so that an option that is undefined does not erase it.
     const ownPlace = given.device ?? given.folder ?? given.database;
     const options = ownPlace ? given : { ...given, ...defaultPlace };
 
     const device = options.device ?? (await defaultDevice(options, types));
-    // A preview belongs to a database, and that of a device from the app is unknown.
+    // The *preview* has the last rows of a page, to show them while its node starts. It is saved under the name of the
+    // database. If the app passes its own device, that name is unknown, so there is no preview.
     const previews = options.device === undefined ? previewPlace(options) : undefined;
     const { signal } = options;
-    // This has a wrapped `device`, which replaces the plain one below.
+    // Only an app with store types of its own loads this code. The result has a `device` whose node knows those types.
+    // It is spread after the plain `device` below, and so replaces that.
     const forOwnTypes = types && (await import("./types/app-types.ts")).appTypes(device, types);
     return {
       device,

@@ -13,7 +13,10 @@ export const UNDO_STEP_COUNT_MAX = 200;
 
 /** A query stays loaded for this time after its last use, so that a component can come back to it. */
 export const LINGER_MS = 5_000;
-/** A query loads this many rows beyond its limit, so that its list stays full when some rows go. */
+/**
+ * A query loads this many rows beyond its limit, so that its list stays full when some rows are deleted or no longer
+ * match.
+ */
 export const SPARE_ROW_COUNT = 10;
 /** The default number of entries in `team.activity`. */
 export const ACTIVITY_COUNT_DEFAULT = 50;
@@ -42,9 +45,12 @@ export const RECEIPTS_WAIT_MS = 3000;
 export const PREVIEW_SAVE_MS = 1_000;
 /** A preview leaves out each query that shows more rows than this. */
 export const PREVIEW_ROW_COUNT_MAX = 500;
-/** The encoded queries of a preview have at most this many letters together. Those that do not fit are left out. */
+/** The encoded queries of a preview have at most this many characters together. Those that do not fit are left out. */
 export const PREVIEW_LENGTH_MAX = 500_000;
 /** The node starts this long after a preview was read, so that the page can draw that first. */
 export const PREVIEW_HEAD_START_MS = 50;
-/** A query that begins within this time after the node's first answer still continues from its saved rows. */
+/**
+ * A query that begins within this time after the node's first answer still starts with its saved rows. A later one does
+ * not, because a row may have been deleted since.
+ */
 export const LATE_PREVIEW_MS = 5_000;

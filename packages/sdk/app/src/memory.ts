@@ -70,6 +70,7 @@ export async function inMemory<Schema extends AppSchema, const Members extends r
   const all = checkedMembers(members);
   const network = memoryDevices(
     all.map(({ name }) => name),
+    // `rows` is the store type of tables, and `kvstore` that of an account's root.
     { types: [rows, kvstore] },
   );
   /** The members that have joined so far. Each has the same index in `all` and in `network.devices`. */
@@ -82,6 +83,7 @@ export async function inMemory<Schema extends AppSchema, const Members extends r
     await flushAll();
     await network.settled();
     await flushAll();
+    // A flush does not wait for the live values that the node computes, such as totals and the trash.
     await Promise.all(teams.map(settleReads));
   };
 
@@ -96,7 +98,7 @@ export async function inMemory<Schema extends AppSchema, const Members extends r
     return team && network.devices[teams.indexOf(team as Team)];
   };
 
-  // In a test with a simulated DOM, an invite would be a link to that page by default.
+  // In a test with a simulated DOM, an invite would be a link to that page by default. `page: undefined` prevents that.
   const inviteFor = ({ role, deviceOf: personName }: MemberDetails): Promise<string> => {
     if (personName === undefined) return teams[0]!.invite({ role, page: undefined });
     const firstDevice = teams[all.findIndex(({ name }) => name === personName)]!;

@@ -32,15 +32,17 @@ export async function openTeam(store: StoreHandle<RowsClient>, options: TeamOpti
  * `closed`.
  */
 export function previewTeam(preview: SavedPreview, options: TeamOptions): Promise<Team> {
-  // The page draws the saved rows before the node starts.
+  // The pause lets the page draw the saved rows before the node starts.
   const opening = pause(foregroundTimers, PREVIEW_HEAD_START_MS)
     .then(() => options.device.open(preview.store.id, { type: rowsService }))
     // The caller has its team by now, so its signal no longer counts.
     .then((store) => storesOf(store, { ...options, signal: undefined }))
     .catch((cause: unknown) => {
-      // This removes the preview, so that the next `resume` asks the node and gets its answer.
+      // Without an argument, this removes the preview, so that the next `resume` asks the node and gets its answer.
       options.previews?.write();
       const { code, message } = LatticeError.from(cause);
+      // Live values retry after every error except `closed`. The real code goes into `details.opening`, where the
+      // provider for React reads whether the team is just gone.
       throw new LatticeError("closed", `the team could not be opened: ${message}`, {
         cause,
         details: { opening: code },
@@ -64,13 +66,16 @@ export async function teamOver(
   const { store, tablesStore } = stores;
   const parts = new TeamParts(stores, options.schemas, preview);
   try {
-    // The node's join brings only the root store.
+    // The node's join brings only the root store, so tables in a child are still to come.
     if (options.join !== undefined && tablesStore !== store) await fetchTables(tablesStore, options);
 
-    // Without the members and their confirmations, the first rows would lack the names of their authors, and pass for
-    // unsaved.
+    // The *holdings* say which writes each other member has confirmed. Without them and the members, the first rows
+    // would pass for unsaved, and lack the names of their authors. With a preview, both are ready at once with saved
+    // values.
     await Promise.all([liveOf(parts.members).ready(), liveOf(parts.holdings).ready()]);
 
+    // This writes the typing that an earlier page has left when it closed, and will save that of this page. It is
+    // awaited even with a preview, but waits for the node only if such typing exists.
     await keepUnsavedTyping({
       owner: `${tablesStore.id}:${parts.people.me().key}`,
       client: tablesStore.client,
@@ -79,12 +84,14 @@ export async function teamOver(
       closed: parts.closed,
     });
 
+    // This adds the stores of the app's own JSON types at once. Its promise only waits until an admin's node has
+    // created them, and never rejects. So a team with a preview, which must not wait for the node, can drop it.
     const creatingOwnStores = options.addStores?.(parts);
-    // A team with a preview must not wait for the node.
     if (preview === undefined) await creatingOwnStores;
 
     if (options.previews !== undefined) savePreviews(parts, options.previews);
     checkSchemaInDevelopment(parts, options.schemas);
+    // `team.copy` needs `openTeam`, which `teamOf` cannot import without a cycle.
     return teamOf(parts, options, openTeam);
   } catch (error) {
     await parts.close();
@@ -97,6 +104,7 @@ async function storesOf(store: StoreHandle<RowsClient>, options: TeamOptions): P
     await store.close();
     throw error;
   });
+  // While the store is open, this gets a new token for each team that its keeper has lost, as after a restore.
   if (options.keeperToken !== undefined) store.renewKeepersWith(options.keeperToken);
   return { store, tablesStore };
 }
@@ -110,9 +118,10 @@ async function fetchTables(tablesStore: StoreHandle<RowsClient>, options: TeamOp
     if (isFetching !== true) return;
   }
 
+  // With `wait: false`, this throws `unavailable` if nobody is reachable.
   await tablesStore.synced({ wait: false, signal }).catch((cause: unknown) => {
     const { code } = LatticeError.from(cause);
-    // The node may run in a tab of an older release, which lacks this call.
+    // The node may run in a tab of an older release, which lacks this call. The tables then arrive after the join.
     if (code === "unimplemented") return;
     if (code !== "unavailable") throw cause;
     const text =
@@ -132,10 +141,12 @@ function savePreviews(parts: TeamParts, place: PreviewPlace): void {
       members: members.read().value,
       holdings: holdings.read().value,
       position: follower.position,
+      // A *slice* is the first rows of one query. After an error they may be outdated, and the team gets no preview.
       slices: error === undefined ? follower.slices : undefined,
     };
   };
   const onChange = keepPreview(place, currentState, parts.closed);
+  // `steps` reports each change that the node has sent for the slices. Both listeners end with the team.
   parts.steps.add(onChange);
   members.watch(onChange);
 }

@@ -13,8 +13,9 @@ import type { AppSchema } from "./team.ts";
 export const TABLES_CHILD = "app-tables";
 
 /**
- * Returns `root` itself, or a new handle of the child. The app's `window` counts only for a team without tables. Tables
- * that exist stay where they are, or a version of the app with another `window` would hide all rows.
+ * Returns `root` itself, or a new handle of the child, which the caller must close. If the team has no tables yet and
+ * the app has a `window`, it creates the child. Tables that exist stay where they are, or a version of the app with
+ * another `window` would hide all rows.
  */
 export async function tablesStoreOf(
   root: StoreHandle<RowsClient>,

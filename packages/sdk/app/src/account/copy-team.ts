@@ -16,20 +16,23 @@ export async function copyTeam(
   options: CopyOptions,
 ): Promise<StoreHandle<RowsClient>> {
   checkOptions("copy", options, { name: "string" });
-  // A token that is undefined by mistake must not lead to a team without a keeper.
+  // A token that is undefined by mistake must not lead to a team without a keeper. With the address `keeper`, the node
+  // asks that keeper in any case.
   if ("token" in options && options.keeper === undefined) checkOptions("copy", options, { token: "string" });
   const { name, token, keeper, phrase, acceptIncomplete, signal } = options;
 
-  // The copy must have the latest typing. Unlike `flush`, `save` throws if the edits of a rich text are refused.
+  // The copy must have the latest typing. `flush` writes all edits, but never throws. `texts.save` throws if the edits
+  // of a rich text are refused: the user still sees those, and the copy would lack them.
   await Promise.all([parts.flush(), parts.texts.save()]);
 
   const request = { name, token, keeper, phrase, acceptIncomplete, withoutAccount: !isForAccount, signal };
-  // Only the app knows which refs cascade. With them, the copy leaves out the rows that a deleted parent hides.
+  // A *relation* is a ref that cascades: deleting its parent hides a row. Only the app knows the relations. Without
+  // them, the copy would show the hidden rows again, because it has no deleted parents.
   const relations = parts.relations.length > 0 ? JSON.stringify(parts.relations) : undefined;
   const { id, warnings } = await parts.store.operations.copyTeam({ ...request, relations });
 
-  // With the option `isForAccount`, even if it is false, a page remembers the team as its last one, as it does after
-  // `create`.
+  // A page remembers the team as its last one if the option `isForAccount` is present, even if it is false. So a reload
+  // opens the copy, as it does after `create`. The team exists by now, and `signal` no longer cancels the call.
   const opening = { type: rowsService, isForAccount };
   const copy = await device.open(id, opening);
   // An app reads the warnings of a copy where it reads those of a join or a creation.

@@ -3,6 +3,9 @@
  *
  * They are calls of the device and not of the store's handle, because they also concern the person's account, which
  * lists their teams. Both first write the team's last edits. If the node refuses, the team stays open.
+ *
+ * Both requests have `isWrite`. In a browser, another tab can take over the node, and open requests are then sent
+ * again. That option keeps them from running twice.
  */
 import type { Calls, Device, Problem } from "@lattice/handle";
 import { checkOptions } from "@lattice/model";
@@ -36,12 +39,14 @@ async function endTeam(
   { device, parts, previews }: OpenTeam,
   askNode: (calls: Calls, storeId: string) => Promise<Problem[]>,
 ): Promise<Problem[]> {
-  // Unlike `flush`, `save` throws if the edits of a rich text are refused.
+  // `flush` writes all edits, but never throws. `texts.save` throws if the edits of a rich text are refused, because
+  // closing the team would lose them. The option `force` of `leave` is only for the node, and does not skip this.
   await Promise.all([parts.flush(), parts.texts.save()]);
   const problems = await withCalls(device, (calls) => askNode(calls, parts.store.id));
 
   await parts.close();
-  // This removes the saved rows, so that a reload does not show the team again.
+  // Without an argument, this removes the saved rows, so that a reload does not show the team again. It comes after the
+  // close, because an open team saves them again after each change.
   previews?.write();
   return problems;
 }

@@ -68,6 +68,7 @@ class Export {
    * once.
    */
   readonly #pathByWantedPath = new Map<string, string>();
+  /** Describes each thing that the export lacks, for `account.json`. */
   readonly #leftOut: string[] = [];
   /** All stores of the device, except destroyed ones. */
   #stores: readonly StoreInfo[] = [];
@@ -89,6 +90,8 @@ class Export {
 
     const teams = await this.#addTeams(status.teams);
     if (status.state === "active") await this.#addPrivateTables(calls, privateFolder);
+    // The account was deleted, or has removed this device. A deletion also destroys the teams without other people, and
+    // the export cannot read those or the private tables. In the third state, `none`, there is no account to export.
     if (status.state === "ended") {
       const cause = coded("account-ended", {}, "the account has ended on this device: recover it first");
       this.#leaveOut(
@@ -108,7 +111,8 @@ class Export {
   }
 
   /**
-   * Adds every team on this device, also one that the account does not list. Returns their entries for `account.json`.
+   * Adds every team on this device, also one that the account does not list. `listed` are the account's teams. A root
+   * store is a team if it has the type of tables. Returns the entries for `account.json`.
    */
   async #addTeams(listed: readonly TeamInfo[]): Promise<object[]> {
     for (const { name } of listed.filter(({ state }) => state === "missing")) {
@@ -118,6 +122,7 @@ class Export {
 
     const entries: object[] = [];
     for (const info of this.#roots.filter(({ type }) => type === rowsService.type)) {
+      // Each handle needs a share of its own, because closing the handle closes that.
       await using root = new Handle(this.#share.another(rowsService), info, rowsService);
       const role = listed.find(({ id }) => id === info.id)?.role;
       entries.push(await this.#addTeam(root, role));
@@ -130,6 +135,7 @@ class Export {
     const folder = this.#zip.reserve(root.name);
     const members = (await root.members({ signal })).map(({ key, name, role }) => ({ key, name, role }));
 
+    // The tables are in the root itself or in a child. Only a child has a new handle to close.
     const tablesStore = await tablesStoreOf(root, { signal });
     try {
       await this.#addTables(tablesStore, folder);
@@ -142,6 +148,7 @@ class Export {
 
   async #addPrivateTables(calls: Calls, folder: string): Promise<void> {
     const opened = await calls.request("openAccount", rowsService.type, { signal: this.#options.signal });
+    // The device has lost its account since the status was read.
     if (opened === undefined) return;
     const [accountRoot, tablesInfo] = opened;
 
@@ -149,15 +156,16 @@ class Export {
     await this.#addTables(tablesStore, folder);
     await this.#addChildren(accountRoot.id, { folder, tablesId: tablesStore.id });
 
-    // Only now is it known which root is the account. Any further one that has no tables is not exported.
+    // `#addTeams` has skipped all roots of other types. One of them is the account, and only now is it known which. The
+    // rest are not exported.
     for (const { id, name, type } of this.#roots)
       if (type !== rowsService.type && id !== accountRoot.id)
         this.#leftOut.push(`the store "${name}" of type ${type}`);
   }
 
   /**
-   * Adds all stores below one that have a JSON type of the app. Another type does not stop the export, because trying
-   * again would not help.
+   * Adds all stores below `parentId`, at any depth, that have a JSON type of the app. A store of another type is only
+   * noted in `leftOut`. It does not stop the export even without `force`, because trying again would not help.
    */
   async #addChildren(parentId: string, place: ChildPlace): Promise<void> {
     const { types = [], signal } = this.#options;
@@ -180,7 +188,8 @@ class Export {
   }
 
   /**
-   * Fetches the latest writes of a store. Offline, the copy is good enough, unless its first sync has never finished.
+   * Fetches the latest writes of a store. With `wait: false`, that fails if nobody is reachable. The local copy is then
+   * good enough, unless its first sync has never finished (`isFetching`).
    */
   async #sync(store: Pick<StoreHandle<unknown>, "synced" | "status">, whatMayLack: string): Promise<void> {
     const { signal } = this.#options;
@@ -194,6 +203,7 @@ class Export {
     const { signal } = this.#options;
     await this.#sync(store, `some rows in ${folder}`);
 
+    // The type of a client's options does not allow `signal: undefined`.
     const callOptions = signal && { signal };
     const pendingFiles: PendingFile[] = [];
     const { tables } = await store.client.tables({}, callOptions);
@@ -256,7 +266,9 @@ class Export {
       .catch((error: unknown) => this.#leaveOut(path, error));
     if (content === undefined) return;
 
+    // The content of a file goes in as it is. Only the JSON is compressed.
     const entry = this.#zip.add(path, { compress: false });
+    // Not all supported browsers can read a stream with `for await`.
     const reader = content.stream().getReader();
     for (let part = await reader.read(); !part.done; part = await reader.read()) entry.push(part.value);
     endEntry(entry);
@@ -268,7 +280,10 @@ class Export {
     this.#zip.add(path).push(utf8(`${text}\n`), isLast);
   }
 
-  /** Throws, unless the export is forced. It then notes in `account.json` that `what` is missing. */
+  /**
+   * Throws, unless the export is forced. In a forced one, it notes in `account.json` that `what` is missing. As the
+   * handler of a `catch`, it gives the result undefined.
+   */
   #leaveOut(what: string, cause: unknown): undefined {
     // Even a forced export must end when it is cancelled.
     this.#options.signal?.throwIfAborted();

@@ -26,6 +26,8 @@ export async function openPrivateTables(
     const [rootInfo, tablesInfo] = opened;
     const store = new Handle(share.another(rowsService), rootInfo, rowsService);
     const tablesStore = new Handle(share.another(rowsService), tablesInfo, rowsService);
+    // A keeper that was restored from a backup may have lost teams, and needs a new token to take each back. While this
+    // handle is open, it supplies those for all teams of the device, even if none of them is open.
     if (options.keeperToken !== undefined) store.renewKeepersWith(options.keeperToken);
 
     // The schema of presence, the stores of the app's own types and the preview of a page are only for teams.

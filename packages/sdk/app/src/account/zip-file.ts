@@ -15,9 +15,9 @@ import { Zip, ZipDeflate } from "fflate";
 const FROM_UNIX = 3;
 /** A regular file that only its owner can read, because `unzip` ignores the umask. */
 const MODE = 0o100600;
-/** The Unix mode is in the upper 16 bits of an entry's attributes. */
+/** The Unix mode is in the upper 16 bits of an entry's attributes. A shift would give a negative number. */
 const ATTRIBUTES = MODE * 2 ** 16;
-/** The format has 32 bits for the position of an entry. */
+/** The format has 32 bits for the position of an entry, and the library does not write its extension ZIP64. */
 const START_BYTES_LIMIT = 2 ** 32;
 /** The levels of deflate: its default, and none. */
 const COMPRESSED = 6;
@@ -26,6 +26,7 @@ const UNCOMPRESSED = 0;
  * The stem is a name without its extension. File systems take 255 bytes, of which the extension and a number need some.
  */
 const STEM_BYTES_MAX = 200;
+/** A second limit, in code points. A stem must meet both. */
 const STEM_LENGTH_MAX = 100;
 
 /** A dot at the start of a name does not begin an extension. */
@@ -42,6 +43,7 @@ export class ZipFile {
   /** The output so far. Each part is a blob, because browsers can keep those on disk instead of in memory. */
   readonly #parts: Blob[] = [];
   readonly #zip = new Zip((error, bytes) => {
+    // The library calls this synchronously, so the error reaches the caller of `push` or `end`.
     if (error !== null) throw error;
     this.#parts.push(new Blob([bytes]));
     this.#sizeBytes += bytes.length;
@@ -89,7 +91,10 @@ export class ZipFile {
   }
 }
 
-/** Shortens by whole code points, so that no character is cut in half. */
+/**
+ * Shortens by whole code points, so that no character is cut in half. The forbidden ones are replaced after that,
+ * because the shorter name may end in a dot or a space.
+ */
 function safeStem(wanted: string): string {
   const points = Array.from(wanted.normalize()).slice(0, STEM_LENGTH_MAX);
   while (utf8(points.join("")).length > STEM_BYTES_MAX) points.pop();
@@ -98,7 +103,10 @@ function safeStem(wanted: string): string {
   return stem === "" || WINDOWS_DEVICE.test(stem) ? `_${stem}` : stem;
 }
 
-/** Some file systems ignore case. Lower case alone would keep "σ" and "ς" apart. */
+/**
+ * Some file systems ignore case, and whether an accent is a code point of its own. So paths with the same result count
+ * as equal. Lower case alone would keep "σ" and "ς" apart, and upper case alone "ß" and "ẞ".
+ */
 function withoutCase(path: string): string {
   return path.toLowerCase().toUpperCase().normalize();
 }

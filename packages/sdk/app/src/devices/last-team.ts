@@ -2,8 +2,8 @@
  * Lets a browser that is in several teams return to the one that it has used last.
  *
  * A device that is asked to open "the" team throws `ambiguous` if it has several, and a page that has just loaded
- * cannot know which one to name. So this wrapper notes the id of each team that it creates or joins, and opens that one
- * instead.
+ * cannot know which one to name. So this wrapper notes the id of each team that it creates or joins, and in some cases
+ * of one that it opens. After that error, it opens the team that it has noted last.
  */
 import type { CreateOptions, Device, StoreHandle, TeamOptions } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
@@ -21,7 +21,7 @@ export function withLastTeam(
     try {
       storage().setItem(key, store.id);
     } catch {
-      // The storage is blocked or full. That matters only with a second team, and `open` then says what to do.
+      // The storage is blocked or full. That matters only with a second team, when `open` needs a name or id.
     }
     return store;
   };
@@ -37,10 +37,11 @@ export function withLastTeam(
     async open(store, options) {
       try {
         const opened = await device.open(store, options);
-        // In an app with accounts, users switch between teams, so opening one counts too. Only the presence of the
-        // option matters: `team.copy` passes it as false in other apps, to have the copy remembered.
+        // In an app with accounts, users switch between teams, so opening one counts too. Other apps leave the option
+        // out. Only its presence matters: in those, `team.copy` passes it as false, to have the copy remembered.
         return "isForAccount" in options ? remember(opened) : opened;
       } catch (error) {
+        // If the caller has named a team and that name is ambiguous, the last team is not the answer.
         const isAmbiguous = store === undefined && LatticeError.from(error).code === "ambiguous";
         if (!isAmbiguous) throw error;
         const lastId = storage().getItem(key);

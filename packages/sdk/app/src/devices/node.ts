@@ -35,8 +35,8 @@ export async function defaultDevice(
 }
 
 /**
- * A page saves its last rows, to show them while its node starts. A program opens its store as fast as it could read
- * those.
+ * Node has no *preview*: the last rows that a page saves, to show them while its node starts. A program opens its store
+ * as fast as it could read those.
  */
 export function previewPlace(_options: PlaceOptions): PreviewPlace | undefined {
   return undefined;

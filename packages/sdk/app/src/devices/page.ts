@@ -31,6 +31,7 @@ export async function defaultDevice(
   types?: readonly StoreType[],
 ): Promise<Device> {
   if (types) {
+    // The worker must have these types in its own bundle. Only an app that has some loads the check.
     const { assertInWorker } = await import("./assert-in-worker.ts");
     assertInWorker(types);
   }
@@ -47,7 +48,7 @@ export async function defaultDevice(
 
 /**
  * Returns the entry for the preview of a database, which has room for one team. Undefined in a worker, which has no
- * `localStorage`.
+ * `localStorage`. A `write` without a text removes the entry.
  */
 export function previewPlace({ database = DEFAULT_DATABASE }: PlaceOptions): PreviewPlace | undefined {
   if (!("document" in globalThis)) return undefined;
@@ -57,6 +58,7 @@ export function previewPlace({ database = DEFAULT_DATABASE }: PlaceOptions): Pre
     async read(store) {
       try {
         const saved = parsePreview(localStorage.getItem(key));
+        // The preview must be of the team that the node would open: the one that the app names, or else the last one.
         const wanted = store ?? localStorage.getItem(lastTeamKey(database));
         if (saved === undefined) return undefined;
         const isWanted = saved.store.id === wanted || saved.store.name === wanted;
@@ -67,7 +69,7 @@ export function previewPlace({ database = DEFAULT_DATABASE }: PlaceOptions): Pre
         if (databases.some(({ name }) => name === database)) return saved;
         localStorage.removeItem(key);
       } catch {
-        // The storage is blocked, and the app starts without a preview.
+        // The storage is blocked, or the browser cannot list its databases. The app then starts without a preview.
       }
       return undefined;
     },

@@ -2,8 +2,8 @@
  * Makes an app's worker listen to its page, which then starts the node there. Only the entry `page-worker.ts` calls
  * this.
  *
- * WebKit can run the entry of a worker twice, but runs this module only once. So the flag here keeps a second listener
- * from starting a second node.
+ * WebKit runs the entry of a worker a second time if a later chunk imports it, but runs this module only once. So the
+ * flag here keeps a second listener from starting a second node.
  */
 import { serve } from "@lattice/browser/worker";
 import { types } from "./page-types.ts";

@@ -48,7 +48,10 @@ const USER_VERIFIED = 1 << 2;
 const BACKED_UP = 1 << 4;
 /** The COSE numbers of EdDSA, ES256 and RS256. A passkey must have a key pair, although nothing here uses it. */
 const ALGORITHMS = [-8, -7, -257];
-/** Another input would give another secret, so this one must never change. */
+/**
+ * Another input would give another secret, so this one must never change. The bytes are copied, like those of the user
+ * handle, only because the types of the browser's API demand a plain `ArrayBuffer`.
+ */
 const extensions = { prf: { eval: { first: new Uint8Array(utf8("lattice/passkey/1")) } } };
 /** For privacy, browsers do not say whether the user has cancelled or has no passkey. These errors mean either. */
 const NO_PASSKEY_ERRORS = ["NotAllowedError", "AbortError", "OperationError"];
@@ -81,6 +84,7 @@ export async function createPasskey(
   const created = await credentialFrom(answer, prompt);
 
   try {
+    // Only a clear "no" ends the attempt here. If the browser says nothing, reading the passkey shows whether it works.
     if (created.getClientExtensionResults().prf?.enabled === false) throw unsupported();
     const passkey = await readPasskey({ genesisHash, descriptor: descriptorOf(created) }, prompt);
     // Only some authenticators give the secret at the creation. One whose secret varies is useless.
@@ -97,7 +101,10 @@ export async function createPasskey(
   }
 }
 
-/** Asks the user for one known passkey. */
+/**
+ * Asks the user for one known passkey. The answer to such a request may lack the user handle, so the `genesisHash` of
+ * `name` replaces the one from the answer.
+ */
 export async function readPasskey(name: PasskeyName, prompt: Prompt): Promise<Passkey & PasskeyName> {
   return { ...(await getAssertion([name.descriptor], prompt)), ...name };
 }
@@ -138,10 +145,13 @@ async function getAssertion(
   const isUserVerified = (flags & USER_VERIFIED) !== 0;
   const isBackedUp = (flags & BACKED_UP) !== 0;
   const secret = secretOf(credential);
+  // The request has required that the user is verified, as by a PIN or a fingerprint. No server checks that the
+  // authenticator has done so, so this does.
   if (secret?.length !== SECRET_BYTES || !isUserVerified) throw unsupported();
 
   const genesisHash = new Uint8Array(userHandle ?? []).slice(0, -RANDOM_BYTES);
-  // Before iOS 18.4, a phone that has scanned a QR code computes another secret than it does for its own browser.
+  // `cross-platform` means another device, such as a security key or a phone that has scanned a QR code. Its passkey
+  // does not count as synced: before iOS 18.4, such a phone computes another secret than it does for its own browser.
   const isOnThisDevice = credential.authenticatorAttachment !== "cross-platform";
   return { genesisHash, secret, isSynced: isOnThisDevice && isBackedUp };
 }
@@ -152,7 +162,9 @@ async function credentialFrom(
   { domain, signal }: Prompt,
 ): Promise<PublicKeyCredential> {
   const credential = await answer.catch((cause: Error) => {
+    // An abort by the app also arrives as `AbortError`, and must not pass for the user's choice.
     signal?.throwIfAborted();
+    // The browser refuses a domain that the page does not belong to. That is the app's mistake only if it has set one.
     if (cause.name === "SecurityError" && domain !== undefined)
       throw new LatticeError(
         "invalid-argument",
@@ -175,7 +187,10 @@ function descriptorOf(created: PublicKeyCredential): PublicKeyCredentialDescript
   return { type: "public-key", id: created.rawId, transports };
 }
 
-/** The output of the extension may be a buffer, or a view of a part of one. */
+/**
+ * The output of the extension may be a buffer, or a view of a part of one. The result has a buffer with only the
+ * secret.
+ */
 function secretOf(credential: PublicKeyCredential): Uint8Array | undefined {
   const output = credential.getClientExtensionResults().prf?.results?.first;
   if (!ArrayBuffer.isView(output)) return output && new Uint8Array(output);

@@ -30,6 +30,7 @@ export function passkeyCalls({
   let unconfirmed: PasskeyName | undefined;
 
   async function findKeeper(): Promise<string> {
+    // This is the address of the keeper that a new device asks for the encrypted phrase.
     const { keeper } = accountSchema();
     if (keeper === undefined)
       throw invalid("passkeys need a keeper: give defineApp the option account.keeper");
@@ -42,7 +43,8 @@ export function passkeyCalls({
     async addPasskey(options = {}) {
       checkOptions("addPasskey", options, { phrase: "string?", name: "string?" });
       const { phrase, name, signal } = options;
-      // All that can fail without the user comes before the dialog.
+      // All that can fail without the user comes before the dialog, so that no useless passkey is created.
+      // `preparePasskey` throws if the node would lack the phrase. `genesisHash` names the account.
       const [{ createPasskey, readPasskey }, { genesisHash, personName }, keeper] = await Promise.all([
         loadAuthenticator(),
         request("preparePasskey", phrase, signal),
@@ -54,11 +56,14 @@ export function passkeyCalls({
       const earlier = unconfirmed;
       // The user may have deleted the earlier passkey, so it gets only one chance.
       unconfirmed = undefined;
+      // The device may have moved to another account since the earlier attempt.
       const canReuse = earlier !== undefined && equalBytes(earlier.genesisHash, genesisHash);
       const { descriptor, ...passkey } = canReuse
         ? await readPasskey(earlier, prompt)
         : await createPasskey(genesisHash, label, prompt);
 
+      // The request resolves only when the keeper has given the phrase back for this passkey. If it throws, this stays
+      // set.
       unconfirmed = { genesisHash, descriptor };
       await request("addPasskey", { ...passkey, phrase, keeper }, signal);
       unconfirmed = undefined;
@@ -78,14 +83,18 @@ export function passkeyCalls({
 }
 
 /**
- * Returns the name that the password manager shows. After a new phrase, the date tells two passkeys of a person apart.
+ * Returns the name that the password manager shows. A person who gets a new phrase needs a new passkey, and the date
+ * then tells the two apart.
  */
 function defaultLabel(personName: string): string {
   const now = new Date().toLocaleString([], { dateStyle: "medium", timeStyle: "short" });
   return `${personName || "Account"} (${now})`;
 }
 
-/** Most visits use no passkey, so that code loads on demand. Throws if this page cannot use passkeys at all. */
+/**
+ * Most visits use no passkey, so that code loads on demand. Throws if this page cannot use passkeys at all. The check
+ * comes after the import only because its error is in that file.
+ */
 async function loadAuthenticator() {
   const { createPasskey, readPasskey, choosePasskey, unsupported } = await import("./authenticator.ts");
   if (!hasWebAuthn()) throw unsupported();
