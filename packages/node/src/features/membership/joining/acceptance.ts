@@ -34,6 +34,7 @@ export async function seekAcceptance(asker: Asker): Promise<Acceptance> {
   const { method } = asker;
   if (method.kind === "invite" || method.kind === "recovery-by-invite") return await byInvite(method, asker);
 
+  // Only a link carries the genesis, and so can be checked before anybody is asked.
   assertLeadsToRoot(method.token);
   if (method.kind === "link") return await byLink(method, asker);
   return await byPhrase(method.token, method, asker);
@@ -50,8 +51,9 @@ function byInvite(method: By<"invite" | "recovery-by-invite">, asker: Asker): Pr
 }
 
 /**
- * A member asks a node that it does not know to *enrol*: to sign its own admission. A former member must decline. A
- * member with an old copy may never have heard of it, and would make it a second person.
+ * A member asks a node that it does not know to *enrol*: to sign its own admission. A former member must decline,
+ * because a member with an old copy may never have heard of it, and would make it a second person. The error is about
+ * that member, and its code lets the join go on to the next one.
  */
 function withoutEnrolment(credentials: CredentialsFor): CredentialsFor {
   const enrol = (): Promise<never> =>
@@ -72,8 +74,11 @@ async function byLink({ token: link, isNew }: By<"link">, asker: Asker): Promise
   const { dialler, book } = asker.reach;
   const contact = await followLink(link, { ...asker, dialler, isNew });
 
+  // The link has proved to work, so its addresses are remembered. The scope "machine" accepts even private and loopback
+  // ones, as this node itself vouches for them.
   for (const { peer, addresses } of link.members)
     book.learn(peer, addresses, { reporter: asker.self, scope: "machine" });
+  // `isNew` says that another device of the person has only just admitted this node, so it has no earlier writes.
   return { genesis: link.genesis, contact: contact.peer, wasMember: !isNew };
 }
 
@@ -87,7 +92,9 @@ async function byPhrase(link: Link, recovery: Recovering, asker: Asker): Promise
   try {
     return await askContacts({ genesisHash, inviter, addresses, helpers }, credentials, asker);
   } catch (error) {
-    // A keeper that the team has left knows no phrase of it any more, but the link may also name the present one.
+    // A keeper that the team has left knows no phrase of it any more, but the link may also name the present one. So if
+    // the first member was a keeper, and has refused the phrase as unknown, the link's other keepers are tried without
+    // it.
     const keepers = link.members.filter(({ isKeeper }) => isKeeper === true);
     const otherKeepers = keepers.filter(({ peer }) => !equalBytes(peer, inviter));
     const wasKeeperAsked = otherKeepers.length < keepers.length;
@@ -115,6 +122,8 @@ async function askContacts(
     addresses: own.list(),
   });
 
+  // Private addresses in the answer are accepted only if the member that sends them is in a private network itself.
+  // Those of the inviter come from the user's token, so they are trusted even if they are private, as in a VPN.
   for (const { peer, addresses } of grant.peers) book.learn(peer as PubKey, addresses, sourceOf(channel));
   book.trust(contacts.inviter, contacts.addresses);
 

@@ -2,8 +2,8 @@
  * Converts between the link that adds a device to an account and the invite in it (accounts.md).
  *
  * An account is a root store with one person, so a new device joins it with an ordinary invite for a device, a
- * *ticket*. The holder of that ticket gets into all teams of the account. So its text has a head of its own, and nobody
- * takes it for the invite to one team:
+ * *ticket*. The holder of that ticket gets into all teams of the account. So its text has a prefix of its own, the
+ * *head*, and nobody takes it for the invite to one team. The rest of the text is the same:
  *
  *   ticket  lattice2…
  *   link    latticeaccount2…
@@ -13,10 +13,12 @@ import { tokenBody } from "@lattice/systemstore";
 
 const HEAD = "latticeaccount2";
 
+/** The "2" in both heads is the version of the format, and stays. */
 export function linkOfTicket(token: string): string {
   return token.replace(/^lattice/, "latticeaccount");
 }
 
+/** Also true of a link that is damaged, so that its user is told of that, and not that it is the wrong kind of text. */
 export function isAccountLink(text: string): boolean {
   return tokenBody(HEAD, text) !== undefined;
 }

@@ -50,7 +50,8 @@ export class Admissions implements NodeFeature {
 
     const answer = answerJoins(options, this.#readmissionRequests);
     options.transport.handle(JOIN_PROTOCOL, (channel) => {
-      // A starting node may have left some roots for later. The invite to one of those would be refused as unknown.
+      // A starting node may have left some roots for later. The invite to one of those would be refused as unknown. So
+      // the request waits until they are open. `answer` never rejects.
       const opening = options.startup.whenRootsOpen();
       if (opening === undefined) void answer(channel);
       else void opening.then(() => answer(channel));
@@ -65,13 +66,17 @@ export class Admissions implements NodeFeature {
   /** Writes an invite, and returns its token. */
   async invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
     const { transport, reach, features, random } = this.#options;
-    // Any later removal ends an invite for a group. Nodes revoke replaced phrases by themselves, so that is done first.
+    // Any later removal ends an invite for a group, or the removed member could return with it. Nodes revoke replaced
+    // phrases by themselves, and that counts as a removal, so it is done first. It is skipped if the gate blocks
+    // automatic writes, and in a child store, for which `createInvite` throws.
     const isForGroup = (invite.uses ?? 1) > 1;
     if (isForGroup && store.parent === undefined && !store.gate.check("automatic-write"))
       await bindRetiredPhrases(store, random);
 
     return await createInvite(store, invite, {
       ...this.#options,
+      // This is called once the invite is in the log, and returns the addresses for its token. A newcomer may meet only
+      // a keeper, so `onInvited` first gives the keepers the invite and an encryption key for it.
       contacts: async ({ membersAdmit }) => {
         await features.emit("onInvited", store);
         const helpers = helpersOfInvite(store, { role: invite.role, membersAdmit }, this.#options);
@@ -89,6 +94,7 @@ export class Admissions implements NodeFeature {
     const { intention, signature } = root.history.genesis;
     return encodeStoreLink({
       genesis: { body: intention.body, signature },
+      // This node comes first, because a join takes the first member for the maker of the link.
       members: [{ peer: root.author, addresses: reach.own.list() }, ...contactsOf(root, this.#options)],
       heads: headsOf(root),
     });
@@ -97,6 +103,7 @@ export class Admissions implements NodeFeature {
   /** The `member` has joined with an invite that had admitted as many as it should. */
   #warnOfSecondUse(store: Store, { member, invite }: SecondUse): Reason {
     const { membership } = this.#options;
+    // `usedBy` is the key of the invite's first user.
     const first = membership.labelOf(store, invite.usedBy as PubKey);
     const second = membership.labelOf(store, member);
     const isForGroup = (invite.uses ?? 1) > 1;
@@ -116,7 +123,7 @@ interface Head {
 /**
  * The *heads* of a link: the latest change of the members by each author. A recovery builds on them, so that no member
  * can hide a removal from it. A link has room for only a few. So authors that have revoked somebody come first, by
- * their role, then the newest.
+ * their role, then the newest. `encodeStoreLink` keeps the first ones.
  */
 function headsOf({ system, history, author: self }: Store): Uint8Array[] {
   const headByAuthor = new Map<string, Head>();
@@ -129,8 +136,11 @@ function headsOf({ system, history, author: self }: Store): Uint8Array[] {
     // The revocation of an invite only closes it.
     const isRemoval =
       op.op.oneofKind === "revoke" && system.inviteTermOf(op.op.revoke.member as PubKey) === undefined;
+    // The ops come in the order of time, so a later change replaces the author's head, but keeps the role of its
+    // removal.
     const earlierRole = headByAuthor.get(bytesKey(author))?.removerRole ?? Role.UNSPECIFIED;
     const removerRole = isRemoval ? system.highestRole(author) : earlierRole;
+    // `id` belongs to the storage, so the result gets a copy.
     headByAuthor.set(bytesKey(author), { id: id.slice(), removerRole });
   }
 

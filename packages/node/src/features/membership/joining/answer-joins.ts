@@ -37,31 +37,39 @@ export function answerJoins(
   readmissionRequests: ReadmissionRequests,
 ): (channel: Channel) => Promise<void> {
   const { catalog, clock, clocks, reach, events, features, keeping } = ports;
+  // All channels share this. It refuses a peer that has guessed wrong too often.
   const limiter = new InviteRateLimiter(clock);
 
   async function answer(channel: Channel, request: sync.JoinRequest): Promise<JoinGrant> {
     const { genesisHash, addresses, nodeName, timeMs } = request;
     const { peer } = channel;
+    // An unknown store is not refused here. `grantJoin` answers as for a wrong invite, which does not reveal which
+    // stores this node has.
     const store = catalog.open().find((candidate) => equalBytes(candidate.genesisHash, genesisHash));
     const decide = (): Promise<JoinGrant> =>
       grantJoin(store, request, {
         peer,
         clock,
         limiter,
+        // This is called only for a newcomer that is in, so the store exists.
         peers: () => reach.addressList(store!),
+        // A former member needs a readmission by an admin, who learns of the request from a finding.
         onAsksBack: (root, key) => readmissionRequests.note(root, key),
         assertMayEnrol: (root, key) => keeping?.assertMayEnrol(root, key),
       });
     const deciding = store && keeping?.paceJoin ? keeping.paceJoin(store, decide) : decide();
     const grant = await (keeping?.explainJoin?.(request, deciding) ?? deciding);
 
-    // The newcomer is not in yet if it must still sign its enrolment, or if it has only asked for the box of a passkey.
+    // The newcomer is not in yet if it must still sign its enrolment, and send a second request with it. A passkey only
+    // asks for its *box*, an encrypted copy of a recovery phrase, and joins nothing.
     if (grant.enrol !== undefined || grant.passkeyBox !== undefined) return grant;
 
     // `grantJoin` refuses every request for a store that this node lacks.
     const root = store!;
+    // The answer waits for the features, so that what they write for the newcomer is there for its first sync.
     await features.emit("onAdmitted", root, { peer, level: request.level });
     reach.book.learn(peer, addresses, sourceOf(channel));
+    // The difference between the two clocks helps to notice a wrong one. Older releases send no time.
     if (timeMs !== undefined) clocks.checkOf(root)?.note(peer, timeMs - clock.now());
     const text = `${nodeName || shortForm(peer)} has joined`;
     events.publish({ kind: "member-joined", text, storeId: root.id, peer });

@@ -28,18 +28,23 @@ export async function arriveAsPerson(
   { people, clock, phrase, isInvited }: Arrival,
 ): Promise<Reason[]> {
   const { system, author } = root;
-  // An invite for a device brings no phrase, because its maker could then take over every store that this node creates.
+  // Only a phrase that the user has typed becomes the node's. After an invite for a device, the node does not take the
+  // phrase of the person that it has joined: the invite's maker could then take over every store that it creates.
   if (phrase !== undefined && !people.hasPhrase) await people.usePhrase(keysOfPhrase(phrase).publicKey);
   const hasName = people.name !== "";
+  // Another node has written the name, so it is cut to the length that this node allows.
   if (!hasName && system.isPersonNamed(author))
     await people.useName(system.personName(author).slice(0, NODE_NAME_CHARS_MAX));
   if (phrase !== undefined) await takeRoleOfPhrase(root, { people, clock, phrase });
 
+  // This is the public key of the node's own phrase, if it has one. A link or a recovery returns to a person that
+  // exists, so only an invite adds the phrase.
   const { phraseKey } = people.newcomer;
   if (!isInvited || phraseKey === undefined || system.recoveryKeyOf(author) !== undefined) return [];
   // A phrase that the store has had before may have been removed because it has leaked, so it is not added again.
   if (isKnownPhrase(root, phraseKey))
     return ["the recovery phrase no longer covers this node in this store: make a new one"];
+  // `cover` adds the phrase. If it cannot, the usual cause is that the store's level is too low.
   const isCovered = await people.cover(root);
   return isCovered ? [] : [reason`the recovery phrase does not cover this store: ${UPGRADE}`];
 }
@@ -54,6 +59,7 @@ async function takeRoleOfPhrase(
 ): Promise<void> {
   const { system, roster, author, genesisHash } = root;
   const hasHigherRole = (key: PubKey): boolean => roster.changeTo(author, roster.roleOf(key)) === "raise";
+  // Usually no recovery key has a higher role, and the phrase then need not be opened.
   if (!system.recoveryKeysOf(author).some(hasHigherRole)) return;
 
   // The person may have several recovery keys, and the phrase opens only its own.

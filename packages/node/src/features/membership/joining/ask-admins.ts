@@ -5,7 +5,7 @@
  * lets them admit. The dials overlap, but only one member is asked at a time, so that only one admits. A recovery and a
  * passkey use this without an invite: the first member in their link then takes the place of the inviter.
  *
- * All keys here come from the same `Contacts` object, so they are compared by identity.
+ * The keys of the contacts all come from the same `Contacts` object, so they are compared by identity.
  */
 import {
   advice,
@@ -47,12 +47,15 @@ export type Credentials = Pick<
   "secret" | "proof" | "recoveryTag" | "phraseTag" | "passkeyClaim" | "heads" | "enrol"
 >;
 
-/** Returns what to show to the member that is asked. */
+/**
+ * Returns what to show to the member that is asked. With an invite's secret, a member could admit anybody, so only an
+ * admin may get to see it.
+ */
 export type CredentialsFor = (member: { isAdmin: boolean }) => Credentials;
 
 /**
- * The members to ask: the inviter at its `addresses`, and the `helpers`. Each helper can also relay a connection to
- * another.
+ * The members to ask: the inviter at its `addresses`, and the `helpers`. A helper with `admits` is an admin or a
+ * keeper. The others are asked only with `membersAdmit`, but each helper can relay a connection to another.
  */
 export type Contacts = Pick<
   InviteToken,
@@ -66,9 +69,9 @@ type Dials = Map<PubKey, Promise<Channel>>;
 type Failures = ReadonlyMap<PubKey, LatticeError>;
 
 /**
- * If nobody admits this node and one member has named one of these problems, only that is reported; the first counts
- * most. A member that knows of a readmission says more than one that does not. So does a keeper that names its own
- * fault.
+ * If nobody admits this node, and a member has named one of these problems, only that is reported. The earliest in this
+ * list wins. The first two come from a member that knows about a readmission, and the others from a keeper that names
+ * its own fault. Both say more than the refusal of a member that knows nothing.
  */
 const DECISIVE_PROBLEMS = [
   "phrase-needed",
@@ -98,6 +101,7 @@ export async function askAdmins(
         const grant = await requestJoin(channel, { ...contacts, ...options, ...credentials, signal });
         return { channel, grant };
       } catch (thrown) {
+        // `explainRefusal` adds advice for the user. `error` is thrown as it is, so that an abort keeps its reason.
         const error = explainRefusal(thrown, hasInvite(contacts) ? "invite" : "phrase");
         const failure = LatticeError.from(error);
         if (signal.aborted || isFinal(failure, { isInviter: peer === contacts.inviter })) throw error;
@@ -106,6 +110,7 @@ export async function askAdmins(
     }
     throw new LatticeError("unavailable", whyNobodyAdmits(contacts, failures));
   } finally {
+    // This cancels the other dials. One may succeed all the same, and its channel must not stay open.
     over.abort();
     for (const dial of dials.values())
       dial.then(
@@ -124,6 +129,7 @@ function dialContacts(
   const helpers = contacts.helpers?.filter(({ peer }) => !equalBytes(peer, self)) ?? [];
   const admins = helpers.filter(({ admits }) => admits);
   const others = helpers.filter(({ admits }) => !admits);
+  // All helpers are offered as relays. Their order only decides which is tried first.
   const relays = [...others, ...admins];
   const dial = async (member: Named): Promise<Channel> =>
     await dialler.openInvited(member, JOIN_PROTOCOL, {
@@ -180,7 +186,8 @@ function isAdmin({ inviter, helpers = [] }: Contacts, peer: PubKey): boolean {
 /**
  * Whether it is useless to ask others after this failure. Any refusal by the inviter is final. Another member may not
  * have received the invite yet, may run release 0.1, or may have a wrong clock. So it is believed only if it says that
- * the invite is used or withdrawn.
+ * the invite is used or withdrawn. The codes `unavailable` and `closed` are not refusals: they say that the inviter
+ * cannot answer now.
  */
 function isFinal({ code, details }: LatticeError, { isInviter }: { isInviter: boolean }): boolean {
   return isInviter
@@ -196,12 +203,14 @@ function whyNobodyAdmits(contacts: Contacts, failures: Failures): Reason {
     if (said !== undefined) return said;
   }
 
-  // A browser may forbid every dial, as when a page lacks the permission for the local network.
+  // A browser may forbid every dial, as when a page lacks the permission for the local network. The usual advice to
+  // wait for a member would then be wrong.
   const attempts = errors.flatMap((error) => (error instanceof UnreachableError ? error.attempts : []));
   const [first] = attempts;
   if (first !== undefined && attempts.every(({ failure }) => failure === "no-permission"))
     return coded("cannot-sync", {}, reason`cannot join: ${first.text}. Tried ${first.way as string}`);
 
+  // Without an invite, `invite-invalid` says that a member does not know the phrase. It may just be behind.
   const unknownPhrase = errors.find(({ code }) => code === "invite-invalid");
   if (unknownPhrase !== undefined && !hasInvite(contacts))
     return reason`${reasonOf(unknownPhrase)}; if the phrase is new, ${advice("retry", "try again")} when more members are online`;
@@ -223,7 +232,8 @@ function nobodyAvailable(contacts: Contacts, failures: Failures): Reason {
     : "";
   const text = reason`cannot join, because no ${needed} is available: ${remedy}${ifGone}. Tried ${joinReasons(tried, "; ")}`;
 
-  // A refusal says more than silence, except from a member that may not have received the invite yet.
+  // The text takes the code of the first refusal, which says more than silence. A member that does not know the invite
+  // is ignored, because it may not have received it yet.
   const answer = tried.map(codeIn).find((each) => each && each.data["cause"] !== "unknown-invite");
   return coded(answer?.code ?? "nobody-reachable", answer?.data ?? {}, text);
 }
