@@ -18,8 +18,9 @@ import type { OwnAccount } from "../own-account.ts";
 const CONTEXT = utf8("lattice/former-phrase/1");
 
 /**
- * Writes the note, unless the account has one that says as much. Without the words, it only says that the phrase is no
- * stranger's.
+ * Writes the note about a former phrase, unless the account has one that says as much. Without the words, the note only
+ * says that this phrase was the person's, so that no device takes it for a thief's. The node must already use the new
+ * account's phrase, for which the words are encrypted.
  */
 export async function noteFormerPhrase(
   own: OwnAccount,
@@ -44,7 +45,10 @@ export function sealFormerPhrase(words: string, newPhraseKey: Uint8Array, random
   return seal(newPhraseKey, utf8(words), { info: CONTEXT, entropy: random.bytes(SEED_BYTES) });
 }
 
-/** Returns the words, if the keys of the new phrase open them and they belong to the note's phrase key. */
+/**
+ * Returns the words, if the keys of the new phrase open them and they belong to the note's phrase key. That is checked
+ * because any device, even a stolen one, can encrypt words for the new phrase.
+ */
 export function openFormerPhrase(
   { phraseKey, sealed }: account.FormerPhrase,
   newKeys: KeyPair,
@@ -66,9 +70,10 @@ export function withFormerPhrases({ formerPhrases }: Notes, phrase: string): str
 
 /**
  * Returns the phrase, or a former one that it opens, whichever has the oldest recovery key of this node's person in the
- * root.
+ * root. If none has a key there, it returns the given one.
  */
 export function seniorPhrase(notes: Notes, root: Store, phrase: string): string {
+  // This shortcut only saves deriving the keys.
   if (notes.formerPhrases.length === 0) return phrase;
   const candidates = withFormerPhrases(notes, phrase).map((words) => ({
     words,
@@ -84,6 +89,7 @@ export function usableRecoveryKeys({ phraseKey, formerPhrases }: Notes, root: St
   const formerKeys = formerPhrases.filter(hasWords).map((each) => each.phraseKey);
   const phraseKeys = phraseKey ? [phraseKey, ...formerKeys] : formerKeys;
   const usable = phraseKeys.flatMap((each) => recoveryKeysFor(root, each));
+  // `recoveryKeysFor` also finds keys that have been removed.
   return root.system.recoveryKeysOf(root.author).filter((key) => includesKey(usable, key));
 }
 
@@ -101,11 +107,13 @@ export function lostRecoveryKeys(notes: Notes, root: Store): PubKey[] {
  */
 export function newerRecoveryKey(notes: Notes, root: Store): PubKey | undefined {
   const oldestFirst = root.system.recoveryKeysOf(root.author);
+  // A single key cannot come after another, so the usual case needs no search.
   const hasSeveral = oldestFirst.length > 1;
   if (!hasSeveral || notes.phraseKey === undefined) return undefined;
 
   const ofAccount = recoveryKeysFor(root, notes.phraseKey);
   const start = oldestFirst.findIndex((key) => includesKey(ofAccount, key));
+  // The account's phrase is not in this root, so no key is newer. Another finding reports that.
   if (start < 0) return undefined;
   const known = [...ofAccount, ...formerRecoveryKeys(notes, root)];
   return oldestFirst.slice(start).findLast((key) => !includesKey(known, key));

@@ -40,6 +40,7 @@ export function actorsOf(root: Store, phrase: string, { clock }: AccountPorts): 
 /** Whether `mergePersons` would leave this device in the target. */
 export function mayMerge(root: Store, { source, target }: Merge): boolean {
   const { system, roster, author, gate } = root;
+  // A merge needs level 4, which `hasTickets` tests. `gate.check` returns a block if the action is refused.
   const mayWrite = system.hasTickets() && !gate.check("device-write");
   if (!mayWrite || !isOwnPerson(root, source.key) || !roster.mayRevoke(source.key, author)) return false;
   // A device whose role was ever lowered has revocations. They would end its new grant too, and only an admin lifts
@@ -58,7 +59,7 @@ export async function mergePersons(root: Store, merge: Merge, ports: AccountPort
   const sourceName = system.personName(source.key);
   const targetName = system.isPersonNamed(target.key) ? system.personName(target.key) : undefined;
 
-  // An admin can pass its role on, so that the user keeps the higher of the two.
+  // An admin can pass its role on, so that the user keeps the higher of the two. The target's key is then an admin too.
   const isSourceAdmin = mayAdminister(sourceRole);
   if (isSourceAdmin) {
     const lowerKeys = presentKeys(system, target.key).filter((key) => !roster.hasRole(key, sourceRole));
@@ -71,14 +72,16 @@ export async function mergePersons(root: Store, merge: Merge, ports: AccountPort
   const isLastDevice = !otherKeys.some((key) => system.isMember(key));
   const admit = (): Promise<unknown> => admitThisDevice(root, target, ports);
   const revoke = (): Promise<unknown> => {
-    // The source's other phrases go with its last device.
+    // The source's other phrases go with its last device, as far as its key outranks them.
     const phrases = isLastDevice ? otherKeys.filter((key) => roster.mayRevoke(source.key, key)) : [];
     return revokeKeys(root, { actor: source, targets: [author, ...phrases] }, ports);
   };
 
-  // An admin's revocation would end the new grant too, so it comes before the admission. Nothing is awaited
+  // An admin's revocation would end the new grant too, so it comes first, and the admission lifts it. Only an admin can
+  // lift one. So any other revocation comes second, and ends only the grant in its own person. Nothing is awaited
   // between the writes, so that no peer sees this device without a role.
   const writes = isSourceAdmin ? [revoke(), admit()] : [admit(), revoke()];
+  // A key cannot revoke itself, so the source's recovery key steps down to no role.
   if (isLastDevice) writes.push(stepDownAs(root, source, { role: Role.UNSPECIFIED, random: ports.random }));
   await Promise.all(writes);
 
@@ -109,6 +112,8 @@ function revokeKeys(
   { actor, targets }: { readonly actor: Actor; readonly targets: PubKey[] },
   { catalog, clock, random }: AccountPorts,
 ): Promise<unknown> {
+  // `isOfDevice` leaves the rest of the person in the team. `isSynced` concerns only the closing of invites, and has no
+  // effect here, because only the plan's revocations are written.
   const plan = new RevocationPlan(root, {
     actor: actor.key,
     targets,
@@ -116,6 +121,8 @@ function revokeKeys(
     isSynced: true,
     isOfDevice: true,
   });
+  // This writes no cut in any child store. An admin's node adds those later, and keeps the writes that are in `seen` or
+  // before `atMs`. That time is rounded up, so that it is also after a write of this very millisecond.
   const cutOf = (member: PubKey) => ({
     children: [],
     seen: seenWrites(catalog.below(root), { member, sinceMs: undefined }),
@@ -131,6 +138,7 @@ function revokeKeys(
 export function twoMembers(root: Store, sourceKey: PubKey): Reason {
   const team = teamName(root);
   const member = root.system.personName(sourceKey);
+  // Either the merge was impossible, and this device is still in the source, or only other devices are.
   const remedy = isOwnPerson(root, sourceKey)
     ? "when all has synced, empty this device and link it again"
     : `move the other devices of "${member}" too, if they still exist`;

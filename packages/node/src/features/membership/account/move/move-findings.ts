@@ -30,6 +30,7 @@ export function moveWarnings(own: OwnAccount, former: Store): Reason[] {
   ];
 }
 
+/** A passkey opens only the old phrase. The devices that have not moved may still need it. */
 function passkeysLeftBehind(former: Store): Reason[] {
   if (passkeyBoxes(former).length === 0) return [];
   const text =
@@ -37,6 +38,7 @@ function passkeysLeftBehind(former: Store): Reason[] {
   return [coded("passkeys-not-moved", {}, text)];
 }
 
+/** `ownKeepers` are the keepers that hold an account under a token of its own, and not for the sake of a team. */
 function tokenLeftBehind(own: OwnAccount, former: Store): Reason[] {
   const hadToken = own.notesOf(former).ownKeepers.size > 0;
   if (!hadToken || own.notes.ownKeepers.size > 0) return [];
@@ -55,7 +57,10 @@ function devicesLeftBehind(own: OwnAccount, former: Store): Reason[] {
   return devices ? [coded("devices-not-moved", { devices }, text)] : [];
 }
 
-/** Names the teams in which the new phrase cannot remove this device, not even through a former phrase. */
+/**
+ * Names the teams in which the new phrase cannot remove this device, not even through a *former phrase*: one of an
+ * earlier account, whose words the new account keeps.
+ */
 function phraseAddedLate(own: OwnAccount): Reason[] {
   const isLate = (root: Store): boolean =>
     !usableRecoveryKeys(own.notes, root).some((key) => root.roster.mayRevoke(key, root.author));
@@ -69,6 +74,7 @@ export function newerPhraseFindings(own: OwnAccount, root: Store): Reason[] {
   const { system } = root;
   const key = newerRecoveryKey(own.notes, root);
   if (key === undefined) return [];
+  // The key is present, so the log has its admission.
   const admitter = system.op(system.admissionOf(key)!)!.author as PubKey;
   const device = deviceNameIn(root, admitter);
   const text = reason`${device} has given you a newer phrase: if that was you, make a link there, join with it here, and ${advice("bring-teams", "bring the teams along")}; otherwise ${advice("remove-from-account", "remove that device", device)}`;
@@ -76,8 +82,8 @@ export function newerPhraseFindings(own: OwnAccount, root: Store): Reason[] {
 }
 
 /**
- * Whether the person has lost a phrase of this team, and none of their other phrases and devices can remove this
- * device.
+ * Whether it would take a lost phrase to remove this device from the team: the person has lost one, and none of their
+ * other phrases and devices outranks the device. It is then useless to advise a removal.
  */
 export function outranksAccount(own: OwnAccount, root: Store, device: PubKey): boolean {
   const keys = [...usableRecoveryKeys(own.notes, root), ...own.devices];
@@ -86,8 +92,8 @@ export function outranksAccount(own: OwnAccount, root: Store, device: PubKey): b
 }
 
 /**
- * Warns of such a device while it is active. The user cannot remove it, so a long silent one would be a warning without
- * end.
+ * Warns of such a device, which the account has removed but the team still has. The user cannot remove it, so the
+ * warning would never end. It therefore stops once the device has been silent for a week.
  */
 export function outrankedFindings(own: OwnAccount, root: Store, device: PubKey): Reason[] {
   const { clock, holdings } = own.ports;

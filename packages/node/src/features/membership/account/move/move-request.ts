@@ -1,10 +1,14 @@
 /** What a user gives to move a device, with its teams and private tables, from its present account into another one. */
 export interface MoveRequest {
   /**
-   * The phrase of the new account. It proves that this account is the user's own, whose devices may get the old phrase.
+   * The recovery phrase of the new account. The move gives that account all teams and the old phrase, so the user must
+   * prove that it is their own.
    */
   readonly phrase: string;
-  /** The phrase of the present account. Default: the one that is still on this device. */
+  /**
+   * The phrase of the present account. It is needed because the new phrase ranks below this device in its teams, and
+   * could not remove it after a theft. Default: the one that is still on this device.
+   */
   readonly oldPhrase?: string | undefined;
   /** Goes on without the old phrase, and with private tables that may be incomplete. */
   readonly force?: boolean | undefined;
@@ -13,7 +17,8 @@ export interface MoveRequest {
 
 export interface MoveOrRenewal extends MoveRequest {
   /**
-   * The user has lost the old phrase, so this device has just drawn `phrase`, and keeps it until the user has saved it.
+   * The user has lost the old phrase, and moves only to get a new one. So this device has just generated `phrase`, and
+   * keeps it until the user has saved it.
    */
   readonly isRenewal?: boolean;
 }

@@ -33,6 +33,7 @@ type Stage =
 export class Move {
   readonly #tasks: AccountTasks;
   readonly #own: OwnAccount;
+  /** Whole moves take turns here. They cannot use `own.inTurn` for that, because their steps take such turns. */
   readonly #turns = new Turns();
 
   constructor(tasks: AccountTasks) {
@@ -48,7 +49,8 @@ export class Move {
     return this.#turns.take("move", async () => {
       const own = this.#own;
       const newAccountHex = toHex(own.genesisOf(request.phrase).hash);
-      // An unused account is simply replaced, and a repeated move has switched already.
+      // An unused account has nothing to take along, so `enter` simply replaces it. A repeated move has switched
+      // already.
       const mustSwitch = !own.isUnused && accountHexIn(own.ports.inventory) !== newAccountHex;
       const earlyWarnings = mustSwitch ? await prepareMove(this.#tasks, request) : [];
       try {
@@ -57,7 +59,7 @@ export class Move {
         const lateWarnings = await this.#finish(request);
         return { result, warnings: [...earlyWarnings, ...lateWarnings] };
       } finally {
-        // This does nothing after a move that has succeeded.
+        // This undoes a move that has failed before this device was admitted. Otherwise it does nothing.
         await this.goBack();
       }
     });
@@ -77,6 +79,7 @@ export class Move {
       sealedPhrase: oldPhrase === undefined ? undefined : sealFormerPhrase(oldPhrase, newPhraseKey, random),
     });
     await setAccountHex(inventory, newAccountHex);
+    // A user who has typed the new phrase has it elsewhere. In a renewal, this device has the only copy so far.
     await setUnsavedPhrase(inventory, isRenewal ? phrase : undefined);
     await people.usePhrase(newPhraseKey);
   }
@@ -87,12 +90,15 @@ export class Move {
     const { inventory, people } = own.ports;
     const move = pendingMove(inventory);
     const former = own.formerEntry?.store;
+    // No move has begun if the old account was unused, or if the device was in the new one already.
     if (move === undefined) return [];
+    // The new account must not have ended, because the transfer writes to it, and then deletes the old copy.
     own.activeRootOrThrow();
+    // The transfer gives the node's phrase key to the teams. `#begin` has set that key, so this is only defensive.
     await people.usePhrase(keysOfPhrase(phrase).publicKey);
 
-    // The old account may be gone, because an earlier attempt has transferred and deleted it. One that is only closed
-    // has not been.
+    // If the old account is gone, an earlier attempt has transferred and deleted it. If it is there but not open, its
+    // transfer is still due, so the move must not end.
     const { formerEntry } = own;
     if (formerEntry !== undefined && former === undefined) {
       const text = reason`the old account is not open: ${formerEntry.problem}`;
@@ -119,6 +125,7 @@ export class Move {
       const stage = stageOf(own, move);
       if (stage === "entered") return;
       if (stage === "entering") await own.discard();
+      // The saved move is deleted last, so that the next start repeats these steps after a crash.
       await people.usePhrase(move.phraseKey);
       await setUnsavedPhrase(inventory, move.unsavedPhrase);
       await setAccountHex(inventory, move.accountHex);

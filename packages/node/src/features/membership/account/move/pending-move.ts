@@ -11,17 +11,23 @@ const SETTING = "account-move";
 
 /** All fields describe the old account. */
 export interface PendingMove {
-  /** Its genesis hash. */
+  /** Its genesis hash. The type allows undefined only because that of the node's setting does. */
   readonly accountHex: string | undefined;
   /** The public key of its recovery phrase. */
   readonly phraseKey: Uint8Array | undefined;
-  /** Its phrase, if that was still on this device. */
+  /** Its phrase, if that was still on this device because the user had not written it down. Going back restores it. */
   readonly unsavedPhrase: string | undefined;
-  /** Its phrase, encrypted for the new one, so that the user need not type it again. Undefined if it is lost. */
+  /**
+   * Its phrase, encrypted for the new one. Finishing the move after a crash needs it, and the user then types only the
+   * new phrase. Undefined if the move began without it.
+   */
   readonly sealedPhrase: Uint8Array | undefined;
 }
 
-/** The JSON in the setting. Bytes are in hex, and an empty text is a missing value. */
+/**
+ * The JSON in the setting, whose field names are on disk and so cannot change. Bytes are in hex. An empty text is a
+ * missing value, and an empty setting means that there is no move.
+ */
 type StoredMove = Record<"account" | "phraseKey" | "unsavedPhrase" | "sealed", string>;
 
 export function pendingMove(inventory: Inventory): PendingMove | undefined {

@@ -27,9 +27,12 @@ export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): 
   const oldPhrase = request.oldPhrase ?? own.unsavedPhrase;
   if (oldPhrase !== undefined) own.assertPhrase(oldPhrase);
 
+  // Only the account's result matters. The copies of the teams stay on this device, and can sync later.
   const [isAccountSynced] = await Promise.all(
     [account, ...own.teams()].map((root) => own.ports.custody.catchUp(root, signal)),
   );
+  // The two background tasks list the teams that this device has just entered, and fetch those that it lacks. The
+  // phrase then enters the rest. A team that still fails only gets a warning below.
   await tasks.writes.run();
   await tasks.fetches.runAfresh();
   if (oldPhrase !== undefined) await joiner.enterAll({ phrase: oldPhrase, signal }, missingTeams(own));
@@ -38,14 +41,16 @@ export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): 
   const hasAllFiles = await fetchPrivateFiles(own, account, signal);
   if (!(isCurrent && hasAllFiles) && force !== true) throw mayLackData();
 
+  // A renewal is a move that replaces a lost phrase, and `force` also says to go on without it.
   const isOldPhraseLost = isRenewal || force;
   if (oldPhrase === undefined && !isOldPhraseLost) assertInAllTeams(own, phrase);
   return missingTeams(own).map(({ name }) => teamStaysBehind(name));
 }
 
 /**
- * An account that has only ever had this device has no news. One that has ended gets none, and one without a keeper may
- * have lost its other devices permanently.
+ * Whether a failed sync can be ignored. An account that has only ever had this device has no news, and one that has
+ * ended gets none. One without a keeper may have lost its other devices permanently, so waiting could block the move
+ * for good.
  */
 function needsNoSync(own: OwnAccount, account: Store): boolean {
   const hasHadOnlyThisDevice = account.system.allKeys().length === FOUNDING_KEY_COUNT;

@@ -22,6 +22,7 @@ export async function fetchPrivateFiles(
 ): Promise<boolean> {
   const tables = tablesOf(own, account);
   const files = tables && (await own.ports.files?.ifUsed(tables));
+  // There are no tables, or they have never had a file, or this node runs without files.
   if (files === undefined) return true;
   const unavailable = await fetchFiles(files, signal);
   return unavailable.length === 0;
@@ -39,6 +40,7 @@ export async function copyPrivateTables(
   const { files } = own.ports;
   const formerTables = tablesOf(own, former);
   if (formerTables === undefined || hasNoData(formerTables)) return [];
+  // The new account's child is created first, so that the sync covers it. All devices derive the same one.
   await own.privateStore(ROWS_TYPE);
   await syncNewAccount(own, signal);
 
@@ -49,9 +51,12 @@ export async function copyPrivateTables(
   const source = await files?.ifUsed(from);
   const fileStores = source && { source, target: await files!.of(to) };
   const rewrite = fileStores && (await recodeFiles(fileStores, signal));
+  // The files are on disk before any row refers to them.
   await fileStores?.target.flush();
 
   const warnings: Reason[] = [];
+  // `merges` adds only what the target lacks. `readsAtOnce` reads all rows first, so that a write that arrives in the
+  // old account meanwhile does not make the copy fail.
   await copyState(from, to, {
     merges: true,
     readsAtOnce: true,
@@ -62,11 +67,15 @@ export async function copyPrivateTables(
   return warnings;
 }
 
-/** The merge adds the rows that the new account has never had, so this device must first have all that it has. */
+/**
+ * The merge adds the rows that the new account has never had. So this device must first sync that account, or rows that
+ * have not arrived would count as new.
+ */
 async function syncNewAccount(own: OwnAccount, signal: AbortSignal): Promise<void> {
   const { custody, membership } = own.ports;
   const isSynced = await custody.catchUp(own.rootOrThrow(), signal);
   const hasOtherDevices = own.devices.length > 1;
+  // If this is the account's only device, the move assumes that nobody else has written rows.
   if (isSynced || !hasOtherDevices) return;
   // An account without a keeper may have lost its other devices permanently, so the move does not wait for them.
   if (membership.keepersOf(own.rootOrThrow()).length === 0) return;
@@ -75,7 +84,8 @@ async function syncNewAccount(own: OwnAccount, signal: AbortSignal): Promise<voi
 }
 
 /**
- * Whether a copy of the private tables takes all data that this device has in an account, so that it can delete that.
+ * Whether `copyPrivateTables` takes along all data that this device has in an account, so that the device can delete
+ * its copy afterwards. A store that is not open may hold anything.
  */
 export function hasOnlyTables(own: OwnAccount, account: Store): boolean {
   const { catalog } = own.ports;

@@ -26,7 +26,9 @@ export async function transferAccount(
   { phrase, oldPhrase, signal }: MoveRequest,
 ): Promise<Reason[]> {
   const formerNotes = own.notesOf(former);
+  // The teams sync first, so that they show whether the new phrase is in them already. The move goes on if that fails.
   await Promise.all(own.otherRoots().map((root) => own.ports.custody.catchUp(root, signal)));
+  // The phrases go before the teams, because `joinPerson` finds the old phrase in the new account's notes.
   await transferPhrases(own, formerNotes, oldPhrase);
 
   const warnings: Reason[] = [];
@@ -38,6 +40,7 @@ export async function transferAccount(
   }
 
   warnings.push(...(await copyPrivateTables(own, former, signal)));
+  // These warnings read the former account, so they come before its deletion.
   warnings.push(...moveWarnings(own, former));
 
   if (hasOnlyTables(own, former)) await own.removeCopy(former);
@@ -48,12 +51,16 @@ export async function transferAccount(
   return warnings;
 }
 
-/** Notes the phrase of the former account in the new one, and those of all accounts before it. */
+/**
+ * Notes the phrase of the former account in the new one, and those of all accounts before it. The new phrase ranks
+ * below this device in its teams, so only an older one can remove the device after a theft.
+ */
 async function transferPhrases(own: OwnAccount, formerNotes: Notes, oldPhrase?: string): Promise<void> {
   const knownPhrases = oldPhrase === undefined ? [] : withFormerPhrases(formerNotes, oldPhrase);
   for (const words of knownPhrases) await noteFormerPhrase(own, keysOfPhrase(words).publicKey, words);
 
-  // A phrase whose words are lost is noted by its key alone. Those that are noted already are skipped.
+  // A phrase whose words are lost is noted by its key alone, so that no device takes it for a thief's. Those that are
+  // noted already are skipped.
   const phraseKeys = [formerNotes.phraseKey, ...formerNotes.formerPhrases.map((each) => each.phraseKey)];
   for (const phraseKey of phraseKeys) if (phraseKey) await noteFormerPhrase(own, phraseKey);
 }
@@ -61,6 +68,8 @@ async function transferPhrases(own: OwnAccount, formerNotes: Notes, oldPhrase?: 
 /** Gives this device's person in a team the new phrase, and lists the team in the new account. Returns warnings. */
 async function transferTeam(own: OwnAccount, root: Store, newPhrase: string): Promise<Reason[]> {
   let warnings: Reason[] = [];
+  // `target` is the new phrase's recovery key in this team. If there is none, `cover` adds one to this device's person.
+  // If the team does not allow that, it is listed anyway, and a finding says that the phrase does not cover it.
   const [target] = actorsOf(root, newPhrase, own.ports);
   if (target === undefined) await own.ports.people.cover(root);
   else if (!isOwnPerson(root, target.key)) warnings = await joinPerson(own, root, { target, newPhrase });
@@ -77,10 +86,12 @@ async function joinPerson(
   { target, newPhrase }: { readonly target: Actor; readonly newPhrase: string },
 ): Promise<Reason[]> {
   const { ports } = own;
-  // Without the words of an old phrase, this is a key of the new one again, which `mayMerge` refuses.
+  // `source` should be a recovery key of this device's person, opened by an old phrase. Without the words of one, it is
+  // the target's key again, which `mayMerge` refuses.
   const source = actorsOf(root, seniorPhrase(own.notes, root, newPhrase), ports)[0]!;
   if (mayMerge(root, { source, target })) return await mergePersons(root, { source, target }, ports);
 
+  // The two persons stay two, so this device's person gets the new phrase as well.
   const warning = twoMembers(root, root.author);
   await ports.people.cover(root);
   return [warning];
