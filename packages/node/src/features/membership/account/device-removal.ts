@@ -48,9 +48,9 @@ type RemovalState =
   | { kind: "in-account"; request: RemovalRequest }
   /** The account may still have members of another person, and teams that are not on this device. */
   | { kind: "out-of-account"; plan: RemovalPlan }
-  /** The device is still in the teams. `failures` are those that this node could not enter. */
+  /** The device is still in the teams. `failures` has the teams that this node could not enter. */
   | { kind: "in-teams"; plan: RemovalPlan; failures: TeamFailure[] }
-  /** All is written, but keepers serve the device until they hear of it. */
+  /** All is written, but keepers serve the device until they are *told*: until this node has synced with them. */
   | { kind: "untold"; removal: Removal }
   | { kind: "done"; removal: Removal };
 
@@ -60,7 +60,8 @@ type Parts = AccountParts & { readonly account: Store };
 
 export async function removeDevice(accountParts: AccountParts, request: RemovalRequest): Promise<Removal> {
   const parts = { ...accountParts, account: accountParts.own.rootOrThrow() };
-  // A team must refuse before the account has changed, or the user could no longer choose another time.
+  // A dry run comes first, so that a team refuses before the account has changed. Once the account has the cut, the
+  // user can no longer choose a later time.
   if (mayEvictUnasked(request)) {
     const { teams } = await removeDevice(accountParts, { ...request, isDryRun: true });
     assertNoEviction(teams.flatMap(({ outcome }) => outcome.warnings ?? []));
@@ -95,11 +96,14 @@ async function removeFromAccount({ request }: In<"in-account">, parts: Parts): P
   await own.encryption.keepers.tell(account);
 
   const nameOf = rememberNames(own, home);
+  // A repeated removal without a time uses that of the earlier one, so that the remaining teams get the same cut.
   const sinceMs = request.sinceMs ?? earliestCutMs(account, device);
+  // A device from before the account is only in teams, so the account has nothing to revoke.
   const isDue = home === account && !isRemovedSince(account, device, sinceMs);
   const outcome = isDue ? await revokeDevice(own, account, { ...request, sinceMs }) : undefined;
 
-  // After a dry run, the account still has the devices that would go.
+  // The teams keep every device that the account keeps. After a dry run, the account still has the devices that would
+  // go, so those are filtered out.
   const staying = own.devices.filter((key) => !outcome?.devices.some((each) => equalBytes(each, key)));
   const plan = {
     ...request,
@@ -128,7 +132,10 @@ function rememberNames(own: OwnAccount, home: Store): RemovalPlan["nameOf"] {
   return (key) => nameByKey.get(bytesKey(key)) ?? (home.system.deviceName(key) || own.nameOf(key));
 }
 
-/** A device that has only signed out still needs its removal, which takes along those that it has linked. */
+/**
+ * Whether the account has nothing left to revoke. A device without a grant that counts is out already, as when its
+ * admission was cut. One that has only signed out still needs its removal, which takes along those that it has linked.
+ */
 function isRemovedSince(account: Store, device: PubKey, sinceMs: number | undefined): boolean {
   const isOut = !hasAnyGrant(account, device) || wasRemoved(account, device);
   return isOut && isCutSince(account, device, sinceMs);
@@ -144,7 +151,8 @@ async function prepareTeams({ plan }: In<"out-of-account">, { own, joiner }: Par
   await removeStrangers(own, plan);
   const notEntered = phrase === undefined ? [] : await joiner.enterAll({ phrase, signal });
 
-  // No repetition enters a team that the person is out of, so such a team is a warning and not a failure.
+  // If the person is out of a team, only an admin can let them back in. Repeating the removal would not help, so such a
+  // team is a warning and not a failure.
   const isPersonOut = ({ error }: TeamFailure): boolean => codeIn(reasonOf(error))?.code === "awaiting-admin";
   const warnings = [...plan.warnings, ...notEntered.filter(isPersonOut).map(onlyAdminsCanRemove)];
   const failures = notEntered.filter((each) => !isPersonOut(each));
@@ -158,11 +166,15 @@ async function removeStrangers(own: OwnAccount, { phrase, signal }: RemovalReque
     // It may have gone with the stranger before it.
     if (!account.system.isMember(member)) continue;
     const mayRemove = phrase !== undefined || account.roster.mayRevoke(account.author, member);
+    // `force` skips the attempt to fetch what only the stranger holds, which could make the removal fail.
     if (mayRemove) await new RoleChanges(own.ports).remove(account, { member, phrase, force: true, signal });
   }
 }
 
-/** Covers all roots on this node, whether the account lists them or not. A failure in one does not stop the others. */
+/**
+ * Covers all roots on this node, whether the account lists them or not, except the account and one that this device is
+ * moving out of. A failure in one does not stop the others, unless the user has cancelled.
+ */
 async function removeFromTeams({ plan, failures }: In<"in-teams">, parts: Parts): Promise<RemovalState> {
   const { own, account } = parts;
   const accounts = [account, own.formerEntry?.store];
@@ -179,7 +191,8 @@ async function removeFromTeams({ plan, failures }: In<"in-teams">, parts: Parts)
   });
   const teams = (await Promise.all(attempts)).flat().sort((a, b) => (a.team < b.team ? -1 : 1));
 
-  // With the phrase, `prepareTeams` has reported the missing teams already, unless this is a dry run.
+  // Without the phrase, each team that this device lacks is a failure. With it, `prepareTeams` has reported those
+  // already. A dry run skips that step, so its preview lacks those teams. That matters only for a cut in the past.
   const warnings = [...plan.warnings];
   for (const { name: team } of missingTeams(own)) {
     if (plan.phrase === undefined) failures.push({ team, error: needsPhrase("it is not on this device") });
@@ -190,6 +203,7 @@ async function removeFromTeams({ plan, failures }: In<"in-teams">, parts: Parts)
 }
 
 async function tellKeepers({ removal }: In<"untold">, { own, account }: Parts): Promise<RemovalState> {
+  // The removal may have written to roots that `own.teams()` leaves out, such as those that the account does not list.
   const roots = [...new Set([account, ...own.teams(), ...removal.teams.map(({ root }) => root)])];
   const areTold = await Promise.all(roots.map((root) => own.encryption.keepers.tell(root)));
   const untold = roots.filter((_, index) => !areTold[index]).map(keeperNotTold);

@@ -24,9 +24,12 @@ export async function deleteAccount(parts: AccountParts, request: LeaveRequest):
   const { own } = parts;
   const account = own.rootOrThrow();
   const { whyEnded } = own;
+  // During a move from another account, some of the person's teams are not listed here yet, and would be missed. If the
+  // account has ended, the move cannot be finished any more, so it must not block the cleanup.
   if (own.isMoving && whyEnded === undefined) throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
   const warnings = whyEnded === undefined ? await endAccount(parts, request) : [];
 
+  // This includes the teams that are noted as gone, whose copies are still here.
   const teams = [...own.notes.teams.values()].flatMap(({ genesisHash }) => own.storeOf(genesisHash) ?? []);
   const endedTeams = teams.filter((root) => !own.isActive(root));
   // A root that this device is out of no longer takes its writes, so there is nothing to deliver.
@@ -45,7 +48,8 @@ async function endAccount({ own, joiner }: AccountParts, request: LeaveRequest):
   const phrase = phraseFor(own, request, "deleting an account");
   await syncBeforeEnding(own, own.rootOrThrow(), request);
 
-  // Only a member can leave or destroy a team, so this device first enters those that it lacks.
+  // Only a member can leave or destroy a team, so this device first enters those that it lacks. There is no phrase if
+  // the user says that it is lost, and those teams then only get a warning.
   if (phrase !== undefined) {
     const [failure] = await joiner.enterAll({ phrase, signal: request.signal });
     const [missing] = missingTeams(own);
@@ -72,6 +76,8 @@ async function endTeams(own: OwnAccount, request: LeaveRequest): Promise<Reason[
   for (const root of synced.filter(hasOtherPeople)) assertNotOnlyOwner(root);
 
   const warnings: Reason[] = [];
+  // If the person is alone in a team without being its owner, the team stays, and the caller warns of it. The warning
+  // of `destroyTeam` about a keeper is dropped, because `deliverLastWrites` checks that again.
   for (const root of synced) {
     if (hasOtherPeople(root)) {
       warnings.push(...(await leaveAsPerson(own, root, request)));
@@ -86,11 +92,12 @@ async function endTeams(own: OwnAccount, request: LeaveRequest): Promise<Reason[
  */
 async function syncBeforeEnding(own: OwnAccount, root: Store, request: LeaveRequest): Promise<boolean> {
   const { membership, custody } = own.ports;
+  // A root without other members or keepers has no news.
   if (membership.peersOf(root).length === 0) return true;
 
   let isSynced = await custody.catchUp(root, request.signal);
-  // A root without other people would be destroyed. That needs all its keepers, because any of them may know of a
-  // newcomer.
+  // `catchUp` succeeds if it reaches one peer. But a root without other people would be destroyed, and any of its
+  // keepers may know of a newcomer. So `tell` must then reach all of them.
   if (isSynced && !hasOtherPeople(root)) isSynced = await own.encryption.keepers.tell(root);
   if (!isSynced && request.force !== true) throw teamUnreachable(teamName(root));
   return isSynced;
@@ -110,6 +117,7 @@ function hasOtherPeople({ system, author }: Store): boolean {
  */
 async function deliverLastWrites(own: OwnAccount, root: Store, request: LeaveRequest): Promise<void> {
   const { departures } = own.ports;
+  // Repeating `leave` only syncs again, and waits briefly for a member's confirmation.
   if (departures.stateOf(root)?.kind === "leaving") await departures.leave(root, { signal: request.signal });
   else await own.encryption.keepers.tell(root);
   if (!areLastWritesDelivered(own, root) && request.force !== true) throw teamUnreachable(teamName(root));
@@ -117,6 +125,8 @@ async function deliverLastWrites(own: OwnAccount, root: Store, request: LeaveReq
 
 function areLastWritesDelivered({ ports }: OwnAccount, root: Store): boolean {
   const { departures, holdings, membership } = ports;
+  // A departure is delivered once this node is outside. A destruction is delivered once another node has it, or if the
+  // root has no other node.
   if (departures.isOutside(root)) return true;
   const isDeparturePending = departures.stateOf(root) !== undefined;
   if (isDeparturePending) return false;

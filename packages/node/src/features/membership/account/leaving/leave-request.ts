@@ -9,14 +9,14 @@ export interface LeaveRequest {
   readonly phrase?: string | undefined;
   /** Goes ahead even if only another device of the person may hold something, or if a team is unreachable. */
   readonly force?: boolean | undefined;
-  /** The phrase is lost, so this device removes only the keys that it outranks. */
+  /** The phrase is lost, so this device removes only the keys that it outranks, which are the younger ones. */
   readonly withoutPhrase?: boolean | undefined;
   readonly signal: AbortSignal;
 }
 
 /**
  * Returns the account's phrase: the given one, or else the one that is still on this device. Without either, it throws
- * an error that names the `action`, unless the user says that the phrase is lost.
+ * an error that names the `action`, unless the user says that the phrase is lost. It returns undefined then.
  */
 export function phraseFor(own: OwnAccount, request: LeaveRequest, action: string): string | undefined {
   const phrase = request.phrase ?? own.unsavedPhrase;
@@ -31,6 +31,7 @@ export function phraseFor(own: OwnAccount, request: LeaveRequest, action: string
 
 /** A team must keep an owner, so the only one cannot leave. */
 export function assertNotOnlyOwner(root: Store): void {
+  // With `isPerson`, the person's other devices do not count as further owners, because they leave too.
   if (!root.roster.isLastOwner(root.author, { isPerson: true })) return;
   const team = teamName(root);
   const text = reason`you are the only owner of "${team}": ${advice("name-owner", "make another member an owner")}, or ${advice("destroy", "destroy it")}`;

@@ -43,7 +43,8 @@ type TeamState =
 /** Returns warnings, such as about keys of the person that stay in the team. */
 export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveRequest): Promise<Reason[]> {
   const { own } = parts;
-  // A node without an account can leave a team too.
+  // An account that was deleted, or has removed this device, could not note the departure, so this throws. A node
+  // without any account can still leave a team.
   if (own.root !== undefined) own.activeRootOrThrow();
 
   let state = stateOf(own, team);
@@ -54,7 +55,8 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
   if (state.kind === "missing") remaining = [allKeysRemain(state.listed)];
 
   const root = own.storeOf(team);
-  // An older device that this one could not remove still needs the team on the list.
+  // `remaining` has a warning if keys of the person stay. If one of those is an older device that this one could not
+  // remove, that device still needs the team on the list.
   const isInUse = remaining.length > 0 && otherDevices(own).some((key) => root?.system.isMember(key));
   if (!isInUse) await noteTeamGone(own, team);
 
@@ -73,6 +75,7 @@ function stateInCopy(own: OwnAccount, genesisHash: Hash): TeamState {
   const root = own.storeOf(genesisHash);
   if (root === undefined) return { kind: "out" };
   if (own.isActive(root)) return { kind: "member", root };
+  // A listed team that still shows the person's phrase has removed only this device, as far as this copy knows.
   const isOutside = own.hasTeam(root) && own.ports.departures.isOutside(root);
   const isPhraseStillIn = isOutside && root.system.recoveryKeyOf(root.author) !== undefined;
   return isPhraseStillIn ? { kind: "shut-out", root } : { kind: "out" };
@@ -89,6 +92,7 @@ async function enterWithPhrase(
   const [failure] = await joiner.enterAll({ phrase, signal: request.signal }, [listed]);
   const hasEntered = usableCopyOf(own, listed) !== undefined;
   if (!hasEntered && request.force !== true) throw teamUnreachable(listed.name, failure?.error);
+  // After a forced attempt that has brought no copy, this is `out`, so the team only goes off the list.
   return stateInCopy(own, listed.genesisHash);
 }
 
@@ -102,6 +106,7 @@ export async function leaveAsPerson(own: OwnAccount, root: Store, request: Leave
   assertNotOnlyOwner(root);
   await new RoleChanges(own.ports).removeOwnKeys(root, { ...authorityIn(own, root, request), force, signal });
 
+  // The other keys have gone now, so any that is left is one that could not be removed.
   const remainingNames = otherKeysIn(root).map((key) =>
     system.isMember(key) ? system.deviceName(key) || "a device" : "a recovery phrase",
   );
@@ -111,8 +116,8 @@ export async function leaveAsPerson(own: OwnAccount, root: Store, request: Leave
 }
 
 /**
- * Chooses the phrase that removes the person's other keys, if any. With `isPartial`, keys that outrank the remover may
- * stay.
+ * Chooses the phrase that removes the person's other keys, if any. With `isPartial`, keys that outrank the remover
+ * stay, and only cause a warning. Without it, they make leaving fail.
  */
 function authorityIn(
   own: OwnAccount,
@@ -121,11 +126,14 @@ function authorityIn(
 ): { phrase: string | undefined; isPartial: boolean } {
   const recoveryKeys = usableRecoveryKeys(own.notes, root);
   const isPhraseOlder = recoveryKeys.some((key) => !root.roster.mayRevoke(root.author, key));
+  // This device cannot remove an older recovery key, so the phrase must act. A phrase that was added late may still
+  // rank below another device, which then stays.
   if (isPhraseOlder) return { phrase: phraseFor(own, request, "leaving a team"), isPartial: true };
   // This device outranks the account's phrase, or the user has lost the phrase. So the device acts by itself.
   if (recoveryKeys.length > 0 || request.withoutPhrase === true)
     return { phrase: undefined, isPartial: true };
-  // The account's phrase is not in this team, so the given one may be the team's own.
+  // The account's phrase is not in this team, so the given one may be the team's own, and is not checked against the
+  // account. It is needed only if there are other keys.
   return { phrase: otherKeysIn(root).length > 0 ? request.phrase : undefined, isPartial: false };
 }
 
@@ -140,8 +148,10 @@ export async function destroyTeam(own: OwnAccount, genesisHash: Hash): Promise<R
   if (entry?.store === undefined)
     throw new LatticeError("failed-precondition", "the team is not open on this device");
   await own.ports.lifecycle.setStatus(entry, "destroyed");
+  // An account that has ended takes no more notes.
   if (own.whyEnded === undefined) await noteTeamGone(own, genesisHash);
 
+  // `tell` syncs with the keepers for a short time, and says whether all of them have the latest writes.
   const areKeepersTold = await own.encryption.keepers.tell(entry.store);
   const text = "a keeper has not heard of that yet: keep this device online until it has";
   return areKeepersTold ? [] : [coded("keeper-unreachable", {}, text)];
@@ -151,6 +161,7 @@ export async function destroyTeam(own: OwnAccount, genesisHash: Hash): Promise<R
 export async function noteTeamGone(own: OwnAccount, genesisHash: Hash): Promise<void> {
   const { inventory } = own.ports;
   await setEntering(inventory, genesisHash, false);
+  // This ends a request to come back, which can also exist for a team that is not on the list.
   await setAbsence(inventory, genesisHash, undefined);
   if (!own.hasTeam({ genesisHash })) return;
   await own.write({ oneofKind: "parting", parting: genesisHash });

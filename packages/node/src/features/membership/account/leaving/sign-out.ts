@@ -22,8 +22,8 @@ import { usableCopyOf } from "../teams/team-copies.ts";
 type AccountState = { kind: "unused" } | { kind: "active" | "leaving" | "ended"; root: Store };
 
 /**
- * Throws unless the phrase and a keeper bring back all that this device has. Then takes the device off the lists of
- * members.
+ * For an active account, throws unless the phrase and a keeper bring back all that this device has, and then takes the
+ * device off the lists of members.
  */
 export async function signOut(parts: AccountParts, signal: AbortSignal): Promise<void> {
   const { own } = parts;
@@ -51,6 +51,7 @@ function stateOf(own: OwnAccount): AccountState {
  * No keeper confirms anything for a device whose account has ended, so this checks only what the device knows already.
  */
 function assertPrivateRowsSent({ ports: { catalog, holdings } }: OwnAccount, root: Store): void {
+  // An empty child may have unsent writes too, such as those of an upgrade, but nothing is lost with them.
   const hasUnsentRows = (child: Store): boolean => !hasNoData(child) && holdings.hasUnsentWrites(child);
   if (!catalog.below(root).some(hasUnsentRows)) return;
   const text = reason`some private rows may exist only on this device: ${advice("recover-account", "recover with the phrase")}, or ${advice("force", "force it")}`;
@@ -68,14 +69,18 @@ async function leaveAll(parts: AccountParts, roots: readonly Store[], signal: Ab
     const text = reason`the phrase would not bring everything back, because ${why}; or ${advice("force", "force it")}`;
     throw new LatticeError("failed-precondition", text);
   }
-  assertOutOfNoTeam(own);
+  assertNoTeamHasRemovedDevice(own);
 
-  // The only device of a team's only owner cannot leave, so it stays listed there.
+  // The only device of a team's only owner cannot leave, so it stays listed there. A root may also have ended during
+  // the waits above.
   const leaving = roots.filter((root) => own.isActive(root) && !root.roster.isLastOwner(root.author));
   await Promise.all(leaving.map((root) => departures.leave(root, { signal })));
 }
 
-/** Undefined if the phrase and a keeper would bring back all that this device has. */
+/**
+ * Undefined if the phrase and a keeper would bring back all that this device has. Otherwise returns the most specific
+ * reason.
+ */
 async function whyUnsaved(parts: AccountParts): Promise<Reason | undefined> {
   const { own } = parts;
   const { teams, isSaved, warnings } = await accountStatus(parts);
@@ -95,6 +100,8 @@ async function whyUnsaved(parts: AccountParts): Promise<Reason | undefined> {
   // A team that this device lacks keeps the status unsaved, although the device has nothing of it to lose.
   const lacksTeam = teams.some(({ state }) => state === "missing");
   if (lacksTeam && (await isAccountKept(parts))) return undefined;
+  // The teams on this device are saved, so the problem is with the account itself. Its warnings come first in the
+  // status.
   return coded("account-not-kept", {}, warnings[0] ?? unconfirmed("the account"));
 }
 
@@ -103,10 +110,10 @@ function unconfirmed(what: string): Reason {
 }
 
 /**
- * The phrase does not bring back a team that has removed its person, and this copy may be the last one with some
- * writes.
+ * Throws if a team on the account's list has removed this device. If it has removed the whole person, the phrase does
+ * not bring it back, and this copy may be the last one with some writes.
  */
-function assertOutOfNoTeam(own: OwnAccount): void {
+function assertNoTeamHasRemovedDevice(own: OwnAccount): void {
   for (const listed of own.notes.teams.values()) {
     const copy = usableCopyOf(own, listed);
     if (listed.isGone || copy === undefined || !own.ports.departures.isOutside(copy)) continue;

@@ -13,14 +13,19 @@ import { spareFounding } from "../../people/spare-founding.ts";
 
 /**
  * Whether another key has taken this one out of the root. A device that has signed out has only stepped down by itself.
+ * A key whose admission is cut counts as removed.
  */
 export function wasRemoved({ system }: Store, key: PubKey): boolean {
   if (system.admissionOf(key) === undefined || system.isMember(key)) return false;
+  // An admitted key always has a last change, so the check for undefined is only defensive.
   const changedBy = system.lastChangeOf(key)?.by;
   return changedBy === undefined || !equalBytes(changedBy, key);
 }
 
-/** Whether a key has a grant that counts, even one that has ended. Without any, none of its writes count. */
+/**
+ * Whether a key has a grant that counts, even one that has ended. Without any, none of its writes count. The system
+ * table calls grants `terms`.
+ */
 export function hasAnyGrant({ system }: Store, key: PubKey): boolean {
   return (system.standingOf(key)?.terms.length ?? 0) > 0;
 }
@@ -50,6 +55,7 @@ export function isCutSince(root: Store, device: PubKey, sinceMs: number | undefi
 export function earliestCutMs({ system }: Store, device: PubKey): number | undefined {
   const times = [...revocationsIn(system).values()].flatMap(({ id, member }) => {
     const op = equalBytes(member, device) ? system.op(id)?.op?.op : undefined;
+    // A time of 0 means that the removal has named none, and keeps all writes that its author has seen.
     const hasTime = op?.oneofKind === "revoke" && op.revoke.sinceMs > 0n;
     return hasTime ? Number(op.revoke.sinceMs) : [];
   });
@@ -63,14 +69,19 @@ export function earliestCutMs({ system }: Store, device: PubKey): number | undef
 export function devicesAddedBy({ system }: Store, device: PubKey, kept: readonly PubKey[]): PubKey[] {
   const keptIds = new Set(kept.map(bytesKey));
   const descendants = new Map([[bytesKey(device), device]]);
-  // A link is an invite, which is a key between the device that has made it and the one that has used it.
+  // A link is an invite, which is a key between the device that has made it and the one that has used it. So the search
+  // follows invites, but leaves them out of the result.
   const inviteIds = new Set<string>();
+  // The ops come in the order of time, and a key is admitted before it admits others. So one pass finds all
+  // generations.
   for (const { author, op: systemOp } of system.ops()) {
     if (systemOp.op.oneofKind !== "admit") continue;
     const { member, consent } = systemOp.op.admit;
     const id = bytesKey(member);
     if (consent?.kind === KeyKind.INVITE) inviteIds.add(id);
+    // A recovery key is not a device. The search does not follow it, so it also leaves out the devices that it admits.
     if (consent?.kind === KeyKind.RECOVERY || keptIds.has(id)) continue;
+    // `member` is a view of a stored row, so the result gets a copy.
     if (descendants.has(bytesKey(author))) descendants.set(id, member.slice() as PubKey);
   }
 

@@ -1,16 +1,21 @@
 /**
  * The types of a device's removal from an account and all its teams: the request, the plan that follows from it, and
- * the result.
+ * the result. A removal is a revocation in each root, so it *cuts* the device's later writes.
  */
 import type { Store } from "@lattice/kernel";
 import type { PubKey, Reason } from "@lattice/model";
 import type { RoleOutcome, RoleRequest } from "../../members/role-steps.ts";
 import type { TeamFailure } from "../teams/team-joiner.ts";
 
+/**
+ * A cut in the past also undoes the device's admissions of other people. `keepsAdmitted` admits those again, and
+ * `evictsAdmitted` accepts that they go. Without either or `force`, such a removal is refused.
+ */
 export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evictsAdmitted"> {
   readonly device: PubKey;
   /**
-   * Also cuts the device's writes from this time on. Default: the time of its earlier removal from the account, or now.
+   * Also cuts the device's writes from this time on, as after a theft. Default: the time of its earlier removal from
+   * the account, so that a repetition makes the same cut in the remaining teams. Otherwise all writes so far stay.
    */
   readonly sinceMs?: number | undefined;
   /** Devices that stay, although the removed one has added them. */
@@ -19,6 +24,7 @@ export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evi
   readonly phrase?: string | undefined;
   /** Goes ahead even if only that device may hold something, or if other people lose their role. */
   readonly force?: boolean | undefined;
+  /** Only reports what the removal would do. */
   readonly isDryRun?: boolean | undefined;
   readonly signal: AbortSignal;
 }
@@ -30,11 +36,12 @@ export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evi
 export interface RemovalPlan extends RemovalRequest {
   /** The devices that go: `device`, and then those that it has added. */
   readonly devices: readonly PubKey[];
-  /** Returns the name that a device had before the removal, whose cut can take a name away. */
+  /** Returns the name that a device had before the removal. The cut may undo the op that has named it. */
   readonly nameOf: (device: PubKey) => string;
   readonly warnings: readonly Reason[];
 }
 
+/** The result. A team has one entry in `teams` for each device that needed a revocation of its own there. */
 export interface Removal {
   /** The names of the devices that the account loses, or has lost before. */
   readonly devices: readonly string[];

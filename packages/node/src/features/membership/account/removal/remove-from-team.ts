@@ -34,9 +34,11 @@ export async function removeFromTeam(
   assert(plan.devices[0] === plan.device, "a device is removed before those that it has added");
   const { phraseKey } = own.notes;
   if (!mayActIn(own, root)) return [];
+  // `tell` syncs with the team's keepers, and says whether it has reached all of them.
   const isSynced = await own.encryption.keepers.tell(root);
   if (!isSynced) assertKnowsDevice(own, root, plan.device);
 
+  // A phrase *covers* a team while it has a recovery key there. That is read first, because the removal may end it.
   const wasCovered = phraseKey !== undefined && isCovered(root, phraseKey);
   const ownRecoveryKeys = wasCovered ? recoveryKeysFor(root, phraseKey) : [];
   const removals: TeamRemoval[] = [];
@@ -49,6 +51,8 @@ export async function removeFromTeam(
     removals.push(await removeOne(own, root, { device, plan, ownRecoveryKeys }));
   }
 
+  // Only a removal as of an earlier time can cut a checkpoint. This runs even if no revocation was due, so that it
+  // finishes an earlier attempt.
   if (plan.isDryRun !== true && plan.sinceMs !== undefined) await undoCheckpoints(own, root, plan.signal);
   // The device may have added the account's phrase to the team, and the phrase has then gone with it.
   if (wasCovered && !isCovered(root, phraseKey)) await own.ports.people.cover(root);
@@ -56,8 +60,9 @@ export async function removeFromTeam(
 }
 
 /**
- * A device that is out of a team can still act there with the phrase, as after a thief has removed it. Without one, the
- * person has left.
+ * A copy that has never admitted this node comes from an unfinished join. A device that is out of a team can still act
+ * there with the phrase, as after a thief has removed it. If the team has no phrase of the person either, the person
+ * has left.
  */
 function mayActIn({ ports }: OwnAccount, root: Store): boolean {
   const { system, author } = root;
@@ -65,7 +70,10 @@ function mayActIn({ ports }: OwnAccount, root: Store): boolean {
   return !ports.departures.isOutside(root) || system.recoveryKeyOf(author) !== undefined;
 }
 
-/** A copy that has not synced cannot show that the team has never had the device. */
+/**
+ * Throws if an unsynced copy does not know the device. The removal would skip the team, although a keeper may have the
+ * device's admission. A team that this node is out of, or that is destroyed, does not cause the error.
+ */
 function assertKnowsDevice(own: OwnAccount, root: Store, device: PubKey): void {
   if (!own.isActive(root) || root.system.admissionOf(device) !== undefined) return;
   const text = reason`a keeper is unreachable, and may know of the device's admission: ${advice("retry", "try again")} later`;
@@ -84,6 +92,7 @@ function isRevocationDue(own: OwnAccount, root: Store, { device, plan }: Target)
   const isOwn =
     hasBelongedToOwnPerson(root, device) ||
     (device === plan.device && hasBelongedToOwnPerson(own.rootOrThrow(), device));
+  // A key without a grant that counts has nothing to revoke.
   if (!isOwn || !hasAnyGrant(root, device)) return false;
   // A device that has only signed out still needs its removal, which takes along those that it has linked.
   return !wasRemoved(root, device) || !isCutSince(root, device, plan.sinceMs);
@@ -99,7 +108,8 @@ async function removeOne(
   const nameByKey = new Map(system.memberKeys().map((key) => [bytesKey(key), system.deviceName(key)]));
   const revoked = await revokeDevice(own, root, { ...plan, device });
 
-  // The account's phrase is added again if it goes with the device, so a warning that it goes would be wrong.
+  // The account's phrase is added again if it goes with the device, so a warning that it goes would be wrong. That
+  // warning has no code, so it is found by its text.
   const isAboutOwnPhrase = (warning: Reason): boolean =>
     ownRecoveryKeys.some((key) => say(warning).includes(`phrase ${shortForm(key)}`));
   const outcome = { ...revoked, warnings: revoked.warnings?.filter((each) => !isAboutOwnPhrase(each)) ?? [] };
@@ -115,9 +125,11 @@ async function removeOne(
  * first.
  */
 async function undoCheckpoints({ ports }: OwnAccount, root: Store, signal: AbortSignal): Promise<void> {
+  // Only an admin may go back to an earlier checkpoint.
   if (!root.roster.can(root.author, "admin")) return;
   await ports.adoption.adoptChildren(root);
   await ports.custody.catchUp(root, signal);
+  // Only a store with a window is pruned, and so has checkpoints. `undo` does nothing if none of them is cut.
   const prunedChildren = ports.catalog.below(root).filter(({ history }) => history.windowMs !== undefined);
   for (const child of prunedChildren) await ports.pruning.undo(child, signal);
 }

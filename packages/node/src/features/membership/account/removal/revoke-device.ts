@@ -23,8 +23,9 @@ export async function revokeDevice(
   const { device, sinceMs, keep = [], isDryRun = false, force = false, signal } = request;
   const phrase = phraseToSignWith(own, root, request);
 
-  // No other person belongs in an account. So the people that the device has admitted there go, without a question to
-  // the user.
+  // `keepsAdmitted` and `evictsAdmitted` say what happens to the people whose admission the cut undoes. No other person
+  // belongs in an account, so they are never kept there, and go without a question to the user. `evictsAdmitted` also
+  // silences the warnings about the cut. So it is not set without need, nor for a dry run, which should show them.
   const isAccount = root === own.root;
   const evictsStrangers = isAccount && !isDryRun && strangersIn(root).length > 0;
   return await new RoleChanges(own.ports).remove(root, {
@@ -51,8 +52,11 @@ function phraseToSignWith(
 ): string | undefined {
   const { roster, author } = root;
   const mayPhraseRevoke = usableRecoveryKeys(own.notes, root).some((key) => roster.mayRevoke(key, device));
+  // The phrase would not help here. If this device does not outrank the other one either, `RoleChanges` refuses.
   if (!mayPhraseRevoke) return undefined;
+  // A given phrase signs even if this device could. That also works if a thief has removed this device.
   if (phrase !== undefined) return phrase;
+  // A device cannot remove itself. `RoleChanges` says so, which is more useful than asking for the phrase.
   if (equalBytes(device, author) || roster.mayRevoke(author, device)) return undefined;
   throw needsPhrase(`${own.nameOf(device)} is older than this device`);
 }
