@@ -29,6 +29,7 @@ export function accountFindings(parts: AccountParts): Reason[] {
   const { own } = parts;
   const { root, whyEnded } = own;
   if (whyEnded !== undefined) return [whyEnded];
+  // An unused account holds nothing that could be lost, so not even its unsaved phrase is worth a warning.
   if (root === undefined || own.isUnused) return [];
   return [
     ...(own.unsavedPhrase ? [PHRASE_UNSAVED] : []),
@@ -39,7 +40,10 @@ export function accountFindings(parts: AccountParts): Reason[] {
   ];
 }
 
-/** A keeper holds an account only as the guest of one of its teams, unless the account has a token of its own. */
+/**
+ * A keeper holds an account only as the *guest* of a team that it holds, unless the account has a token of its own. The
+ * keeper is *wanted* while either is true.
+ */
 function keeperFindings({ own, keepers }: AccountParts, root: Store): Reason[] {
   const present = own.ports.membership.keepersOf(root);
   const withToken = advice("keep-account", "give the account a token of its own");
@@ -49,7 +53,8 @@ function keeperFindings({ own, keepers }: AccountParts, root: Store): Reason[] {
     return [coded("account-without-team", {}, text)];
   }
 
-  // If no request has failed, the teams have no keeper to ask. That is a choice, which only the account's status names.
+  // Devices ask the keepers of their teams to take the account. If no such request has failed, the teams have no keeper
+  // to ask. That is the user's choice, which only the account's status mentions.
   const why = keepers.whyRequestFailed;
   if (why === undefined) return [];
   // A token would not help on an outdated keeper.
@@ -71,8 +76,8 @@ function strangerInAccount(key: PubKey): Reason {
 }
 
 /**
- * `root` is any root of this node except the account. One that the account does not list is only checked for removed
- * devices.
+ * `root` is any root of this node except the account. If the account does not list it, it is only checked for devices
+ * that the account has removed.
  */
 export function teamFindings(own: OwnAccount, root: Store): Reason[] {
   const account = own.root;
@@ -83,7 +88,8 @@ export function teamFindings(own: OwnAccount, root: Store): Reason[] {
     .flatMap((device) => deviceStillInTeam(own, root, device));
   if (!own.hasTeam(root)) return stillInTeam;
 
-  // The removal of the whole person says nothing against one of their devices.
+  // A device has *gone alone* if it is out of the team without its person. That counts only if another key has removed
+  // it. Neither a sign-out nor the removal of the whole person suggests that the device is stolen.
   const stillInAccount = own.devices
     .filter((device) => hasGoneAlone(root.system, device) && wasRemoved(root, device))
     .map((device) => deviceStillInAccount(own, root, device));
@@ -97,7 +103,7 @@ export function teamFindings(own: OwnAccount, root: Store): Reason[] {
 }
 
 function deviceStillInTeam(own: OwnAccount, root: Store, key: PubKey): Reason[] {
-  // Repeating the removal would fail each time, so such a device gets other advice.
+  // Only a lost phrase could remove such a device. Repeating the removal would fail each time, so the advice differs.
   if (outranksAccount(own, root, key)) return outrankedFindings(own, root, key);
   const device = own.nameOf(key);
   const remove = advice("remove-from-account", "remove it again", selectorOf(own, key));
@@ -119,6 +125,7 @@ function deviceStillInAccount(own: OwnAccount, root: Store, key: PubKey): Reason
 function selectorOf(own: OwnAccount, key: PubKey): string {
   const name = own.nameOf(key);
   const { system } = own.rootOrThrow();
+  // Former devices count too, because a removal can name those.
   const withSameName = system.allKeys().filter((each) => own.nameOf(each) === name);
   return withSameName.length > 1 ? shortForm(key) : name;
 }
@@ -131,10 +138,12 @@ function addedByRemovedDevice(own: OwnAccount, root: Store): Reason[] {
 }
 
 /**
- * A phrase *covers* a team if it has a recovery key there. A team without tickets must be upgraded to level 4 first.
+ * A phrase *covers* a team if it has a recovery key there. A phrase can be added late from level 4 on, which
+ * `hasTickets` tests, so an older team must be upgraded first.
  */
 function notCoveredByPhrase(own: OwnAccount, root: Store): Reason[] {
   const { phraseKey } = own.notes;
+  // The phrase key is unknown while this node cannot decrypt the account's notes.
   if (phraseKey === undefined || isCovered(root, phraseKey)) return [];
   const remedy = root.system.hasTickets() ? advice("save-account", "save the account") : UPGRADE;
   const text = reason`the account's phrase does not cover this team: ${remedy}`;

@@ -13,6 +13,7 @@ import { keysOfPhrase, secretOfPhrase } from "../people/phrase/phrase.ts";
 
 const SEED_CONTEXT = utf8("lattice/account-key/1");
 const NONCE_CONTEXT = utf8("lattice/account-nonce/1");
+/** The length of an account's nonce. A shorter one would prove too little, and an empty one would fit every key. */
 const NONCE_BYTES_MIN = 16;
 
 /** Every node has this store type. The root holds no values, because the account's notes are system ops. */
@@ -30,17 +31,20 @@ export function accountSeed(phrase: string): Uint8Array {
 export function accountGenesis(phrase: string, type: StoreType): Offered & { hash: Hash } {
   return createGenesis({
     type,
+    // The default is the type's own schema, which a later release may raise.
     schema: 1,
     signer: signerFromSeed(accountSeed(phrase)),
     hlc: { tick: () => ACCOUNT_TIMESTAMP },
+    // The nonce follows from the public key, so that `isPhraseKeyOf` can check it without the phrase.
     random: { bytes: (count) => nonceOf(keysOfPhrase(phrase).publicKey, count) },
     isByRecoveryKey: true,
   });
 }
 
 /**
- * Whether this is the public key of the account's phrase. The genesis has a hash of that key as its nonce. So a thief
- * cannot write a note with another key, whose phrase would then get into all future teams.
+ * Whether this is the public key of the account's phrase. Devices read that key from a note in the account, and add it
+ * to each new team. The genesis has a hash of it as its nonce, so a thief cannot note the key of another phrase, which
+ * would then get into all future teams.
  */
 export function isPhraseKeyOf({ history }: Store, phraseKey: Uint8Array): boolean {
   const { nonce } = parseGenesis(history.genesis.intention);

@@ -4,8 +4,8 @@
  *
  * A note is a system op of a kind that the table of members does not know. Notes are only added, so a thief with a
  * stolen device can hide no team. A note is *cut* if its author was removed as of an earlier time. Such a cut can take
- * honest notes too. So a cut listing still leads to its team, and a cut former phrase still opens, but other cut notes
- * have no effect.
+ * honest notes too. So a cut listing still leads to its team, and a cut phrase key or former phrase still counts. Other
+ * cut notes have no effect.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf, keySourceOf, type KeySource, type Origin } from "@lattice/kernel/internal";
@@ -28,8 +28,8 @@ export interface Notes {
   /** The `bytesKey` of each keeper that holds the account under a token of its own, and not as the guest of a team. */
   readonly ownKeepers: ReadonlySet<string>;
   /**
-   * The phrases of earlier accounts. Cut notes count too, because only such a phrase can remove the device that has
-   * noted it.
+   * The phrases of the person's earlier accounts. Cut notes count too: a device that has moved here with its old phrase
+   * may be stolen, and in its teams only that phrase outranks it.
    */
   readonly formerPhrases: readonly account.FormerPhrase[];
 }
@@ -39,7 +39,8 @@ export interface ListedTeam {
   /** The team's name in the first of `listings`. */
   readonly name: string;
   /**
-   * At least one, and the best first: uncut ones before cut ones, and then those that know the team's latest change.
+   * At least one, and the best first: uncut ones before cut ones, and then by their `change`, the latest first. That is
+   * the id of the team's latest removal or change of keepers that the link knows.
    */
   readonly listings: readonly Listing[];
   /** The person has left or destroyed the team. */
@@ -86,16 +87,19 @@ export class AccountNotes {
     const sealedNote = await cipherOf(root)!.sealWhenReady(plain, this.#originOf(root.author));
     // Read as a `SystemOp`, the note is an unknown field, which protobuf keeps.
     const op = weaver.SystemOp.fromBinary(account.AccountOp.toBinary({ sealedNote }));
+    // Every system op has the schema 1.
     await root.submitNote({ ...op, schema: 1 });
   }
 
   read(): Notes {
+    // The version is undefined if the storage cannot tell when the ops change. Nothing is cached then.
     const version = this.#source.version();
     if (version !== undefined && version === this.#cached?.version) return this.#cached.notes;
 
     const unknownOps = [...this.#root.system.ops()].filter(({ op }) => op.op.oneofKind === undefined);
     const written = unknownOps.flatMap((at) => {
       const decrypted = this.#decryptOnce(at);
+      // `at.author` is a view of a stored row, so the cached result gets a copy.
       return decrypted ? { ...decrypted, author: at.author.slice() as PubKey, isCut: !this.#counts(at) } : [];
     });
     const notes = foldNotes(this.#root, written);
@@ -128,6 +132,7 @@ export class AccountNotes {
     try {
       const { sealedNote } = account.AccountOp.fromBinary(weaver.SystemOp.toBinary(op));
       if (cipher.isLocked(sealedNote)) return undefined;
+      // `open` returns undefined for bytes that do not decrypt. The decoder then throws, which is handled below.
       const { note } = account.AccountNote.fromBinary(cipher.open(sealedNote, this.#originOf(author))!);
       if (note.oneofKind !== "listing") return { note };
       const link = decodeStoreLink(note.listing.link);
@@ -138,6 +143,7 @@ export class AccountNotes {
     }
   }
 
+  /** A note decrypts only with this origin, so no other author can copy it, and no other ciphertext passes for one. */
   #originOf(author: PubKey): Origin {
     return { storeId: this.#root.id, author, purpose: "account" };
   }
@@ -167,6 +173,7 @@ function foldTeams(written: readonly WrittenNote[]): Notes["teams"] {
     if (note.oneofKind === "listing") {
       const listing = { ...note.listing, link: link!, author, isCut };
       listings.push(listing);
+      // The notes are in the order of time, so a later listing brings back a team that was gone.
       if (addsTeam(listing)) gone.delete(bytesKey(listing.link.genesisHash));
     }
     // The note `parting` says that the person has left or destroyed a team.
@@ -174,6 +181,7 @@ function foldTeams(written: readonly WrittenNote[]): Notes["teams"] {
   }
 
   const listingsByTeam = Map.groupBy(listings, ({ link }) => bytesKey(link.genesisHash));
+  // A device follows only so many teams, so that a thief's flood of listings cannot keep it busy.
   const followed = [...listingsByTeam]
     .map(([key, ofTeam]) => teamOf(ofTeam, gone.has(key)))
     .sort(compareByImportance)
@@ -207,7 +215,10 @@ function addsTeam({ isCut, devices }: Listing): boolean {
   return !isCut && devices.length > 0;
 }
 
-/** The links worth trying: each author's best uncut and best cut one, because any one author may be a thief. */
+/**
+ * The links worth trying, up to a limit: each author's best uncut and best cut one, because any one author may be a
+ * thief.
+ */
 export function linksTo({ listings }: ListedTeam): TeamLink[] {
   const byAuthor = Map.groupBy(listings, ({ author, isCut }) => bytesKey(author) + String(isCut));
   return [...byAuthor.values()].slice(0, ACCOUNT_LINKS_MAX).map(([best]) => best!.link);

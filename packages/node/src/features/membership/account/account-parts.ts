@@ -2,7 +2,10 @@ import type { AccountKeepers } from "./background/account-keepers.ts";
 import type { OwnAccount } from "./own-account.ts";
 import type { TeamJoiner } from "./teams/team-joiner.ts";
 
-/** The services that the operations of an account share. `Account` creates one of each. */
+/**
+ * An *account* is an encrypted root store that lists one person's teams and devices. These are the services that its
+ * operations share. `Account` creates one of each.
+ */
 export interface AccountParts {
   /** This node's copy of the account. */
   readonly own: OwnAccount;

@@ -7,7 +7,10 @@ import type { Inventory } from "../../../stores/inventory.ts";
 const ACCOUNT = "account";
 const UNSAVED_PHRASE = "account-phrase";
 
-/** The genesis hash of the account's root, in hex. It is set before the node has that store. */
+/**
+ * The genesis hash of the account's root, in hex. It is set before the node creates or joins that store, so that the
+ * store is never taken for a team.
+ */
 export function accountHexIn(inventory: Inventory): string | undefined {
   return inventory.setting(ACCOUNT) || undefined;
 }
@@ -16,6 +19,7 @@ export function setAccountHex(inventory: Inventory, hex: string | undefined): Pr
   return inventory.putSetting(ACCOUNT, hex ?? "");
 }
 
+/** The words of a phrase that this device has generated. They are deleted once the user has typed them back. */
 export function unsavedPhraseIn(inventory: Inventory): string | undefined {
   return inventory.setting(UNSAVED_PHRASE) || undefined;
 }

@@ -68,9 +68,12 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
 
   const teams = await Promise.all(listed.map((team) => teamStatus(own, team)));
   const isKept = await isAccountKept(parts);
+  // A saved team has all its files on a keeper, so only the others are searched for absent ones.
   const fileWarnings = await Promise.all(
     unsavedRoots(own, teams).map((root) => absentFileWarnings(own, root)),
   );
+  // With an empty list, no device shows as having everything. That is right while a team is not listed yet, or after
+  // the account has ended.
   const accountCopies = own.root && listsAllTeams && !own.whyEnded ? await devicesWithAll(own, own.root) : [];
 
   // The account may have changed during the waits, so its state is read only now.
@@ -78,7 +81,9 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   const isPhraseSaved = root !== undefined && unsavedPhrase === undefined;
   // A recovery adds a device, so the person needs a free place for one.
   const isRecoverable = isPhraseSaved && !whyEnded && isKept && freePlaces(root) > 0;
+  // A team that has ended has nothing that a recovery could bring back.
   const liveTeams = teams.filter(({ state }) => state !== "ended");
+  // During a move from another account, that account's teams may not be listed here yet.
   const areTeamsSaved = listsAllTeams && !own.isMoving && liveTeams.every(({ isSaved }) => isSaved);
   const copiesOfEachRoot = [accountCopies, ...liveTeams.map(({ copies }) => copies)];
   return {
@@ -101,8 +106,8 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
 }
 
 /**
- * Whether a keeper has all of the account. One that has none of its teams does not count, because it deletes it after
- * 30 days.
+ * Whether a keeper has all of the account, and will go on holding it. `isWanted` checks the latter: a keeper deletes an
+ * account after 30 days if it has neither a token for it nor one of its teams.
  */
 export async function isAccountKept({ own, keepers }: AccountParts): Promise<boolean> {
   const { root } = own;
@@ -134,6 +139,8 @@ async function teamStatus(own: OwnAccount, listed: ListedTeam): Promise<AccountT
 
 /**
  * Whether a new device could find the team through the account, admit itself with the phrase, and then get all data.
+ * The listing must lead to the present keepers, and the person must have room for another device. A new device refuses
+ * a checkpoint that a revocation has cut, and would lack the writes before it.
  */
 function couldRecoveryEnter(own: OwnAccount, root: Store): boolean {
   const { phraseKey } = own.notes;

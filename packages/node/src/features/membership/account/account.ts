@@ -92,11 +92,13 @@ export class Account {
     this.#move = new Move(this.#tasks);
     this.passkeys = new Passkeys(this.#tasks);
 
+    // The node calls `feature` on its events, most of which only start the background tasks.
     const handlers = this.#tasks.feature();
     this.feature = {
       ...handlers,
       findings: (store) => this.#findings(store),
-      // A crash may have left this device between two accounts, which is resolved before any task runs.
+      // A crash may have left this device between two accounts. Before any task runs, it goes back to the old one,
+      // unless the new one has admitted it.
       onStarted: () => (own.isMoving ? this.#move.goBack().then(handlers.onStarted) : handlers.onStarted?.()),
     };
   }
@@ -120,8 +122,8 @@ export class Account {
   }
 
   /**
-   * Whether this is the account's root, and that keeper holds it only for the sake of a team, without a token of its
-   * own.
+   * Whether this is the account's root, and that keeper holds it as a *guest*: only for the sake of a team, without a
+   * token for the account itself.
    */
   isGuest(root: Store, keeper: PubKey): boolean {
     return this.isRoot(root) && !this.#own.notes.ownKeepers.has(bytesKey(keeper));
@@ -142,7 +144,7 @@ export class Account {
     return this.#own.rootOrThrow();
   }
 
-  /** The phrase that this device has drawn. Undefined once the user has typed it back. */
+  /** The phrase that this device has generated. It is *unsaved*, and stays here, until the user has typed it back. */
   get unsavedPhrase(): string | undefined {
     return this.#own.unsavedPhrase;
   }
@@ -156,6 +158,8 @@ export class Account {
   async status({ isFresh = false } = {}): Promise<AccountStatus> {
     const own = this.#own;
     const roots = isFresh && own.root ? [own.root, ...own.teams()] : [];
+    // The results are not needed. Asking connects to each keeper and refreshes its receipts, which the status then
+    // reads.
     await Promise.all(roots.map((root) => own.encryption.keepers.status(root)));
     if (roots.length > 0) {
       // Settling may write to the account, so its keepers confirm once more.
@@ -180,7 +184,8 @@ export class Account {
   }
 
   /**
-   * Returns the phrase with the highest rank in a root: the given one, or that of an earlier account, which it opens.
+   * Returns the phrase with the highest rank in a root. That is the given one, or that of an earlier account, whose
+   * words the account keeps encrypted for the given one.
    */
   seniorPhrase(root: Store, phrase: string): string {
     return seniorPhrase(this.#own.notes, root, phrase);
@@ -198,6 +203,7 @@ export class Account {
 
   /** Deletes the phrase from this device, because the user has typed it back. Throws unless it is the account's. */
   async confirmPhrase(phrase: string): Promise<void> {
+    // The phrase is useless until a keeper has the account, so this waits for the work that a join has left behind.
     await this.#settling;
     await this.#own.confirmPhrase(phrase);
     this.#tasks.noteChange();
@@ -214,6 +220,8 @@ export class Account {
     await prepareForNewTeam(this.#tasks, phrase);
 
     const child = { name: dataChildName(type), type, windowMs };
+    // A team that is marked as *entering* is listed in the account by a background task. The mark is saved while the
+    // team is still a draft, so that no crash leaves a team that the account never lists.
     const onDrafted = ({ genesisHash }: Store): Promise<void> =>
       setEntering(own.ports.inventory, genesisHash, true);
     const entry = await own.encryption.founder.create({ name, type, child, fill, keeper, onDrafted });
@@ -230,18 +238,22 @@ export class Account {
     assertNoAccountLink(invite);
     if (decodeStoreLink(invite)) return yield* startJoin(invite, { ...choices, phrase }, ports);
     const { genesisHash, person } = decodeInviteToken(invite);
+    // An invite for a device names the person that it joins. This user's phrase has no part in that, and is dropped.
     const isForDevice = Boolean(person?.length);
     if (isForDevice) return yield* startJoin(invite, choices, ports);
 
     await prepareForNewTeam(this.#tasks, phrase);
-    // If this device is still leaving the team, it finishes that first. The person's other keys have gone already, and
-    // they can only return together.
+    // If this device is still leaving the team, it finishes that first. Otherwise the join would seem to work without
+    // the person's other keys. Those have gone already, and all keys can only return together.
     const copy = this.#own.storeOf(genesisHash);
     if (copy && ports.departures.stateOf(copy)?.kind === "leaving")
       await ports.departures.leave(copy, choices);
+    // The team stays marked as entering if the join fails, because its sync may still finish in the background.
     await setEntering(ports.inventory, genesisHash, true);
     try {
+      // `ownPhrase` is used only if the team has readmitted the person, which turns the join into a recovery.
       for await (const step of startJoin(invite, { ...choices, ownPhrase: phrase }, ports)) {
+        // This comes before the last step is yielded, because the caller may stop there.
         if (step.stage === "done") await this.#settleAfterJoin(step.entry?.store);
         yield step;
       }
@@ -259,6 +271,7 @@ export class Account {
     const { ports, unsavedPhrase } = this.#own;
     const maySettleLater = ports.transport.isPage === true && unsavedPhrase !== undefined;
     if (!maySettleLater) return await this.settle(team);
+    // Listing the team in the account needs no network, so that is still done now.
     await this.#tasks.writes.run();
     // The background tasks report and repeat what fails.
     this.#settling = this.settle(team).catch(() => undefined);
@@ -270,8 +283,10 @@ export class Account {
    */
   async #keepAskingBack(team: Hash, invite: string): Promise<void> {
     const { inventory } = this.#own.ports;
+    // A change of the absence drops the kept invite, so the invite is saved second.
     await setAbsence(inventory, team, "asked-back");
     await setKeptInvite(inventory, team, invite);
+    // The caller reports its error without waiting for this attempt. A task never rejects.
     void this.#tasks.fetches.runAfresh();
   }
 
@@ -286,8 +301,8 @@ export class Account {
   }
 
   /**
-   * Does the background work now, and sends the account and these teams to their keepers, because the process may end
-   * next.
+   * Does the background work now, except fetching teams, and sends the account and these teams to their keepers,
+   * because the process may end next.
    */
   settle(...teams: (Store | undefined)[]): Promise<void> {
     return this.#tasks.settle(...teams);
@@ -315,6 +330,7 @@ export class Account {
     own.activeRootOrThrow();
     // A phrase that is still on this device is not lost, and may be that of an earlier attempt.
     const phrase = own.unsavedPhrase ?? (await own.ports.people.newPhrase());
+    // A renewal saves `phrase` as the unsaved one, from which `ensure` then creates the new account.
     const { warnings } = await this.#move.run({ ...request, phrase, isRenewal: true }, () => this.ensure());
     return warnings;
   }
@@ -334,8 +350,8 @@ export class Account {
   }
 
   /**
-   * Makes a link with which another device joins the account. `make` writes its ticket. Throws while the phrase is on
-   * this device, because with it this device would outrank the others.
+   * Makes a link with which another device joins the account. `make` writes its ticket; a caller can replace it to add
+   * a check. Throws while the phrase is on this device, because a thief of this device would then outrank all others.
    */
   async link(
     make = (root: Store): Promise<MadeInvite> => this.#own.ports.people.addDevice(root),
@@ -343,6 +359,7 @@ export class Account {
     const root = await this.ensure();
     if (this.unsavedPhrase !== undefined) throw new LatticeError("failed-precondition", PHRASE_UNSAVED);
     await this.settle();
+    // The account has now listed its teams and reached its keepers, so the ticket can name those keepers as contacts.
     const made = await make(root);
     return { ...made, token: linkOfTicket(made.token) };
   }
@@ -365,6 +382,7 @@ export class Account {
   /** Removes a device from the account and from all teams. */
   async removeDevice(request: RemovalRequest): Promise<Removal> {
     const removal = await removeDevice(this.#parts, request);
+    // Settling renews the account's links to the teams, so that a recovery knows of the removal.
     if (request.isDryRun !== true) await this.settle();
     return removal;
   }
@@ -398,7 +416,7 @@ export class Account {
     await signOut(this.#parts, signal);
   }
 
-  /** Removes the account from this device, whatever is lost with it. */
+  /** Removes the account from this device, whatever is lost with it. This is the last step of emptying a device. */
   async discard(): Promise<void> {
     await this.#own.inTurn(() => this.#own.discard());
     this.#tasks.noteChange();

@@ -1,6 +1,7 @@
 /**
- * Gives a device an account when it first needs one. Users never create an account themselves: it comes with the first
- * team that they create or join, or with the first link for another device.
+ * Gives a device an account when it first needs one. An *account* is an encrypted root store that lists one person's
+ * teams and devices, and whose id follows from their recovery phrase. Users never create an account themselves: it
+ * comes with the first team that they create or join, or with the first link for another device.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, LatticeError, reason } from "@lattice/model";
@@ -15,9 +16,11 @@ import { needsExistingPhrase } from "./phrase-errors.ts";
 export async function prepareForNewTeam(tasks: AccountTasks, phrase: string | undefined): Promise<void> {
   const { own } = tasks.parts;
   const root = await ensureAccount(tasks, phrase);
-  // The sync shows which devices the account has now, and the task makes this node use the account's phrase.
+  // `tell` syncs with the keepers, which shows which devices the account has now. If it fails, this node goes on with
+  // those that it knows. The task then reads the phrase's public key from the account, and makes this node use it.
   await own.encryption.keepers.tell(root);
   await tasks.writes.run();
+  // That key is in an encrypted note, so it is missing while this device cannot decrypt the account.
   if (own.ports.people.hasPhrase) return;
   const text = reason`this device lacks the keys of its account: ${advice("retry", "try again")} when it has synced`;
   throw new LatticeError("unavailable", text);
@@ -26,9 +29,12 @@ export async function prepareForNewTeam(tasks: AccountTasks, phrase: string | un
 /** Returns the account's root. If there is none, it creates one, with the given phrase or a new one. */
 export function ensureAccount(tasks: AccountTasks, phrase?: string): Promise<Store> {
   const { own } = tasks.parts;
+  // Calls take turns, so that two at once do not create two accounts.
   return own.inTurn(async () => {
+    // A person who has a phrase for their stores must give that one, or they would end up with two.
     const wouldDrawPhrase = phrase === undefined && own.root === undefined && own.unsavedPhrase === undefined;
     if (wouldDrawPhrase && rootsWithPhrase(own).length > 0) throw needsExistingPhrase();
+    // Those who watch the account's status are told even of a failure, which may have saved a phrase already.
     return await own.ensure(phrase).finally(() => tasks.noteChange());
   });
 }

@@ -17,16 +17,21 @@ export async function enterAccount(
   choices: JoinChoices,
 ): Promise<void> {
   const { own } = tasks.parts;
+  // All steps that change which account this node has take turns.
   await own.inTurn(async () => {
     await own.choose(genesisHash);
     try {
+      // A join only uses the name for its own admission. Saving it makes the teams get it too.
       if (choices.name !== undefined) await own.ports.name.set(choices.name);
-      // A recovery makes room for this device afterwards, in the account and all its teams together.
+      // A person can have only so many devices, so a join with the phrase may remove an unused one. `sparesDevices`
+      // prevents that: a recovery does it afterwards, in the account and all its teams together.
       await lastStepOf(startJoin(token, { ...choices, sparesDevices: true }, own.ports));
     } finally {
+      // Only a failed join leaves no entry. If there is a copy, it stays, because its sync continues in the background.
       if (own.entry === undefined) await own.discard();
     }
   });
-  // The other devices need this one's consents before they can admit it to the teams.
+  // The background task writes this device's *consents*: signatures without which the other devices cannot admit it to
+  // the teams.
   await tasks.writes.run();
 }

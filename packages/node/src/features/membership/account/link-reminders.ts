@@ -3,7 +3,7 @@
  *
  * A recovery phrase alone does not say which store to recover, or where its keepers are. An account lists that for its
  * teams. For any other store the user must keep a link, and must make a new one when the store has replaced all keepers
- * that the link names.
+ * that the link names. The list of what needs attention shows the reminder, and so do the calls about keepers.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, reason, toHex, type Reason } from "@lattice/model";
@@ -26,7 +26,7 @@ export class LinkReminders {
     this.#options = options;
   }
 
-  /** To be called when a user gets a link. It saves which keepers that link leads to. */
+  /** To be called when a user gets a link. It saves which keepers that link leads to, unless that is saved already. */
   async noteLink(root: Store): Promise<void> {
     const keepers = this.#keepersOf(root).join();
     if (this.#keepersInLastLink(root) !== keepers)
@@ -42,10 +42,12 @@ export class LinkReminders {
     const keepers = this.#keepersOf(root);
     const linked = this.#keepersInLastLink(root);
     const hasPhrase = root.system.recoveryKeyOf(root.author) !== undefined;
-    // Without a keeper, a recovery needs a member that is online, and that member can make a link then.
+    // Without a phrase, there is no recovery. Without a keeper, a recovery needs a member that is online, and that
+    // member can make a link then.
     if (keepers.length === 0 || !hasPhrase) return undefined;
     // An account needs no link, and has the links to its teams.
     if (account.isRoot(root) || account.teams().includes(root)) return undefined;
+    // One present keeper in the link is enough. Keys have a fixed length, so searching the text finds only whole ones.
     if (keepers.some((keeper) => linked?.includes(keeper))) return undefined;
 
     const text =
@@ -66,6 +68,7 @@ export class LinkReminders {
   }
 }
 
+/** Settings that start with `keeperKey` are deleted together with the store. */
 function settingOf({ id }: Store): string {
   return `${keeperKey(id)}link`;
 }

@@ -2,9 +2,10 @@
  * The two ends of a *link*: a token with which a new device joins the account of the device that has made it
  * (accounts.md).
  *
- * The link only admits the new device to the account. The new device then writes its consent there, the old one admits
- * it to each team, and the new one fetches those teams. Background tasks do all that. The functions here wait for them,
- * so that a command can tell its user when the device is ready.
+ * The link has a ticket, which only admits the new device to the account. The new device then writes its *consent*
+ * there: a signature that lets the old one admit it. The old one admits it to each team, and the new one fetches those
+ * teams. Background tasks do all that. The functions here wait for them, so that a command can tell its user when the
+ * device is ready.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, LatticeError, reason, reasonOf, type PubKey } from "@lattice/model";
@@ -34,6 +35,7 @@ export async function awaitLinked(
 
   const untilExpiry = { timeoutMs: token.expiresMs - clock.now(), signal };
   const isUsed = await tasks.until(() => findUser() !== undefined, untilExpiry);
+  // Every ticket for a device lasts ten minutes.
   if (!isUsed)
     throw new LatticeError("invite-expired", "no device has used the link in ten minutes: make a new one");
   const device = findUser()!;
@@ -42,6 +44,7 @@ export async function awaitLinked(
   // help.
   const awaitsAdmission = ({ system }: Store): boolean =>
     system.admissionOf(device) === undefined && system.hasTickets();
+  // The consent is awaited even without any team, because the device writes its name just before it.
   const isSettled = async (): Promise<boolean> =>
     consentIn(own.notes, { from: device, to: self }) !== undefined &&
     !own.teams().some(awaitsAdmission) &&
@@ -49,11 +52,15 @@ export async function awaitLinked(
   const hasSettled = await tasks.until(isSettled, { timeoutMs: LINK_WAIT_MS, signal });
   return {
     name: own.nameOf(device),
+    // A team below level 4 was not waited for, and still lacks the device.
     isDone: hasSettled && own.teams().every((team) => team.system.isMember(device)),
   };
 }
 
-/** The member of the account that has come in with this ticket. */
+/**
+ * The member of the account that has come in with this ticket. A user that has been cut or removed since does not
+ * count.
+ */
 function userOf({ system }: Store, ticket: InviteToken): PubKey | undefined {
   const users = (system.invite(inviteId(ticket))?.users ?? []) as PubKey[];
   return users.find((key) => system.isMember(key));
@@ -79,14 +86,17 @@ export async function joinByLink(
     // The phrase key is the first note of every account. Without it, an empty list of teams only means unreadable
     // notes.
     if (own.notes.phraseKey === undefined) return false;
+    // The user is waiting, so each check tries again at once, and does not wait for the task's own retry.
     await tasks.fetches.runAfresh();
     return missingTeams(own).length === 0 && (await tasks.tellAllKeepers());
   };
   const isDone = await tasks.until(hasAllTeams, { timeoutMs: LINK_WAIT_MS, signal });
 
+  // A join syncs only a root, but the data is in its children. So those sync now, even if some team is still missing.
   const roots = [own.rootOrThrow(), ...own.teams()];
   const syncSignal = signal ?? new AbortController().signal;
   await Promise.all(roots.map((root) => own.ports.custody.catchUp(root, syncSignal)));
+  // Without this wait, the status would say at first that no other device has the teams.
   await awaitReceipts(own);
   return { isDone };
 }

@@ -5,9 +5,9 @@
  * teams, and its children hold their private tables. This class knows which root that is and what state it is in, and
  * it creates and discards the copy. All operations of the account build on it.
  *
- * The account's genesis follows from its recovery phrase. A phrase that this device has drawn is *unsaved*: it stays in
- * the settings until the user has typed it back. After that, the device has only the phrase's public key, the *phrase
- * key*.
+ * The account's genesis follows from its recovery phrase. A phrase that this device has *drawn* at random is *unsaved*:
+ * it stays in the settings until the user has typed it back. After that, the device has only the phrase's public key,
+ * the *phrase key*. The node adds that key to each new team, and keeps it in `people.newcomer`.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -54,6 +54,7 @@ const NO_NOTES: Notes = {
 };
 
 export class OwnAccount {
+  /** The notes of each root, with their cache. A move has two roots, and one that opens again is a new `Store`. */
   readonly #notesByRoot = new WeakMap<Store, AccountNotes>();
   readonly #turns = new Turns();
   readonly ports: AccountPorts;
@@ -69,7 +70,10 @@ export class OwnAccount {
     return this.#entryOf(accountHexIn(this.ports.inventory));
   }
 
-  /** Undefined while the store is not open, or its log does not show that this node was admitted. */
+  /**
+   * Undefined while the store is not open, or its log does not show that this node was admitted, as during a join. A
+   * device that was removed still has the root; see `whyEnded`.
+   */
   get root(): Store | undefined {
     const store = this.entry?.store;
     return store?.isOpen === true && store.roster.wasAdmitted(store.author) ? store : undefined;
@@ -115,6 +119,7 @@ export class OwnAccount {
     const { entry, root, ports } = this;
     if (root === undefined) return undefined;
     const otherwise = reason`otherwise ${advice("delete-account", "delete it here too")}`;
+    // A root has a closure if it is destroyed or archived, and both count as a deletion here.
     if (ports.lifecycle.closureOf(entry!) !== undefined)
       return coded(
         "account-deleted",
@@ -138,11 +143,14 @@ export class OwnAccount {
     const { root } = this;
     // A copy that is not open may hold anything.
     if (root === undefined) return this.whyClosed === undefined;
+    // Once the user has the phrase, other devices may use the account. During a move, it is about to get teams.
     if (this.unsavedPhrase === undefined || this.isMoving || this.notes.teams.size > 0) return false;
 
     const children = catalog.below(root);
+    // A child that is not open here may have data.
     const hasAllChildren = root.system.children().length === children.length;
     const { phraseKey } = people.newcomer;
+    // The unsaved phrase goes with the account, so no other store may depend on it for a recovery.
     const reliesOnPhrase = (other: Store): boolean =>
       other !== root && phraseKey !== undefined && isCovered(other, phraseKey);
     return hasAllChildren && children.every(hasNoData) && !people.roots().some(reliesOnPhrase);
@@ -167,7 +175,10 @@ export class OwnAccount {
     return unsavedPhraseIn(this.ports.inventory);
   }
 
-  /** The present devices of the account's person, whose first key has signed the genesis. */
+  /**
+   * The present devices of the account's person. That person is found by the author of the genesis, and not by this
+   * node's key, which a thief can put into another person.
+   */
   get devices(): readonly PubKey[] {
     const { root } = this;
     return root?.system.devicesOf(root.history.genesis.intention.author) ?? [];
@@ -245,6 +256,7 @@ export class OwnAccount {
     const parent = this.activeRootOrThrow();
     const wanted = { parent, name: dataChildName(type), type, windowMs: TEAM_WINDOW_MS };
     const entry = await factory.ensureChild(wanted);
+    // The factory does not say whether the child is new, so the features get this event either way.
     if (entry.store !== undefined) await features.emit("onCreated", entry.store);
     return entry;
   }
@@ -276,13 +288,14 @@ export class OwnAccount {
   /** Creates the account unless there is one. Without a phrase, it draws one. The caller must be inside `inTurn`. */
   async ensure(givenPhrase?: string): Promise<Store> {
     const { people } = this.ports;
+    // A copy that is not open must not be replaced. The calls below then throw the reason.
     const exists = this.root !== undefined || this.whyClosed !== undefined;
     if (exists) {
       if (givenPhrase !== undefined) this.assertPhrase(givenPhrase);
       return this.activeRootOrThrow();
     }
 
-    // An unsaved phrase without a root remains from an attempt that has failed.
+    // An unsaved phrase without a root remains from an attempt that has failed, and is used again.
     const phrase = givenPhrase ?? this.unsavedPhrase ?? (await people.newPhrase());
     const { publicKey } = keysOfPhrase(phrase);
     // A node that already uses a phrase for its stores must use the same one for its account.
@@ -304,11 +317,13 @@ export class OwnAccount {
     // An unfinished join may have left a copy that has never admitted this node.
     if (this.entry !== undefined) await this.#remove(this.entry);
 
+    // The recovery key signs the genesis, and then admits this device. So it outranks all devices.
     const recovery = newRecoveryKey(phraseKey, random, accountSeed(phrase));
     // Keepers can read the founding ops, so the names follow later, encrypted.
     const founder = { ...people.newcomer, name: "", personName: "", phraseKey, level: TICKET_LEVEL };
     const admit = (root: Store): Promise<unknown> =>
       keyActor(root, recovery.signer, clock).write(foundingSteps(genesis.hash, recovery, founder));
+    // A draft appears whole or not at all, so no crash leaves an account without the note that has its phrase key.
     const root = await factory.draft(async (create) => {
       const wanted = { name: STORE_NAME, type: ACCOUNT_TYPE, parent: undefined, isEncrypted: true };
       const made = (await create({ ...wanted, founding: { genesis, admit } })).store!;
@@ -316,13 +331,14 @@ export class OwnAccount {
       await features.emit("onCreated", made);
       return made;
     });
+    // Only now is the root no longer a draft, so that it may sync.
     await features.emit("onStoresChanged");
     return root;
   }
 
   /**
-   * Makes a root this node's account, even before the node has it. Throws `already-exists` if another account is in
-   * use.
+   * Makes a root this node's account, even before the node has it. An unused account is discarded for that. Throws
+   * `already-exists` if another one is in use. The caller must be inside `inTurn`.
    */
   async choose(genesisHash: Hash, unsavedPhrase?: string): Promise<void> {
     const { inventory } = this.ports;
@@ -338,11 +354,15 @@ export class OwnAccount {
     await setAccountHex(inventory, toHex(genesisHash));
   }
 
-  /** Removes the account from this node. The teams stay, and other nodes hear nothing. */
+  /**
+   * Removes the account from this node. The teams stay, and so does this device's membership: nothing is written to any
+   * store.
+   */
   async discard(): Promise<void> {
     const { inventory, people } = this.ports;
     if (accountHexIn(inventory) === undefined) return;
     // The node stops using the account's phrase, or a phrase that nobody has any more would seem to cover new stores.
+    // This comes first, because the check reads the copy.
     if (this.#usesPhraseOfAccount()) await people.usePhrase(undefined);
     await this.#remove(this.entry);
     await setAccountHex(inventory, undefined);
@@ -350,7 +370,10 @@ export class OwnAccount {
     await clearEntering(inventory);
   }
 
-  /** Whether the phrase key that this node gives to new stores came with the account. */
+  /**
+   * Whether the phrase key that this node gives to new stores came with the account. An unsaved phrase shows that even
+   * without a copy, because it is drawn only for an account.
+   */
   #usesPhraseOfAccount(): boolean {
     const { phraseKey } = this.ports.people.newcomer;
     const store = this.entry?.store;
@@ -366,6 +389,8 @@ export class OwnAccount {
   async #remove(entry: Entry | undefined): Promise<void> {
     const { catalog, stores, copyGuard } = this.ports;
     if (entry === undefined) return;
+    // With `force`, the guard checks nothing. It only withdraws this node's receipts, so that members stop counting on
+    // this copy, and then calls `letGo`.
     await copyGuard.release(entry, { force: true, letGo: () => stores.remove(catalog.subtree(entry)) });
   }
 }

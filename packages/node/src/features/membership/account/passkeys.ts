@@ -62,6 +62,7 @@ export class Passkeys {
     const own = this.#own;
     const root = own.activeRootOrThrow();
     const phrase = this.#phraseOrThrow(request.phrase);
+    // The page has created the passkey for the account that `prepare` has named, and the user may have taken long.
     if (!equalBytes(root.genesisHash, passkey.genesisHash)) {
       const text = reason`the device has changed its account meanwhile: ${advice("retry", "try again")}`;
       throw new LatticeError("failed-precondition", text);
@@ -69,9 +70,11 @@ export class Passkeys {
 
     const hasBox = this.openHere(passkey) !== undefined;
     if (!hasBox) await writeBox(root, sealForPasskey(phrase, passkey, own.ports.random));
+    // This sends the box to the keepers. The teams are included, because a keeper holds an account only for their sake.
     await this.#tasks.settle(...own.teams());
 
     const keeper = await this.#findKeeper(request);
+    // This check syncs with the keeper, so it comes before the request for the box.
     const isKept = await this.#willKeepAccount(keeper, root);
     const fetchedPhrase = await this.#fetchPhrase(passkey, keeper, request.signal);
     if (fetchedPhrase === undefined || !isKept) {
@@ -79,6 +82,7 @@ export class Passkeys {
       throw new LatticeError("unavailable", coded("passkey-not-kept", {}, text));
     }
 
+    // This deletes the phrase from the device, as if the user had written it down and typed it back.
     if (request.isSynced) await own.confirmPhrase(phrase);
     this.#tasks.noteChange();
   }
@@ -88,6 +92,7 @@ export class Passkeys {
     const copy = this.#own.storeOf(passkey.genesisHash);
     if (copy === undefined) return undefined;
     const boxes = claimedBoxes(copy, claimOf(passkey));
+    // Several boxes may fit the claim, and the first one that opens counts.
     return boxes.map((sealed) => this.#openBox(sealed, passkey)).find(Boolean);
   }
 
@@ -100,6 +105,7 @@ export class Passkeys {
     throw new LatticeError("not-found", coded("passkey-unknown", {}, text));
   }
 
+  /** The request may also have a link in place of an address. Its first peer other than this node is then asked. */
   async #findKeeper(request: KeeperRequest): Promise<Named> {
     const own = this.#own;
     const members = await sourcesOfAccount(own, undefined, request);
@@ -107,7 +113,8 @@ export class Passkeys {
   }
 
   /**
-   * A keeper may hand out the box now, and still delete the account later because it holds none of the account's teams.
+   * A keeper may hand out the box now, and still not bring the account back later. So the account must name it, it must
+   * have all writes, and it must be *wanted*: it deletes an account for which it has neither a token nor a team.
    */
   async #willKeepAccount({ peer }: Named, root: Store): Promise<boolean> {
     const { own, keepers } = this.#tasks.parts;
@@ -133,11 +140,13 @@ export class Passkeys {
       recoveryTag: genesisHash,
       passkeyClaim: claimOf(passkey),
     };
+    // Nobody joins, so the request has no name and no addresses.
     const asker = { self, clock, dialler: reach.dialler, nodeName: "", addresses: [], signal };
     try {
       const { grant } = await askAdmins(contact, { ...asker, credentials: () => credentials });
       return this.#openBox(grant.passkeyBox, passkey);
     } catch (error) {
+      // `invite-invalid` is that refusal. `explainForRecovery` rethrows any other error.
       return codeIn(reasonOf(error))?.code === "invite-invalid" ? undefined : explainForRecovery(error);
     }
   }
@@ -149,7 +158,10 @@ export class Passkeys {
     return equalBytes(this.#own.genesisOf(phrase).hash, passkey.genesisHash) ? phrase : undefined;
   }
 
-  /** Returns the account's phrase: the given one, or else the one that is still on this device. */
+  /**
+   * Returns the account's phrase: the given one, or else the one that is still on this device. A missing or ended
+   * account is reported first, because giving the phrase would not help then.
+   */
   #phraseOrThrow(given: string | undefined): string {
     const own = this.#own;
     own.activeRootOrThrow();

@@ -1,6 +1,10 @@
-/** The problems with a recovery phrase that several operations of an account report. */
+/**
+ * The problems with a recovery phrase that several operations of an account report. An *account* lists a person's teams
+ * and devices, and the phrase brings it back. The codes let apps react to a problem without reading its text.
+ */
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
 
+/** A device keeps a new phrase until the user has typed it back. This is both a warning and the reason of refusals. */
 export const PHRASE_UNSAVED: Reason = coded(
   "phrase-unsaved",
   {},
@@ -15,7 +19,7 @@ export function needsPhrase(why: string): LatticeError {
 
 /**
  * The person has a phrase from before they had an account. A new account must use that phrase, and not draw a second
- * one.
+ * one. The call that has failed may take no phrase, so the advice is to save the account, which does.
  */
 export function needsExistingPhrase(): LatticeError {
   const text = reason`this device's person has a recovery phrase already: ${advice("save-account", "save the account")} with it first`;

@@ -30,6 +30,7 @@ export interface RecoveryRequest extends Pick<JoinChoices, "name" | "force" | "s
  * Enters the account with its phrase, and then each team that it has ever listed. Returns the teams that have failed.
  */
 export function recover(tasks: AccountTasks, request: RecoveryRequest): Promise<TeamFailure[]> {
+  // The background task that fetches teams rests meanwhile, because the recovery enters all of them itself.
   return tasks.parts.joiner.duringRecovery(() => runRecovery(tasks, request));
 }
 
@@ -51,28 +52,37 @@ async function runRecovery(
   if (copy !== undefined && own.isActive(copy)) await own.inTurn(() => own.choose(genesisHash));
   if (!isWorkingAccount(own, copy)) {
     const members = await sourcesOfAccount(own, copy, { keeper, ...choices });
+    // A join needs a link, so one is built from the derived genesis and the peers to ask.
     const token = encodeStoreLink({ genesis: { body, signature: signature! }, members });
     await enterAccount(tasks, { genesisHash, token }, { ...choices, phrase, onLoss }).catch(
       explainForRecovery,
     );
   }
+  // The node adds this phrase to its future teams. The user has just typed it, so the device need not keep its words.
   await people.usePhrase(keysOfPhrase(phrase).publicKey);
   await own.confirmPhrase(phrase);
 
+  // The account syncs first, so that its list of teams is current. If that fails, the recovery uses the list as it is.
   await custody.catchUp(own.rootOrThrow(), choices.signal ?? new AbortController().signal);
   const failures = await joiner.enterAll({ ...choices, phrase, onLoss });
 
-  // Each recovery adds a device, and a person can have only so many. So long silent ones are removed in time.
+  // Each recovery adds a device, and a person can have only so many. So long silent ones are removed before that limit
+  // is reached. The account must lose them too, so nothing is removed if this node may not write to it.
   const roots = own.writableRoot ? [own.writableRoot, ...own.teams()] : [];
   const removals = await retirements.makeRoom(roots, { ...choices, phrase });
   joiner.noteRecoveryWarnings([...lossByText.values(), ...removals]);
 
+  // The process may end next, so the keepers get the new device's writes now, and the other devices a moment to confirm
+  // them.
   await tasks.settle(...own.teams());
   await awaitReceipts(own);
   return failures;
 }
 
-/** Whether the copy is already this node's account, has not ended, and can be read in full. */
+/**
+ * Whether the copy is already this node's account, has not ended, and can be read in full. Otherwise a join with the
+ * phrase repairs it: it admits a removed device again, and brings missing keys.
+ */
 function isWorkingAccount(own: OwnAccount, copy: Store | undefined): boolean {
   return copy !== undefined && copy === own.root && own.whyEnded === undefined && !copy.gate.find("locked");
 }
@@ -82,6 +92,8 @@ export function explainForRecovery(cause: unknown): never {
   const problem = codeIn(reasonOf(cause))?.code;
   if (problem === "nobody-reachable")
     throw new LatticeError("unavailable", coded("keeper-unreachable", {}, reasonOf(cause)), { cause });
+  // A keeper that was restored from a backup may have lost the account. Its own words stay, so that the user does not
+  // doubt a good phrase.
   if (problem === "keeper-restored") throw new LatticeError("not-found", reasonOf(cause), { cause });
   // A peer answers `invite-invalid` if it lacks the store, or if the store does not have the phrase.
   if (LatticeError.from(cause).code !== "invite-invalid") throw cause;

@@ -1,6 +1,6 @@
 /**
  * Saves an account at its user's request: adds all root stores of this node to it, so that one phrase brings them back
- * (accounts.md).
+ * (accounts.md). A phrase *covers* a store if it has a recovery key there.
  *
  * This serves a node with stores from before it had an account, which it then finds or creates. It also repairs an
  * account: it finishes a move that a crash has interrupted, and lists again the teams that only a removed device has
@@ -24,7 +24,10 @@ import { listTeam } from "./teams/team-listing.ts";
 export interface SaveRequest {
   /** The phrase that the person has for their stores, which then becomes that of the account. */
   readonly phrase?: string | undefined;
-  /** Goes ahead without the phrase that the stores have. */
+  /**
+   * Goes ahead without the phrase that the stores have, as when it is lost. They then get the account's as a second
+   * one.
+   */
   readonly force?: boolean;
   /** Also gives the account to this keeper, with a token of its own. */
   readonly keeper?: KeeperChoice | undefined;
@@ -42,6 +45,8 @@ export async function saveAccount(tasks: AccountTasks, move: Move, request: Save
   }
   if (force) await ensureDespiteOtherPhrase(own, phrase);
   else await ensureAccount(tasks, phrase);
+  // The stores are listed like new teams, so this syncs the account and takes its phrase key. The phrase is checked
+  // already.
   await prepareForNewTeam(tasks, undefined);
 
   const listingWarnings = await listAllRoots(own);
@@ -62,8 +67,8 @@ async function finishMove(own: OwnAccount, move: Move, phrase: string | undefine
 }
 
 /**
- * Catches a mistyped phrase, which would create an account that is not the person's. A node without any phrase accepts
- * each.
+ * Catches a wrong phrase, which would create an account that is not the person's. The phrase must cover a store, or be
+ * the one that the node uses for new stores. If the node and its stores have no phrase at all, any is accepted.
  */
 function assertPhraseOfStores(own: OwnAccount, phrase: string): void {
   const { publicKey } = keysOfPhrase(phrase);
@@ -80,6 +85,7 @@ function assertPhraseOfStores(own: OwnAccount, phrase: string): void {
  */
 async function findAccount(tasks: AccountTasks, phrase: string): Promise<void> {
   const { own } = tasks.parts;
+  // The node may use another phrase for new stores so far, and creating the account would then refuse this one.
   await own.ports.people.usePhrase(keysOfPhrase(phrase).publicKey);
   const addresses = own
     .otherRoots()
@@ -90,7 +96,11 @@ async function findAccount(tasks: AccountTasks, phrase: string): Promise<void> {
   }
 }
 
-/** A new account must have the phrase that the node uses for its stores. So the node first gives that phrase up. */
+/**
+ * Like `ensureAccount`, but without its refusal if the stores have a phrase already. A new account must have the phrase
+ * that the node uses for new stores, so the node first gives that one up. An unsaved phrase stays: an earlier attempt
+ * has drawn it for this account.
+ */
 async function ensureDespiteOtherPhrase(own: OwnAccount, phrase: string | undefined): Promise<void> {
   if (own.root === undefined && own.unsavedPhrase === undefined) await own.ports.people.usePhrase(undefined);
   await own.inTurn(() => own.ensure(phrase));
@@ -109,6 +119,8 @@ async function listAllRoots(own: OwnAccount): Promise<Reason[]> {
   const lateTeams: string[] = [];
   for (const root of own.otherRoots().filter((each) => !isInAccount(each))) {
     if (!isCovered(root, phraseKey)) {
+      // A key outranks only younger ones, so a phrase that is added now cannot remove the present devices. If the store
+      // takes no phrase, it is listed anyway, and a finding says that it is not covered.
       const isAdded = await people.cover(root);
       if (isAdded) lateTeams.push(teamName(root));
     }

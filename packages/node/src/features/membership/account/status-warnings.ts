@@ -26,11 +26,13 @@ export function statusWarnings(parts: AccountParts): Reason[] {
     ...(whyClosed ? [whyClosed] : []),
     ...accountFindings(parts),
     ...(root && !whyEnded ? rootWarnings(own, root) : []),
+    // These name the lost writes and removed devices of a recent recovery, and are pointless once its account is gone.
     ...(root ? joiner.recoveryWarnings() : []),
     ...own.otherRoots().flatMap(withTeamName),
   ];
 }
 
+/** `crowding` warns if the person has many devices. At their limit, a recovery could not add another one. */
 function rootWarnings(own: OwnAccount, account: Store): Reason[] {
   return [
     ...own.encryption.keepers.findings(account),
@@ -39,13 +41,17 @@ function rootWarnings(own: OwnAccount, account: Store): Reason[] {
   ];
 }
 
-/** The account follows a team to its next keeper. So if any team has a keeper, that team's warning is enough. */
+/**
+ * Warns if the account's keepers have been silent for long. The account moves with its teams to their next keeper. So
+ * if any team has a keeper, that team's warning is enough.
+ */
 function silentKeepersOfAccount(own: OwnAccount, account: Store): Reason[] {
   if (own.teams().some((team) => own.ports.membership.keepersOf(team).length > 0)) return [];
   return silentKeepers(own, account, advice("keep-account", "give the account a token of its own"));
 }
 
 function teamWarnings(own: OwnAccount, root: Store): Reason[] {
+  // An account that has ended promises nothing for its teams, and its own warning says so.
   if (own.whyEnded !== undefined || isAboutToBeListed(own, root)) return [];
   if (!own.hasTeam(root)) {
     const text = reason`it is not in the account, so a recovery needs its link: ${advice("save-account", "save the account")}`;
@@ -54,13 +60,17 @@ function teamWarnings(own: OwnAccount, root: Store): Reason[] {
   return [
     ...teamFindings(own, root),
     ...cutCheckpointWarnings(own, root),
+    // These are the keepers that refuse the team, as after a restore from an older backup.
     ...own.encryption.keepers.losses(root),
     ...own.ports.retirements.crowding(root),
     ...copyWarnings(own, root),
   ];
 }
 
-/** Whether this node is creating or joining the team, and will add it to the account by itself. */
+/**
+ * Whether this node is creating or joining the team, and will add it to the account by itself. It cannot do that while
+ * it may not write to the account.
+ */
 export function isAboutToBeListed(own: OwnAccount, root: Store): boolean {
   const isEntering = enteringTeams(own.ports.inventory).some((each) => equalBytes(each, root.genesisHash));
   return isEntering && !own.hasTeam(root) && own.writableRoot !== undefined;
@@ -98,7 +108,9 @@ function copyWarnings(own: OwnAccount, root: Store): Reason[] {
 export async function absentFileWarnings({ ports }: OwnAccount, root: Store): Promise<Reason[]> {
   const team = teamName(root);
   const { standings, parts, onlyHereFileCount } = await ports.custody.report(root);
+  // Only an online keeper with all writes shows which files nobody has given it. Any other may just be behind.
   const keepers = standings.filter((each) => each.isKeeper && each.isOnline && hasAllWrites(each));
+  // `parts` are the root and its children.
   const hasAllFilesHere = parts.every(({ absentFileCount }) => absentFileCount === 0);
   if (keepers.length === 0 || hasAllFilesHere) return [];
 

@@ -5,7 +5,7 @@
  * A keeper is a server that stores encrypted copies, usually for those who show a token. A newcomer has no token, so a
  * keeper also holds an account as the *guest* of a team that it holds. That team is the *host*. In the background, this
  * class offers the account to the keepers of its teams, renews those requests, and takes it from keepers that have none
- * of its teams.
+ * of its teams. A keeper holds only two guests for each person, and prefers the one that was renewed last.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -52,6 +52,7 @@ export class AccountKeepers {
   /** Makes the account's keepers follow those of its teams. Resolves with whether all is done. */
   async follow(signal: AbortSignal): Promise<boolean> {
     const root = this.#own.writableRoot;
+    // Without an account that this node may write to, there is nothing to do or to retry.
     if (root === undefined) return true;
     // The account may end or be replaced during any request.
     const isStillWritable = (): boolean => this.#own.writableRoot === root;
@@ -63,9 +64,11 @@ export class AccountKeepers {
     for (const host of this.#hosts())
       if (isStillWritable() && this.#isRequestDue(root, host))
         await this.#request(root, host, signal).catch(noteFailure);
+    // This says why the account lacks a keeper, so it leaves out a failed removal, which only causes a retry.
     this.#whyRequestFailed = failures[0];
     if (isStillWritable()) await this.#dropOneUnwanted(root, signal).catch(noteFailure);
 
+    // A request can succeed although the keeper goes on refusing this device's sessions.
     const needsRetry = (host: Host): boolean =>
       this.#refusing.has(bytesKey(host.keeper.identity)) && this.#isRequestDue(root, host);
     return failures.length === 0 && !this.#hosts().some(needsRetry);
@@ -84,7 +87,8 @@ export class AccountKeepers {
   }
 
   /**
-   * Whether a keeper has a token for the account, or holds one of its teams. A team that this device lacks counts too.
+   * Whether a keeper has a token for the account, or holds one of its teams. For a team that this device lacks, only
+   * the account's link to it can show that.
    */
   isWanted(keeper: PubKey): boolean {
     const isMissing = (copy: Store | undefined): boolean => copy === undefined;
@@ -120,6 +124,7 @@ export class AccountKeepers {
     // A live session of the team shows that the keeper knows this device as a member, and that the team still has that
     // keeper.
     if (connector.session(host.team, identity)?.isLive !== true) return false;
+    // A keeper that does not have the account yet is asked as long as the account has room for it.
     if (!membership.isKeeper(root, identity)) return membership.keepersOf(root).length < KEEPERS_MAX;
 
     const requestedMs = inventory.setting(requestTimeSetting(root, host));
@@ -134,7 +139,9 @@ export class AccountKeepers {
     const { identity } = host.keeper;
     this.#assertSupportsAccounts(host);
 
+    // This token grants nothing, and only says where the keeper is.
     const choice = { token: addressOf(host.keeper), host: host.team.genesisHash, signal };
+    // This is read first, because the keeper takes the guest only if it knows the device when the request arrives.
     const knewThisDevice = ports.connector.session(root, identity)?.isLive === true;
     // `name` also writes the keeper's addresses to the account. Teams may know one keeper by different addresses, which
     // must not turn each request into a write.
@@ -143,11 +150,13 @@ export class AccountKeepers {
 
     if (knewThisDevice) this.#refusing.delete(bytesKey(identity));
     await ports.inventory.putSetting(requestTimeSetting(root, host), String(Math.floor(ports.clock.now())));
+    // The request has only asked for a place. `tell` sends the writes, and if it fails, ordinary sync continues that.
     await encryption.keepers.tell(root);
   }
 
   #assertSupportsAccounts({ team, keeper: { identity } }: Host): void {
     const { upgrades, membership } = this.#own.ports;
+    // Accounts need the level of tickets. "waiting" says that the keeper's software is known to be below it.
     const isOutdated = upgrades.levelOf(identity, TICKET_LEVEL) === "waiting";
     if (!isOutdated) return;
     const keeper = membership.labelOf(team, identity);
@@ -162,7 +171,10 @@ export class AccountKeepers {
     return named?.addresses.includes(addresses[0] ?? "") === true;
   }
 
-  /** Removes at most one keeper that has none of the teams, and only if another keeper has the whole account. */
+  /**
+   * Removes at most one keeper that has none of the teams, and only if another keeper has the whole account. A removal
+   * changes the account, which starts the next round.
+   */
   async #dropOneUnwanted(root: Store, signal: AbortSignal): Promise<void> {
     const { ports, encryption } = this.#own;
     const all = ports.membership.keepersOf(root);
@@ -184,6 +196,7 @@ export class AccountKeepers {
         .filter(
           ({ key, isKeeper, verdict }) => isKeeper && verdict === "complete" && !equalBytes(key, keeper),
         )
+        // If none is wanted, this only frees a place, so any other complete keeper will do.
         .some(({ key }) => this.isWanted(key) || isNoneWanted);
       if (!hasReplacement) continue;
       await encryption.keepers.remove(root, keeper, { signal });
@@ -193,7 +206,8 @@ export class AccountKeepers {
 
   /**
    * Another device may still be in a team that this one is out of. It would add that team's keeper again after each
-   * removal.
+   * removal, so the keeper stays. One that no longer has the account goes anyway, because adding or removing a device
+   * would wait for it in vain.
    */
   #mayServeOtherDevice(root: Store, keeper: PubKey): boolean {
     const own = this.#own;

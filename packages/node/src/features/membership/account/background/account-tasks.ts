@@ -1,8 +1,11 @@
 /**
  * Runs the background work of an account, and lets commands wait for it. Service.
  *
- * Events of the node start three tasks, each of which is retried until it succeeds. A command whose process may end
- * right afterwards does not wait for an event, and runs the tasks itself, usually through `settle`.
+ * Events of the node start three tasks. A task that fails *pauses*, and then tries again. `run` ends such a pause,
+ * `runAfresh` also makes the next one short again, and `runUnlessPaused` respects it. None of them rejects.
+ *
+ * A command whose process may end right afterwards does not wait for an event, and runs the tasks itself, usually
+ * through `settle`. To *tell* a keeper is to sync a root with it for a short time.
  */
 import type { Store } from "@lattice/kernel";
 import { Broadcast, LatticeError, withTimeout } from "@lattice/model";
@@ -22,6 +25,7 @@ export class AccountTasks {
   /** Gives the account to the keepers of its teams. */
   readonly #keepers: RetryingTask;
   readonly #automaticWrites: AutomaticWrites;
+  /** Events carry no data, so all that a slow subscriber has missed become one. */
   readonly #changes = new Broadcast<"change">({ pendingMax: 1, gap: () => "change" });
   /** The account's notes at its last event. They stay the same object until its system ops change. */
   #seenNotes: Notes | undefined;
@@ -32,11 +36,13 @@ export class AccountTasks {
       new RetryingTask({
         clock: own.ports.clock,
         onError: this.#loggerFor(action),
+        // Even a run that fails may have changed something.
         work: (signal) => work(signal).finally(() => this.noteChange()),
       });
 
     this.parts = parts;
     this.#automaticWrites = new AutomaticWrites(own);
+    // This task is done unless it throws. A write that has to wait becomes due with a later event.
     this.writes = task("keep the account up to date", () =>
       this.#automaticWrites.writeDue().then(() => true),
     );
@@ -47,7 +53,7 @@ export class AccountTasks {
   /** Returns the handlers through which the node's events start the tasks. */
   feature(): NodeFeature {
     const { own, keepers } = this.parts;
-    // The event does not wait for the tasks.
+    // The tasks concern only roots. The event does not wait for them, and `#follow` never rejects.
     const followIfRoot = (store: Store): void => {
       if (store.parent === undefined) void this.#follow(store);
     };
@@ -57,6 +63,8 @@ export class AccountTasks {
         return this.#follow(own.root);
       },
       onSystemChanged: followIfRoot,
+      // A finished sync matters even if it has brought nothing, because admissions and requests to keepers wait for
+      // one.
       onSessionSame: ({ store }) => followIfRoot(store),
       onTick: () => this.#follow(undefined),
       onRefused: ({ store, peer }) => {
@@ -64,6 +72,7 @@ export class AccountTasks {
         if (!isByKeeperOfAccount) return;
         keepers.noteRefusal(peer);
         // A keeper can refuse each session. Without the pause, each refusal would start the next request at once.
+        // During the start, the refusal is only noted, and `onStarted` runs the task.
         return own.ports.startup.isDone ? this.#keepers.runUnlessPaused() : undefined;
       },
       stop: () => {
@@ -83,8 +92,9 @@ export class AccountTasks {
   }
 
   /**
-   * Does the background work now, and sends the account and these teams to their keepers, because the process may end
-   * next.
+   * Does the background work now, except fetching teams, and sends the account and these teams to their keepers,
+   * because the process may end next. Teams that are undefined or closed are skipped, so callers can pass the `store`
+   * of any entry.
    */
   async settle(...teams: (Store | undefined)[]): Promise<void> {
     const { own } = this.parts;
@@ -134,17 +144,22 @@ export class AccountTasks {
     return true;
   }
 
-  /** Runs the tasks after an event in a root, or after a tick, which has no root. Never rejects. */
+  /**
+   * Runs the tasks after an event in a root, or after a tick, which has no root. Never rejects. The writes go first,
+   * because they list the teams whose keepers are asked next.
+   */
   #follow(changed: Store | undefined): Promise<void> {
     return this.#runAll(changed).catch(this.#loggerFor("follow the account"));
   }
 
   async #runAll(changed: Store | undefined): Promise<void> {
     const { own } = this.parts;
+    // During the start, teams that have not opened yet would seem to be missing.
     if (own.root === undefined || !own.ports.startup.isDone) return;
     await this.writes.run();
 
-    // New notes may list a team or renew its link, so a failed fetch need not wait for its retry.
+    // New notes may list a team or renew its link, so a failed fetch need not wait for its retry. The check for
+    // undefined keeps a tick from matching `own.root`, which is undefined too if the root has closed meanwhile.
     const before = this.#seenNotes;
     if (changed !== undefined && changed === own.root) this.#seenNotes = own.notes;
     const hasNewNotes = this.#seenNotes !== before;

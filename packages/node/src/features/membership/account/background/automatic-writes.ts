@@ -18,6 +18,7 @@ export class AutomaticWrites {
   readonly #own: OwnAccount;
   /**
    * The person's name in the account at the last look. Only a change of it may replace the name that this node uses.
+   * Otherwise the account's old name would undo a rename on this node that has not been written there yet.
    */
   #personName: string | undefined;
 
@@ -25,7 +26,9 @@ export class AutomaticWrites {
     this.#own = own;
   }
 
-  /** To be called when the stores have opened. */
+  /**
+   * To be called when the stores have opened, so that the name which the account has then does not count as a change.
+   */
   start(): void {
     const { root } = this.#own;
     this.#personName = root && personNameIn(root);
@@ -39,10 +42,13 @@ export class AutomaticWrites {
     if (root === undefined) return;
 
     await this.#adoptPhraseAndName(root);
-    // The name goes first, because the device that has linked this one shows it as soon as the consent arrives.
+    // This device's name goes first, because the device that has linked it shows that name as soon as the consent
+    // arrives.
     await own.ports.name.publish(root);
     await writeConsents(own);
 
+    // A team is marked as *entering* once this node has begun to create or join it. The mark is cleared after the
+    // listing, so a crash only repeats that.
     for (const genesisHash of enteringTeams(inventory)) {
       const team = own.storeOf(genesisHash);
       if (team === undefined || !this.#isReadyToList(team)) continue;
@@ -53,6 +59,7 @@ export class AutomaticWrites {
     for (const team of own.teams()) {
       if (this.#knowsRemovals(root)) await admitDevices(own, team);
       if (this.#isRenewalDue(team)) await renewListing(own, team);
+      // The person is in the team, so this device no longer waits for a readmission.
       if (own.isActive(team)) await setAbsence(inventory, team.genesisHash, undefined);
     }
   }
@@ -72,7 +79,10 @@ export class AutomaticWrites {
     if (isRenamed && name !== people.name) await people.useName(name);
   }
 
-  /** A draft is not listed, because a crash would remove it, and the account would then miss that team permanently. */
+  /**
+   * A copy without keys comes from a join that has not finished. A *draft* is a team that is still being created: a
+   * crash would remove it, and the account would then miss that team permanently.
+   */
   #isReadyToList(team: Store): boolean {
     const own = this.#own;
     return own.isActive(team) && !lacksAllKeys(team) && !own.ports.catalog.isDraft(team.id);
@@ -101,7 +111,7 @@ export class AutomaticWrites {
   }
 }
 
-/** Undefined if the person has no name of their own. */
+/** Undefined if the person has no name of their own. A longer name is cut to the length that this node allows. */
 function personNameIn({ system, author }: Store): string | undefined {
   if (!system.isPersonNamed(author)) return undefined;
   return system.personName(author).slice(0, NODE_NAME_CHARS_MAX) || undefined;

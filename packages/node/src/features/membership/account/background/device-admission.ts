@@ -30,7 +30,10 @@ export async function writeConsents(own: OwnAccount): Promise<void> {
   await Promise.all(due.map(write));
 }
 
-/** Admits one device at a time, because the consent of the next may name the one that has just been admitted. */
+/**
+ * `team` must be listed in the account. Admits one device at a time, because the consent of the next may name the one
+ * that has just been admitted.
+ */
 export async function admitDevices(own: OwnAccount, team: Store): Promise<void> {
   const { system, author } = team;
   let hasAdmitted = false;
@@ -43,6 +46,7 @@ export async function admitDevices(own: OwnAccount, team: Store): Promise<void> 
     }
 
     const name = own.rootOrThrow().system.deviceName(next.member);
+    // The device gets the same role as this one. `secretHash` is empty, because no invite is used.
     const admit = { ...next, role: system.roleNow(author), secretHash: new Uint8Array(0), name };
     await team.submitSystem({ oneofKind: "admit", admit });
     // An admission without effect would be repeated endlessly.
@@ -63,6 +67,7 @@ function nextAdmission(
       if (signature === undefined) continue;
       // A device is a key of no special kind.
       const consent = { person: system.personOf(author), kind: KeyKind.UNSPECIFIED, signature, device };
+      // Reading the notes does not check these signatures, and the team would not accept a bad one.
       if (verifyStandingConsent(member, consent)) return { member, consent };
     }
   return undefined;
@@ -74,8 +79,9 @@ function nextAdmission(
  */
 function dueDevices(own: OwnAccount, team: Store): PubKey[] {
   const { self } = own.ports;
-  // A team below level 4 admits further devices only with the phrase.
+  // A team below level 4 has no tickets, and admits further devices only with the phrase.
   if (!team.system.hasTickets()) return [];
+  // The note with which this node has listed the team names the devices that the account had then.
   const devicesAtEntry = own
     .listed(team)!
     .listings.flatMap(({ author, isCut, devices }) => (equalBytes(author, self) && !isCut ? devices : []));
@@ -89,6 +95,7 @@ function dueDevices(own: OwnAccount, team: Store): PubKey[] {
  * use. So the device counts only when the ticket's closing has confirmed it as the intended user.
  */
 function hasLinked({ system, author }: Store, device: PubKey): boolean {
+  // A ticket is a key, and signs the admission of its user.
   const ticket = system.op(system.admissionOf(device)!)?.author as PubKey | undefined;
   const maker = ticket && system.inviteTermOf(ticket)?.by;
   return maker !== undefined && equalBytes(maker, author) && !isUnconfirmed(system, device);

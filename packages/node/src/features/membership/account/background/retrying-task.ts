@@ -48,7 +48,10 @@ export class RetryingTask {
     return this.run();
   }
 
-  /** Like `run`, but does nothing during a pause. It first waits for the current run, which may fail and begin one. */
+  /**
+   * Like `run`, but does nothing during a pause, so that frequent events cannot defeat it. It first waits for the
+   * current run, which may fail and begin one.
+   */
   async runUnlessPaused(): Promise<void> {
     await this.#latestRun;
     if (this.#cancelRetry === undefined) await this.run();
@@ -62,12 +65,14 @@ export class RetryingTask {
   async #attempt(): Promise<void> {
     const { work, onError } = this.#options;
     const { signal } = this.#stopping;
+    // From here on, a request needs another run, because this one may miss what has caused it.
     this.#isQueued = false;
     this.#cancelRetry?.();
     this.#cancelRetry = undefined;
     if (signal.aborted) return;
 
     const isDone = await work(signal).catch((error: unknown) => {
+      // After `stop`, an error most likely comes from the abort itself.
       if (!signal.aborted) onError(error);
       return false;
     });

@@ -18,6 +18,7 @@ export async function isOnKeeper(
   isEligible = (_keeper: PubKey): boolean => true,
 ): Promise<boolean> {
   const among = own.ports.membership.keepersOf(root).filter(isEligible);
+  // A keeper always fetches all files.
   const holders = await completeHolders(own, root, { among, fetchAllFiles: true });
   return holders.length > 0;
 }
@@ -31,7 +32,7 @@ export function devicesWithAll(own: OwnAccount, root: Store): Promise<PubKey[]> 
 
 /**
  * Gives the other devices a moment to confirm the first writes of a new one, in the teams without a keeper. Otherwise
- * the new device would say that no other has the team which it has just fetched from one.
+ * the new device would report that no other device has a team, although it has just fetched that team from one.
  */
 export async function awaitReceipts(own: OwnAccount): Promise<void> {
   const { custody, membership } = own.ports;
@@ -45,8 +46,11 @@ export async function awaitReceipts(own: OwnAccount): Promise<void> {
  */
 export function hasSecondDevice(own: OwnAccount, root: Store): boolean {
   const { receipts, lastSeen } = own.ports;
+  // `isAbsent` is also true of a device that refuses sessions because it has yet to fetch the team. Only one that has
+  // given a receipt has had a copy.
   const hasDeletedCopy = (key: PubKey): boolean =>
     receipts.of(root, key) !== undefined && receipts.isAbsent(root, key);
+  // A device is admitted to teams even while it is off, so being a member does not show that it syncs.
   const wasEverHeard = (key: PubKey): boolean => lastSeen.heardMs(key) > 0;
   return otherDevices(own).some(
     (key) =>
@@ -87,6 +91,7 @@ async function completeHolders(
   if (among.length === 0) return [];
   const counts = ({ key }: Standing): boolean =>
     among.some((each) => equalBytes(each, key)) && !isSilent(own, root, key);
+  // The root may close during any wait here. Nobody counts as its holder then.
   const standings = async (): Promise<Standing[]> =>
     root.isOpen ? (await custody.report(root)).standings.filter(counts) : [];
   const isComplete = ({ verdict }: Standing): boolean => verdict === "complete";

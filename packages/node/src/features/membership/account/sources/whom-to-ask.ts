@@ -30,7 +30,8 @@ const ITS_STATUS = advice("show-its-node", "its status");
  */
 export function sourcesOfTeam(own: OwnAccount, { members }: StoreLink): Sources {
   const { book } = own.ports.reach;
-  // This node may know a member, such as a keeper of its account, at an address that the link lacks.
+  // This node may know a member, such as a keeper of its account, at an address that the link lacks. Addresses that
+  // have worked come first, then those of the link, and then all other known ones.
   const listed = members.map((each) => ({
     ...each,
     addresses: [
@@ -54,7 +55,8 @@ export async function sourcesOfAccount(
   if (text !== undefined) {
     const inLink = sourcesInLink(text);
     if (inLink !== undefined) return inLink;
-    // A device is looked up by its address in the same way as a keeper.
+    // A device is looked up by its address in the same way as a keeper. The answer does not say which of the two it is,
+    // so both are marked as a keeper.
     const found = await findKeeper({ address: text, signal }, own.ports).catch(hintAtPort);
     return [sourceOf(found)];
   }
@@ -70,7 +72,10 @@ export async function sourcesOfAccount(
   throw new LatticeError("invalid-argument", coded("keeper-needed", {}, said));
 }
 
-/** The account's other devices that have a known address. Those that were heard last come first. */
+/**
+ * The account's other devices that have a known address. Those that were heard last come first, because they are the
+ * most likely to still exist.
+ */
 function knownDevices(own: OwnAccount): Sources {
   const { reach, lastSeen } = own.ports;
   return otherDevices(own)
@@ -79,7 +84,10 @@ function knownDevices(own: OwnAccount): Sources {
     .filter(({ addresses }) => addresses.length > 0);
 }
 
-/** Undefined if the text is not a link. Only its addresses matter here, so an account's link may be used or expired. */
+/**
+ * Reads the peers from a link to a store, or from the link with which a device adds another to its account. Undefined
+ * for any other text. Only the addresses matter here, so the second kind may be used or expired.
+ */
 function sourcesInLink(text: string): Sources | undefined {
   if (!isAccountLink(text)) return decodeStoreLink(text)?.members;
   const { inviter, addresses, helpers = [] } = decodeInviteToken(ticketOfLink(text));

@@ -8,8 +8,8 @@ import { addressOf } from "../../../secrecy/keepers/ask-keeper.ts";
 import type { NamedKeeper } from "../../../../stores/keeper-list.ts";
 
 /**
- * Prefers a public address to a private one, and that to one of this machine. If none has a short form, returns the
- * keeper's long one.
+ * Prefers a public address to a private one, and that to one of this machine. If none has a short form, returns a token
+ * with the keeper's key and all its addresses, which a recovery accepts too.
  */
 export function writtenAddress(keeper: NamedKeeper): string {
   // `SCOPES` goes from far to near.
@@ -20,13 +20,17 @@ export function writtenAddress(keeper: NamedKeeper): string {
   return best ?? addressOf(keeper);
 }
 
-/** Returns `host`, `host:port`, or the unchanged address of a WebSocket. Undefined for any other kind of address. */
+/**
+ * Returns `host`, `host:port`, or the unchanged address of a WebSocket. Undefined for any other kind of address: the
+ * others for browsers contain the hash of a certificate, which nobody would copy by hand.
+ */
 function shortAddress(address: string): string | undefined {
   const endpoint = parseEndpoint(address);
   if (endpoint === undefined)
     return parseBrowserEndpoint(address)?.carrier === "websocket" ? address : undefined;
 
   const { host, port } = endpoint;
+  // A recovery assumes this port if none is given. An IPv6 address needs its brackets only before a port.
   if (port === KEEPER_PORT) return host;
   const isIpv6 = host.includes(":");
   return isIpv6 ? `[${host}]:${port}` : `${host}:${port}`;

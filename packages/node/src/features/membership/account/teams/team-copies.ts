@@ -1,12 +1,15 @@
 /**
- * Says which of the teams that an account lists are on this device. A team is *missing* if another device has
- * created or joined it, and this one has not fetched it yet, or cannot.
+ * Says which of the teams that an account lists are on this device. An *account* is a store that all devices of one
+ * person share. A team is *missing* if another device has created or joined it, and this one has not fetched it yet, or
+ * cannot.
  */
 import type { Store } from "@lattice/kernel";
 import type { ListedTeam } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
 
-/** The teams that the person is in, and of which this device has no usable copy. */
+/**
+ * The teams that the person is in, and of which this device has no usable copy. A team is *gone* if they have left it.
+ */
 export function missingTeams(own: OwnAccount): ListedTeam[] {
   return [...own.notes.teams.values()].filter(
     (team) => !team.isGone && usableCopyOf(own, team) === undefined,
@@ -15,7 +18,8 @@ export function missingTeams(own: OwnAccount): ListedTeam[] {
 
 /**
  * This node's open copy of a team. An unfinished join can leave a copy that has never admitted this node, or that it
- * cannot decrypt, and neither counts. A copy of a team that has removed this node does.
+ * cannot decrypt, and neither counts. A copy of a team that has removed this node does count: that team has ended for
+ * this device, and is not missing.
  */
 export function usableCopyOf(own: OwnAccount, { genesisHash }: ListedTeam): Store | undefined {
   const copy = own.storeOf(genesisHash);

@@ -70,7 +70,9 @@ export class TeamJoiner {
   async fetchAll(signal: AbortSignal): Promise<boolean> {
     const own = this.#own;
     const isDue = (team: ListedTeam): boolean => this.#isFetchDue(team);
+    // An account that has ended, or that this node may not write to for now, brings no teams.
     const due = own.writableRoot === undefined ? [] : [...own.notes.teams.values()].filter(isDue);
+    // If teams are due, the result makes the caller try again later, in case the recovery fails.
     if (this.#runningRecoveryCount > 0) return due.length === 0;
 
     // `whyMissing` reports the errors.
@@ -78,7 +80,8 @@ export class TeamJoiner {
       due.map((team) => this.#turns.take(team.genesisHash, () => this.#fetch(team, signal))),
     );
 
-    // This device may have missed a change of keepers that another one has listed.
+    // This device may have missed a change of keepers that another one has listed. `follow` tries the keepers in the
+    // link if the known ones do not answer. A cut listing is not followed, because a removed device has written it.
     for (const root of own.teams()) {
       const best = own.listed(root)?.listings[0];
       if (best?.isCut === false && !signal.aborted) await own.encryption.keepers.follow(best.link);
@@ -88,12 +91,15 @@ export class TeamJoiner {
 
   #isFetchDue(team: ListedTeam): boolean {
     const { catalog, inventory, departures } = this.#own.ports;
+    // An *absence* says that this device has left the team, or has asked an admin to let the person back in. A team is
+    // *gone* while the account says that the person has left it. Only the device that has asked back tries such a team.
     const absence = absenceFrom(inventory, team.genesisHash);
     if (team.isGone && absence !== "asked-back") return false;
     // A copy that the user has deleted is not fetched again.
     if (absence === undefined) return this.#hasNeverHad(team);
 
-    // The person was out of the team and may be back in, so this device tries until it is a member again.
+    // The person was out of the team and may be back in, so this device tries until it is a member again. It leaves
+    // alone a copy that is there but not open.
     const entry = catalog.byGenesis(team.genesisHash);
     return entry === undefined || (entry.store !== undefined && departures.isOutside(entry.store));
   }
@@ -106,18 +112,23 @@ export class TeamJoiner {
   async #fetch(team: ListedTeam, signal: AbortSignal): Promise<void> {
     // An attempt that had its turn before this one may have brought the team.
     if (!this.#isFetchDue(team)) return;
+    // `isNew` says that this device has no earlier writes in the team to wait for.
     const choices = { isNew: this.#hasNeverHad(team), signal };
     await this.#joinByLinks(team, choices).catch(() => this.#askBack(team, signal));
   }
 
   /**
-   * Shows the invite with which this device has asked to come back once more, because an admin may be reachable now.
+   * If this device has kept the invite with which it has asked to come back, shows that invite again, because an admin
+   * may be reachable now. A failure is not thrown: `whyMissing` keeps the error of the links, and the caller tries
+   * again.
    */
   async #askBack({ genesisHash }: ListedTeam, signal: AbortSignal): Promise<void> {
     const { ports } = this.#own;
     const invite = keptInvite(ports.inventory, genesisHash);
     if (invite === undefined || signal.aborted) return;
     try {
+      // `sparesInvite` leaves the invite unused if the person is back in already. `isNew: false` keeps a member that
+      // has never heard of this device from admitting it as a second person.
       const choices = { sparesInvite: true, isNew: false, signal };
       const { entry } = await lastStepOf(startJoin(invite, choices, ports));
       this.#failures.delete(bytesKey(genesisHash));
@@ -159,10 +170,12 @@ export class TeamJoiner {
 
     const root = isIn ? copy : await this.#joinWithAnyPhrase(team, choices);
     await own.ports.custody.catchUp(root, choices.signal ?? new AbortController().signal);
-    // The person is in the team after all, so it goes back on the list.
+    // The person is in the team after all, so it goes back on the list. For that, a listing must name the devices that
+    // its author will admit. This one names only this node, and so causes no admission.
     if (team.isGone && own.writableRoot && own.isActive(root)) await listTeam(own, root, [own.ports.self]);
   }
 
+  /** A member whose copy is `locked` lacks encryption keys. It joins again, because the phrase brings those too. */
   #isMemberWithKeys(copy: Store): boolean {
     const { departures } = this.#own.ports;
     return copy.system.isMember(copy.author) && !departures.isOutside(copy) && !copy.gate.find("locked");
@@ -170,7 +183,8 @@ export class TeamJoiner {
 
   /**
    * Tries the account's phrase, and then those of the person's earlier accounts. A stolen device can remove the phrase
-   * that it has added when it moved to this account, but not the older one.
+   * that it has added when it moved to this account, but not the older one. If all fail, it throws the error of the
+   * first.
    */
   async #joinWithAnyPhrase(team: ListedTeam, choices: ChoicesWithPhrase): Promise<Store> {
     const errors: unknown[] = [];
@@ -192,7 +206,8 @@ export class TeamJoiner {
       const members = sourcesOfTeam(this.#own, link);
       try {
         const token = encodeStoreLink({ ...link, members });
-        // A recovery makes room for this device afterwards, in all teams together.
+        // A person can have only so many devices, so a join with the phrase may remove an unused one. `sparesDevices`
+        // prevents that: a recovery does it afterwards, in all teams together.
         const { entry } = await lastStepOf(startJoin(token, { ...choices, sparesDevices: true }, ports));
         this.#failures.delete(bytesKey(team.genesisHash));
         await ports.adoption.adoptChildren(entry!.store!);
@@ -204,6 +219,7 @@ export class TeamJoiner {
     }
 
     const [error] = errors;
+    // A join's own error would tell the user to ask for an invite, while this device only has to wait.
     const isNotAdmitted =
       choices.phrase === undefined && LatticeError.from(error).code === "permission-denied";
     const why = isNotAdmitted ? "no device has admitted this one yet" : reasonOf(error);
@@ -212,7 +228,10 @@ export class TeamJoiner {
   }
 }
 
-/** Whether showing the same invite again cannot help. */
+/**
+ * Whether showing the same invite again cannot help: it is invalid, used or expired, this device was removed, or only
+ * the phrase lets it back in. The code of the error's reason is more specific than the error's own, so it comes first.
+ */
 function isFinalRefusal(error: unknown): boolean {
   const { code } = codeIn(reasonOf(error)) ?? LatticeError.from(error);
   return code.startsWith("invite-") || code === "removed" || code === "phrase-needed";

@@ -20,6 +20,8 @@ import type { OwnAccount } from "../own-account.ts";
  */
 export async function listTeam(own: OwnAccount, root: Store, devices: readonly PubKey[]): Promise<void> {
   const { people } = own.ports;
+  // `cover` gives the phrase a recovery key in the team, which a mere renewal does not do. If the team takes no phrase,
+  // it is listed anyway, and a finding says so.
   if (devices.length > 0 && shouldAddPhrase(root, people.newcomer.phraseKey)) await people.cover(root);
   const listing = {
     link: linkTo(own, root),
@@ -35,14 +37,20 @@ export function renewListing(own: OwnAccount, root: Store): Promise<void> {
   return listTeam(own, root, []);
 }
 
-/** Whether a listing that counts leads to the team's present keepers, and knows its latest removal. */
+/**
+ * Whether a listing that counts leads to the team's present keepers, and knows its latest removal. A listing is cut,
+ * and does not count, if the account has removed its author as of an earlier time.
+ */
 export function isListingCurrent(own: OwnAccount, root: Store): boolean {
   const latest = latestChangeOf(own, root);
   const listings = own.listed(root)?.listings ?? [];
   return listings.some(({ isCut, change }) => !isCut && equalBytes(change, latest));
 }
 
-/** A phrase that the team has had and removed may have leaked, so it is not added again. */
+/**
+ * A phrase that the team has had and removed may have leaked, so it is not added again. `isKnownPhrase` finds both
+ * present and former ones; `isCovered` only settles the usual case first.
+ */
 function shouldAddPhrase(root: Store, phraseKey: Uint8Array | undefined): boolean {
   return phraseKey !== undefined && !isCovered(root, phraseKey) && !isKnownPhrase(root, phraseKey);
 }
@@ -50,6 +58,8 @@ function shouldAddPhrase(root: Store, phraseKey: Uint8Array | undefined): boolea
 /** Returns a link that names all keepers of the team, and then a few members that have an address. */
 function linkTo(own: OwnAccount, root: Store): string {
   const { members, ...link } = decodeStoreLink(own.ports.admissions.link(root))!;
+  // An ordinary link has only a few addresses for each peer, as this node knows them. The keepers get those that the
+  // team has published instead.
   const keepers = own.encryption.keepers
     .listOf(root)
     .present.map(({ identity, addresses }) => ({ peer: identity, addresses, isKeeper: true }));

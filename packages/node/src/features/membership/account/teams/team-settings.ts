@@ -21,6 +21,7 @@ type Absence =
  * crash.
  */
 export function enteringTeams(inventory: Inventory): Hash[] {
+  // Unlike `split`, this finds nothing in an empty text.
   const hexes = inventory.setting(ENTERING)?.match(/\w+/g) ?? [];
   return hexes.map((hex) => fromHex(hex) as Hash);
 }
@@ -39,7 +40,10 @@ export function absenceFrom(inventory: Inventory, team: Hash): Absence | undefin
   return (inventory.setting(absenceSetting(team)) || undefined) as Absence | undefined;
 }
 
-/** A kept invite belongs to one absence, so any change drops it. */
+/**
+ * A kept invite belongs to one absence, so any change drops it. Nothing is written without a change, because a
+ * background task clears the absence of each team in every run.
+ */
 export async function setAbsence(
   inventory: Inventory,
   team: Hash,
@@ -50,7 +54,10 @@ export async function setAbsence(
   await inventory.putSetting(absenceSetting(team), absence ?? "");
 }
 
-/** The invite with which this device has asked to come back. The device shows it again until an admin answers. */
+/**
+ * The invite with which this device has asked to come back. Only an admin can readmit a former member, so the device
+ * shows the invite again until one answers.
+ */
 export function keptInvite(inventory: Inventory, team: Hash): string | undefined {
   return inventory.setting(inviteSetting(team)) || undefined;
 }
