@@ -1,17 +1,18 @@
 /**
- * A row while a command changes it. The command calls `insert`, `set`, `add` and so on, and each call sees those before it.
- * `write` then returns only the difference from the stored row, as one part of an op. Core; no I/O.
+ * A row while a command changes it. The command calls `insert`, `set`, `add` and so on, and each call sees those before
+ * it. `write` then returns only the difference from the stored row, as one part of an op. Core; no I/O.
  *
- * A row consists of *cells*: each field, and each element of a set. A cell's *content* is a text: JSON, a file, or `REMOVED`. A
- * cell is a multi-value register, so it keeps all concurrent writes as its *heads*. A write names the heads that it replaces in
- * `supersedes`, and the others stay as a conflict.
+ * A row consists of *cells*: each field, and each element of a set. A cell's *content* is a text: JSON, a file, or
+ * `REMOVED`. A cell is a multi-value register, so it keeps all concurrent writes as its *heads*. A write names the
+ * heads that it replaces in `supersedes`, and the others stay as a conflict. A cell *shows* the content of one head,
+ * and a set with elements hides a field of the same name.
  *
  *   never written ──insert──► exists ──delete──► deleted
  *                               ▲                   │
  *                               └─restore, insert───┘
  *
- * A deleted row keeps its fields, so `restore` brings them back, while `insert` removes them. In the set `SEEN_FIELD` it also
- * keeps *marks*, which say which of its child rows the delete has seen, and therefore hides.
+ * A deleted row keeps its fields, so `restore` brings them back, while `insert` removes them. In the set `SEEN_FIELD`
+ * it also keeps *marks*, which say which of its child rows the delete has seen, and therefore hides.
  */
 import { HEAD_COUNT_MAX, readHeads, readRegister, type Register } from "@lattice/kvstore/internal";
 import { LatticeError, sizeText } from "@lattice/model";
@@ -62,7 +63,7 @@ interface DraftCell extends CellChange {
 export class RowDraft {
   readonly stored: StoredRow;
   readonly #read: StateReader;
-  /** The cells that were set, even to what they show. The key is the field, and for an element also a zero and that. */
+  /** The cells that were set, even to what they already show. The key is `field`, or `field\0element`. */
   readonly #cells = new Map<string, DraftCell>();
   /** The elements of each set as they will be. A set is copied when it is first used. */
   readonly #sets = new Map<string, Set<string>>();
@@ -91,17 +92,23 @@ export class RowDraft {
     return !this.#exists && wasWritten;
   }
 
-  /** Whether the row exists neither before nor after, and needs no write. Such a row is written only to change its marks. */
+  /**
+   * Whether the row exists neither before nor after, and needs no write. A deleted row needs one only if its marks
+   * change. If the command has inserted the row and deleted it again, the two cancel out, and an earlier deleted row
+   * keeps its fields.
+   */
   get staysAbsent(): boolean {
     if (this.#exists || this.stored.exists) return false;
     const wasInsertedAndDeleted = this.#insertion !== undefined;
     return wasInsertedAndDeleted || !this.changes().some(({ field }) => field === SEEN_FIELD);
   }
 
-  /** Counts the insertions over an earlier row of this id, so that a new row does not get the rich texts of the old one. */
+  /**
+   * Counts the insertions over an earlier row of this id, so that a new row does not get the rich texts of the old one.
+   */
   get generation(): number {
     const replacesRow = this.#insertion !== undefined && this.stored.existence !== undefined;
-    // An op has 32 bits for it, and another writer may have stored the highest number.
+    // An op has 32 bits for the number, and another writer may have stored the highest one. So it wraps around to 0.
     return (this.stored.generation + Number(replacesRow)) >>> 0;
   }
 
@@ -119,7 +126,7 @@ export class RowDraft {
     throw new LatticeError("not-found", message);
   }
 
-  /** A new row inherits nothing from a deleted one of the same id, so this removes all fields of that. */
+  /** A new row inherits nothing from a deleted one of the same id, so this removes the old fields. */
   insert(createdMs?: number): void {
     if (this.#exists)
       throw new LatticeError("already-exists", `${this.label} already exists: update it, or use another id`);
@@ -130,6 +137,7 @@ export class RowDraft {
         `${this.label} is deleted, and too large to replace: use another id`,
       );
 
+    // The same command may have set further fields before it deleted the row.
     const draftedFields = Array.from(this.#cells.values(), ({ field }) => field);
     for (const field of [...this.stored.fields.keys(), ...this.stored.sets.keys(), ...draftedFields])
       this.set(field, REMOVED);
@@ -140,8 +148,8 @@ export class RowDraft {
   /** Does nothing if the row does not exist. */
   delete(): void {
     if (!this.#exists) return;
-    // An earlier delete that lost against a concurrent edit has left its marks, which must not count for this one. A redo of a
-    // delete has just renewed its own, so those stay.
+    // An earlier delete that lost against a concurrent edit has left its marks, which must not count for this one. But
+    // the redo of a delete has just written that delete's marks again, with `renew`, so those stay.
     for (const mark of this.stored.sets.get(SEEN_FIELD) ?? []) {
       const isRenewed = this.#renewed.has(cellName({ field: SEEN_FIELD, element: mark }));
       if (!isRenewed) this.remove(SEEN_FIELD, mark);
@@ -149,14 +157,14 @@ export class RowDraft {
     this.#exists = false;
   }
 
-  /** Does nothing unless the row is deleted. */
+  /** Does nothing unless the row is deleted. The marks belong to the delete, so they end with it. */
   restore(): void {
     if (!this.isDeleted) return;
     for (const mark of this.elements(SEEN_FIELD)) this.remove(SEEN_FIELD, mark);
     this.#exists = true;
   }
 
-  /** What the field will show, apart from a set of that name. */
+  /** Returns the content that the field will have. It does not consider a set of that name, which would hide it. */
   content(field: string): string {
     return this.#cells.get(field)?.after ?? this.#storedContent({ field, element: NO_ELEMENT });
   }
@@ -168,7 +176,7 @@ export class RowDraft {
 
   /** Also empties a set of that name, which would otherwise hide the value. */
   set(field: string, content: string, scope: Scope = ALL_HEADS): void {
-    // The test saves creating a set for each plain field.
+    // The condition only avoids creating an empty set for each plain field.
     if (this.#sets.has(field) || this.stored.sets.has(field))
       for (const element of this.#elements(field)) this.#setElement(field, element, REMOVED);
     this.#setCell({ field, element: NO_ELEMENT }, content, scope);
@@ -180,19 +188,22 @@ export class RowDraft {
     this.#setElement(field, element, PRESENT);
   }
 
-  /** Like `add`, but writes even an element that the set has. So the addition wins over a removal that has not seen it. */
+  /**
+   * Like `add`, but writes even an element that the set has. So the addition wins over a removal that has not seen it.
+   */
   renew(field: string, element: string): void {
     this.add(field, element);
     this.#renewed.add(cellName({ field, element }));
   }
 
-  /** Removes an element from a set, or from an array, which then becomes a set. */
+  /** Removes an element from a set. An array that has the element first becomes a set, and any other value stays. */
   remove(field: string, element: string): void {
     if (this.#arrayElements(field).includes(element)) this.#turnIntoSet(field);
     this.#setElement(field, element, REMOVED);
   }
 
   addText(text: TextWrite): void {
+    // A write that breaks a rule has no effect, and such an edit could hide the letters that its author types next.
     if (hasRule(this.stored))
       throw new LatticeError(
         "invalid-argument",
@@ -206,7 +217,10 @@ export class RowDraft {
     return [...this.#cells.values()].filter(({ before, after }) => before !== after);
   }
 
-  /** The files that the node must get before the write. It need not keep those of a deleted row, so a restore lists all. */
+  /**
+   * Returns the files whose content the node must have before the write. These are the changed ones, and after a
+   * restore all of them, because a node need not keep the files of a deleted row.
+   */
   newFiles(): FileField[] {
     if (!this.#exists) return [];
     const restoredFields = this.stored.exists ? [] : this.stored.fields.keys();
@@ -217,7 +231,10 @@ export class RowDraft {
       .map((field) => fileOf(field, this.content(field)));
   }
 
-  /** Returns the row's part of an op, or undefined if nothing changes. Throws `too-large` if the row grows beyond a limit. */
+  /**
+   * Returns the row's part of an op, or undefined if nothing changes. Throws `too-large` if the row grows beyond a
+   * limit.
+   */
   write(): RowWrite | undefined {
     const { stored } = this;
     if (this.staysAbsent) return undefined;
@@ -229,7 +246,8 @@ export class RowDraft {
     if (keepsExistence && cells.length === 0 && this.#texts.length === 0) return undefined;
     this.#checkSize();
 
-    // Every write sets whether the row exists, which is a register too. So is its birth, which only an insertion sets.
+    // Whether the row exists is a register too, which every write sets. The *birth* is a further register, with the
+    // generation and the time of creation, which only an insertion sets.
     const write = {
       table: stored.table,
       id: stored.id,
@@ -246,14 +264,20 @@ export class RowDraft {
     };
   }
 
-  /** Removes the field's value. An import or an older app may have written the set as an array, so the elements of that stay. */
+  /**
+   * Removes the field's value, so that a set can take its place. An import or an older app may have written the set as
+   * an array, whose items then become elements.
+   */
   #turnIntoSet(field: string): void {
     if (this.content(field) === REMOVED) return;
     for (const element of this.#arrayElements(field)) this.#setElement(field, element, PRESENT);
     this.#setCell({ field, element: NO_ELEMENT }, REMOVED, ALL_HEADS);
   }
 
-  /** If the field shows an array, returns those of its items that a set can have. A set of the same name hides the array. */
+  /**
+   * If the field shows an array, returns those of its items that a set can have. A set of the same name hides the
+   * array.
+   */
   #arrayElements(field: string): string[] {
     const content = this.content(field);
     const showsArray = content[0] === "[" && this.#elements(field).size === 0;
@@ -272,6 +296,7 @@ export class RowDraft {
     const key = element === NO_ELEMENT ? field : `${field}\0${element}`;
     const earlier = this.#cells.get(key);
     const before = earlier?.before ?? this.#storedContent({ field, element });
+    // `ALL_HEADS` includes whatever the earlier scopes choose, so they can go.
     const scopes = scope === ALL_HEADS ? [ALL_HEADS] : [...(earlier?.scopes ?? []), scope];
     this.#cells.set(key, { field, element, before, after, scopes });
   }
@@ -289,11 +314,12 @@ export class RowDraft {
       (each) => chosen.has(each) || each.content === REMOVED || each.content === after,
     );
 
-    // A new row writes even the values that the deleted one had, so that they are its own.
+    // Two cases write a content that the cell already shows: a renewed element, and a new row, whose values must not
+    // depend on the writes of the deleted one.
     const isForced = this.#insertion !== undefined || this.#renewed.has(cellName({ field, element }));
     const addsContent = after !== REMOVED && (before !== after || isForced);
-    // Otherwise a write is useful only to replace another content, as a removal does, or the end of a conflict. An element has
-    // no conflicts, so one that stays as it is needs no write.
+    // Without new content, a write is useful only if it replaces a head with another content: it removes the value, or
+    // ends a conflict. An element has no conflicts, so one that stays as it is needs no write.
     const isUnchangedElement = element !== NO_ELEMENT && before === after;
     const replacesOtherContent = !isUnchangedElement && replaced.some(({ content }) => content !== after);
     if (!addsContent && !replacesOtherContent) return undefined;
@@ -306,7 +332,10 @@ export class RowDraft {
     };
   }
 
-  /** Concurrent writes can take a row beyond its limits. So this refuses only growth, and such a row can still be repaired. */
+  /**
+   * Concurrent writes can take a row beyond its limits. So this refuses only growth, and such a row can still be
+   * repaired.
+   */
   #checkSize(): void {
     let addedBytes = 0;
     let addedCount = 0;
@@ -350,7 +379,10 @@ export class RowDraft {
     return register === undefined ? REMOVED : contentOf(register.shown);
   }
 
-  /** The stored row has the registers of its fields, unless it was too large to read whole. Others are read from the state. */
+  /**
+   * Returns undefined if the cell was never written. The stored row has the registers of its fields, unless it is
+   * cropped. Those of elements, and those of a cropped row, are read from the state.
+   */
   #register(cell: Cell): Register | undefined {
     const { stored } = this;
     if (stored.existence === undefined) return undefined;
@@ -358,6 +390,7 @@ export class RowDraft {
     return readRegister(readCells(this.#read), cellKey(stored, cellName(cell)));
   }
 
+  /** A register without a conflict has its only head at hand, which saves a read. */
   #heads(cell: string, register: Register | undefined): StoredVersion[] {
     if (register === undefined) return [];
     const heads =

@@ -1,9 +1,9 @@
 /**
- * The last step of a command that changes rows: it turns the command's drafts into one op, checks that, and submits it. A *draft*
- * is a row with the changes that the command wants.
+ * The last step of a command that changes rows: it turns the command's drafts into one op, checks that, and submits it.
+ * A *draft* is a row with the changes that the command wants.
  *
- * An op lists the earlier writes that it replaces, and others can write during each `await`. So no `await` may come between
- * making the drafts and submitting them.
+ * An op lists the earlier writes that it replaces, and others can write during each `await`. So no `await` may come
+ * between making the drafts and submitting them.
  */
 import { bytesKey, ID_BYTES, LatticeError } from "@lattice/model";
 import type { CommandContext } from "@lattice/store";
@@ -24,8 +24,9 @@ const LARGE_MESSAGE_OVERHEAD_BYTES = 128;
 const LISTED_ID_BYTES = ID_BYTES + 2;
 
 /**
- * Submits the drafts that `plan` makes, and returns them. If they name files, it first gets their content onto this node, and
- * then calls `plan` again, because others may have written meanwhile.
+ * Submits the drafts that `plan` makes, and returns them. If they name files, it first gets their content onto this
+ * node, and then calls `plan` again, because others may have written meanwhile. It submits as soon as a plan names no
+ * file that it has yet to get.
  */
 export async function submitDrafts(
   context: Context,
@@ -41,6 +42,7 @@ export async function submitDrafts(
     let isPlanOutdated = false;
     const needed = drafts.flatMap((draft) => draft.newFiles().map((file) => ({ draft, file })));
     for (const { draft, file } of needed) {
+      // A request gives both the hash and the size, and `holdFile` is asked about each such pair once.
       const key = bytesKey(file.hash) + file.size;
       // `holdFile` is absent on a node that keeps no files.
       if (context.holdFile === undefined || heldFiles.has(key)) continue;
@@ -56,14 +58,20 @@ export async function submitDrafts(
   }
 }
 
-/** `hasRules` needs schema 2. Only an op for a table with a write rule gets it, so release 0.3 can read the others. */
+/**
+ * An op with `hasRules` needs schema 2 of the store type. Only an op for a table with a write rule sets it, so that
+ * release 0.3 can still read all other ops.
+ */
 export function opOf(rows: RowWrite[]): RowsOp {
   return rows.some(hasRule) ? { rows, hasRules: true } : { rows };
 }
 
 /**
- * Throws if the table's write rule forbids this node to write the row. Without this, the write would succeed, but have no effect
- * on any node. A reader passes here, because `submit` gives it the error of its role. `advice` is appended to the message.
+ * Throws if the table's write rule forbids this node to write the row. Without this, the write would succeed, but have
+ * no effect on any node. `advice` is appended to the message.
+ *
+ * The role "reader" passes, because `context.submit` refuses it with an error about its role. A cluster has no people,
+ * so there `person` is absent and the author takes its place.
  */
 export function assertAllowed({ role, author, person = author }: Context, row: RowName, advice = ""): void {
   if (role !== "reader" && !mayWriteRow(row, { role, people: [person] }))

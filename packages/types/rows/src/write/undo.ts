@@ -1,10 +1,11 @@
 /**
- * Computes the changes that take a write back. The method `Write` returns them, and an app sends them as a new write when its
- * user undoes that step. Core; no I/O.
+ * Computes the changes that take a write back. The method `Write` returns them, and an app sends them as a new write
+ * when its user undoes that step. Core; no I/O.
  *
  * Others may write before the undo, and it must leave their work alone. So each change has `expected`, which makes it
- * conditional: a field is reverted only if it still shows what this write gave it, and a missing row is not an error. An inserted
- * row is deleted only if others have written nothing to it beyond the writes listed in `seen`.
+ * conditional: a field is reverted only if it still shows what this write gave it, and a missing row is not an error.
+ * An inserted row is deleted only if others have written nothing to it beyond the writes listed in `seen`. The elements
+ * of sets are reverted whatever they show by then.
  */
 import { HEAD_COUNT_MAX, readHeads } from "@lattice/kvstore/internal";
 import { bytesKey, equalBytes } from "@lattice/model";
@@ -22,7 +23,10 @@ import type { Context } from "./submit.ts";
 /** An estimate for the tags and lengths around a change, or around one of its fields. */
 const OVERHEAD_BYTES = 16;
 
-/** Takes the rows as the write will change them. Returns no changes if they would be too large for a reply. */
+/**
+ * Takes the drafts of the write, before it is submitted. If the undo would be too large for a reply, this returns no
+ * changes at all, and the write cannot be undone.
+ */
 export function undoOf(drafts: readonly RowDraft[], context: Context): Change[] {
   const undo: Change[] = [];
   let bytes = 0;
@@ -36,6 +40,7 @@ export function undoOf(drafts: readonly RowDraft[], context: Context): Change[] 
 
     for (const change of undoOfRow(draft, cellChanges, context)) {
       undo.push(change);
+      // `ENTRY_WEIGHT` serves as a generous bound for the size of one id.
       const seenCount = change.seen?.ids.length ?? 0;
       bytes += OVERHEAD_BYTES + byteCount(change.table + change.id) + seenCount * ENTRY_WEIGHT;
     }
@@ -44,7 +49,10 @@ export function undoOf(drafts: readonly RowDraft[], context: Context): Change[] 
   return undo;
 }
 
-/** The fields of a row change only while it exists. So a restore comes before them, and a delete after them. */
+/**
+ * The fields of a row can change only while it exists. So a restore comes before the update, and a delete after it. The
+ * undo of an insertion over a deleted row has that update too, which gives the deleted row its old fields back.
+ */
 function undoOfRow(draft: RowDraft, cellChanges: readonly CellChange[], context: Context): Change[] {
   const { stored } = draft;
   const { table, id } = stored;
@@ -59,14 +67,15 @@ function undoOfRow(draft: RowDraft, cellChanges: readonly CellChange[], context:
   if (!stored.exists && draft.exists)
     add(Change_Kind.DELETE, {
       expected: { fields: "", files: [] },
+      // A row that was restored or replaced may have earlier writes of others, which must not prevent this delete.
       seen: { ids: writesOfOthers(stored, context) },
     });
   return changes;
 }
 
 /**
- * Returns the ids of other devices' writes that a row still has, in any of its fields, elements or other registers. A rich text
- * does not keep its authors, so its last write always counts as one.
+ * Returns the ids of other devices' writes that a row still has, in any of its fields, elements or other registers. A
+ * rich text does not keep its authors, so its last write is always included, even if this device has made it.
  */
 export function writesOfOthers(row: StoredRow, { read, author }: Context): Uint8Array[] {
   if (row.existence === undefined) return [];
@@ -98,6 +107,7 @@ function reverted(changes: readonly CellChange[]): Partial<Change> {
     ...valuesAndFiles(ofFields, "before"),
     unset: ofFields.filter(({ before }) => before === REMOVED).map(({ field }) => field),
     sets: [...sets.values()],
+    // A field that the write has removed is left out, which means that it is expected to be absent.
     expected: valuesAndFiles(ofFields, "after"),
   };
 }

@@ -1,13 +1,16 @@
 /**
- * The method `Write`, through which apps change rows. It runs a list of changes against *drafts*, which are rows in memory, and
- * submits the result as one write. If one change is refused, nothing is written. The reply has the changes that undo the write.
+ * The method `Write`, through which apps change rows. It runs a list of changes against *drafts*, which are rows in
+ * memory, and submits the result as one write. If one change is refused, nothing is written. The reply has the changes
+ * that undo the write.
  *
- * A change with `expected` is *conditional*, as those of an undo or a redo are. It skips whatever others have changed since,
- * instead of failing. A change with `seen` replaces only the versions that its user has seen, so that others stay as a conflict.
+ * A change with `expected` is *conditional*, as those of an undo or a redo are. It skips whatever others have changed
+ * since, instead of failing. A change with `seen` replaces only the versions that its user has seen, so that others
+ * stay as a conflict.
  *
- * `relations` name the fields that refer to a parent row. Deleting a parent does not write its child rows. Instead, it puts
- * *marks* into the parent's set `SEEN_FIELD`. Each covers one device's writes up to some point, and readers hide the rows below
- * the parent whose latest writes are covered. They also hide those that the delete's own write has changed.
+ * `relations` name the fields that refer to a parent row. Deleting a parent does not write its child rows. Instead, it
+ * puts *marks* into the parent's set `SEEN_FIELD`. Each covers one device's writes up to some point, and readers hide
+ * the rows below the parent whose latest writes are covered. They also hide those that the delete's own write has
+ * changed.
  */
 import { bytesKey, equalBytes, LatticeError, toHex } from "@lattice/model";
 import {
@@ -34,12 +37,14 @@ import { RowDraft, type Scope } from "./row-draft.ts";
 import { submitDrafts, type Context } from "./submit.ts";
 import { undoOf, writesOfOthers } from "./undo.ts";
 
+/** A caller in the same process may leave out a list. Those of earlier releases do so with `relations`. */
 export async function write(
   context: Context,
   { changes = [], relations = [] }: Partial<WriteRequest>,
 ): Promise<WriteReply> {
   let undo: Change[] = [];
-  // The plan runs again if the node first has to fetch a file. The undo must be that of the last run, which is submitted.
+  // The plan runs again if the node first has to fetch a file. The undo must be that of the last run, which is
+  // submitted.
   await submitDrafts(context, () => {
     const drafts = new Transaction(context, relations).run(changes);
     undo = undoOf(drafts, context);
@@ -53,7 +58,9 @@ class Transaction {
   readonly #relations: readonly Relation[];
   /** By `rowKey`. It also has the rows that were only looked at, whose drafts write nothing. */
   readonly #drafts = new Map<string, RowDraft>();
-  /** The rows that an undo would have restored, if an erasure had not emptied them. Their further changes are skipped too. */
+  /**
+   * The rows that an undo could not restore, because an erasure has emptied them. Their further changes are skipped.
+   */
   readonly #erased = new Set<RowDraft>();
   /** The parents that an undo or a redo deletes. */
   readonly #undoneParents = new Set<RowDraft>();
@@ -94,13 +101,16 @@ class Transaction {
     return this.#drafts.get(key)!;
   }
 
-  /** Inserts, deletes or restores the row. Like the functions that it calls, it returns whether the change goes on to the fields. */
+  /**
+   * Inserts, deletes or restores the row. Returns whether the change's fields are then applied, as `beginUpdate` and
+   * `#restore` do too.
+   */
   #changeExistence(draft: RowDraft, change: Change): boolean {
     switch (change.kind) {
       case Change_Kind.UPDATE:
         return beginUpdate(draft, change);
       case Change_Kind.INSERT:
-        // A conditional insertion is only for a row that was never written.
+        // A conditional insertion is only for a row that was never written, so it never reverses somebody's delete.
         if (isConditional(change) && (draft.exists || draft.isDeleted)) return false;
         insertWithDefaults(draft, change);
         return true;
@@ -121,17 +131,19 @@ class Transaction {
   }
 
   #delete(draft: RowDraft, change: Change): void {
-    // A conditional delete leaves the row alone if others have written to it since.
+    // A conditional delete leaves the row alone if others have written to it since. Any other delete always passes.
     const seenIds = new Set(change.seen?.ids.map(bytesKey));
     const idsOfOthers = isConditional(change) ? writesOfOthers(draft.stored, this.#context) : [];
     if (idsOfOthers.every((id) => seenIds.has(bytesKey(id)))) draft.delete();
 
-    // A row that was deleted already gets marks too. That is how a user hides the child rows that have arrived since.
+    // A row that was already deleted gets marks too. So by deleting it again, a user hides the child rows that have
+    // arrived since.
     if (draft.isDeleted) this.#markChildRows(draft, change);
   }
 
   #restore(draft: RowDraft, change: Change): boolean {
     if (!draft.isDeleted) return false;
+    // An erased row would come back without its values.
     if (isErased(this.#context, draft)) {
       if (!isConditional(change)) throw erasedError(draft);
       this.#erased.add(draft);
@@ -141,21 +153,24 @@ class Transaction {
     return true;
   }
 
-  /** Gives a deleted row the marks that cover the *tips* of all rows below it, which are their latest writes. */
+  /**
+   * Gives a deleted row the marks that cover the *tips* of all rows below it, which are their latest writes. Tips that
+   * its present marks cover need no new ones.
+   */
   #markChildRows(draft: RowDraft, change: Change): void {
     const isParentTable = this.#relations.some(({ parent }) => parent === draft.stored.table);
     if (!isParentTable) return;
-    const isUndo = isConditional(change);
-    if (isUndo) this.#undoneParents.add(draft);
+    const isUndoOrRedo = isConditional(change);
+    if (isUndoOrRedo) this.#undoneParents.add(draft);
 
     const graph = graphOf(this.#context, this.#relations);
     const tips = uncovered(draft.elements(SEEN_FIELD), graph.tipsBelow(draft.stored));
-    for (const mark of marksFor(isUndo ? this.#onlyOwnWork(tips) : tips)) draft.add(SEEN_FIELD, mark);
+    for (const mark of marksFor(isUndoOrRedo ? this.#onlyOwnWork(tips) : tips)) draft.add(SEEN_FIELD, mark);
   }
 
   /**
-   * An undo or a redo must hide no work of others, so it covers only this device's tips. A mark also covers all earlier writes of
-   * its device, so the tips end before the first row that somebody else has written too.
+   * An undo or a redo must hide no work of others, so it covers only this device's tips. A mark also covers all earlier
+   * writes of its device, so the tips end before the first row that somebody else has written too.
    */
   #onlyOwnWork(tips: readonly RowTip[]): RowTip[] {
     const context = this.#context;
@@ -168,8 +183,8 @@ class Transaction {
   }
 
   /**
-   * Whether a row is below a parent that an undo deletes, and others have written it too. The undo must not change such a row,
-   * because a delete hides the rows that its own write changes.
+   * Whether a row is below a parent that an undo deletes, and others have written it too. The undo must not change such
+   * a row, because a delete hides the rows that its own write changes.
    */
   #wouldHideSharedRow(draft: RowDraft): boolean {
     if (this.#undoneParents.size === 0 || !draft.exists) return false;
@@ -177,10 +192,12 @@ class Transaction {
     const ancestors = new Set([draft]);
     for (const ancestor of ancestors) {
       if (this.#undoneParents.has(ancestor)) return writesOfOthers(draft.stored, this.#context).length > 0;
+      // A deleted row links to no parent, so the walk ends there, as it does for readers.
       if (!ancestor.exists) continue;
       for (const { table, field, parent } of this.#relations) {
         if (table !== ancestor.stored.table) continue;
         const content = ancestor.content(field);
+        // The field can have any content. Only a valid id names a parent.
         const id = isValue(content) ? valueOf(content) : undefined;
         if (typeof id === "string" && idProblem(id) === undefined)
           ancestors.add(this.#draft({ table: parent, id }));
@@ -198,6 +215,8 @@ class Transaction {
 
     const setField = (field: string, content: string): void => {
       if (expectedContents === undefined) return draft.set(field, content, seenScope);
+      // A field that `expected` leaves out must be absent. A set with elements hides the field, which then does not
+      // show the expected content either.
       const expectedContent = expectedContents.get(field) ?? REMOVED;
       const isAsExpected = draft.content(field) === expectedContent && draft.elements(field).size === 0;
       if (!isAsExpected) return;
@@ -206,7 +225,8 @@ class Transaction {
       draft.set(field, content, seenScope ?? expectedScope);
     };
 
-    // In this order, one change can turn a value into a set, or a set into a value.
+    // In this order, one change can turn a value into a set, or a set into a value. `unset` may name a field twice, and
+    // `contents` has those removals too, which the last loop skips.
     for (const field of new Set(unset)) setField(field, REMOVED);
     for (const set of sets) editSet(draft, set, kind);
     for (const [field, content] of contents) if (content !== REMOVED) setField(field, content);
@@ -217,10 +237,11 @@ function isConditional({ expected }: Change): boolean {
   return expected !== undefined;
 }
 
+/** Returns whether the update applies. A missing row is an error, except for a conditional update, which skips it. */
 function beginUpdate(draft: RowDraft, change: Change): boolean {
   if (!isConditional(change)) draft.assertExists();
   if (draft.exists) return true;
-  // Deleting a deleted row again only adds marks. The undo of that is an update of a row that does not exist.
+  // Deleting a deleted row again only adds marks. The undo of that removes them, and so must update a deleted row.
   return draft.isDeleted && change.sets.some(({ field }) => field === SEEN_FIELD);
 }
 
@@ -237,16 +258,16 @@ function editSet(draft: RowDraft, { field, add, remove }: SetChange, kind: Chang
   const checked = (json: string): string => elementOf(field, parseJson(json, `an element of "${field}"`));
   for (const json of remove) draft.remove(field, checked(json));
   for (const json of add) {
-    // An update writes even an element that the set has, so that it wins over a concurrent removal. An upsert does not,
-    // because an app may repeat that at each start.
+    // An update writes even an element that the set has, so that it wins over a concurrent removal. The other kinds do
+    // not: an app may repeat an upsert at each start, which must not write each time.
     if (kind === Change_Kind.UPDATE) draft.renew(field, checked(json));
     else draft.add(field, checked(json));
   }
 }
 
 /**
- * Chooses the concurrent writes of a field that the user has seen, and this device's own. Readers get writes with equal contents
- * as one version with one id, so seeing one of them is seeing all.
+ * Chooses the concurrent writes of a field that the user has seen, and this device's own. Readers get writes with equal
+ * contents as one version with one id, so seeing one of them is seeing all.
  */
 function scopeOfSeen(ids: readonly Uint8Array[], author: Uint8Array): Scope {
   const seenIds = new Set(ids.map(bytesKey));
