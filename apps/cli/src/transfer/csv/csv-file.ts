@@ -1,11 +1,10 @@
 /**
- * Reads the lines of an imported CSV file as named cells, for both key-value stores and tables. It accepts
- * CSV as people and spreadsheets save it: with any common delimiter, title lines above the header, and
- * decimal commas.
+ * Reads the lines of an imported CSV file as named cells, for both key-value stores and tables. It accepts CSV as
+ * people and spreadsheets save it: with any common delimiter, title lines above the header, and decimal commas.
  *
- * Use it in three steps. `open` finds the layout from the start of the file. `findDecimalCommas` decides how
- * the numbers of each column are read. Then `lines` reads the file, as often as needed. Every guess adds a
- * line to `notes`.
+ * Use it in three steps. `open` finds the layout from the start of the file. `findDecimalCommas` decides how the
+ * numbers of each column are read. Then `lines` reads the file, as often as needed. A guess that the user should check
+ * adds a line to `notes`.
  */
 import { counted, LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../../commands/command.ts";
@@ -71,6 +70,8 @@ export class CsvFile {
     this.#file = file;
     this.layout = layout;
     this.#choices = choices;
+    // A line may leave out the optional columns at its end. But one without any delimiter is invalid, unless the file
+    // has only one column.
     const neededCount = 1 + names.findLastIndex((name) => !OPTIONAL_COLUMN.test(name));
     this.#cellCountMin = Math.max(Math.min(2, names.length), neededCount);
     if (hasTitle)
@@ -122,9 +123,12 @@ export class CsvFile {
       const convert = decimal === "comma" ? withDecimalPoint : withoutThousands;
       for (const at of columns) this.#converters.set(at, convert);
     }
+    // With `--decimal keep`, no column gets a converter, and nothing is guessed either.
     if (decimal !== undefined || isExport) return;
 
     const found = await findCommaColumns(this.#records("reading"), columns);
+    // Spreadsheets with decimal commas separate cells by semicolons, and the others by commas. With any other
+    // delimiter, only the cells can show which kind of file it is.
     const suggestsCommas =
       delimiter === ";" || (delimiter !== "," && found.some(({ hasCommas }) => hasCommas));
     // In such a file, `12.000` may be twelve thousand. That matters only for a table, which turns cells into numbers.
@@ -135,8 +139,9 @@ export class CsvFile {
   #convertOrKeep(column: CommaColumn): void {
     const { index, example, line, isCertain, mayBeLists } = column;
     const name = this.layout.names[index]!;
+    // Cells such as `3,10` may be lists. If all are like that, only a name such as "price" shows that they are numbers.
     const holdsNumbers = !mayBeLists || namesQuantity(name);
-    // Spreadsheets that write decimal commas separate cells by something else.
+    // Spreadsheets with decimal commas never separate cells by commas. In a file that does, the column stays in doubt.
     const converts = isCertain && holdsNumbers && this.layout.delimiter !== ",";
     if (converts) {
       this.#converters.set(index, withDecimalPoint);
@@ -162,6 +167,8 @@ export class CsvFile {
 
   #lineOf(record: CsvRecord): CsvLine | Problem {
     const { line, cells, strayQuotes } = record;
+    // With backslashes, the line may have been split at the wrong places. Other stray quotes only stay in their cell,
+    // so they get a caveat.
     if (strayQuotes === "after-backslash") return { line, problem: BACKSLASHES };
     const problem = this.#file.problemOf(cells.join("")) ?? this.#columnProblemOf(record);
     if (problem !== undefined) return { line, problem };
@@ -186,8 +193,10 @@ export class CsvFile {
     const { cells } = record;
     if (cells.length < this.#cellCountMin)
       return `${counted(cells.length, "cell")} instead of ${names.length}`;
+    // `extentOf` ignores empty cells at the end, with which spreadsheets pad their rows.
     if (extentOf(record) > names.length)
       return `${extentOf(record)} cells instead of ${names.length}; put quotes around cells that contain the delimiter`;
+    // A repeated header, as in two files that were joined, must not become a row.
     const isHeader = header !== undefined && names.every((name, at) => cells[at]?.trim() === name);
     return isHeader ? "the column names appear again" : undefined;
   }
@@ -195,18 +204,20 @@ export class CsvFile {
 
 function ambiguityNote(name: string, { example, line, hasCommas }: CommaColumn): string {
   const ungrouped = withoutThousands(example);
+  // The note offers `--decimal point` only if that makes sense of the example: for `12.000` or `1,234`, but not `1,5`.
   const fitsPoint = !hasCommas || (example.includes(",") && ungrouped !== example);
   const orPoint = fitsPoint ? `, and --decimal point as ${ungrouped}` : "";
   return `column "${name}" stays as written, because "${example}" in line ${line} is ambiguous; --decimal comma reads it as ${withDecimalPoint(example)}${orPoint}`;
 }
 
-/** Returns the first part of the file that is not blank. */
+/** Returns the first part of the file that is not blank. A part is one decoded chunk, of up to 64 KiB. */
 async function sampleOf(file: TextFile): Promise<string> {
   for await (const part of file.parts("reading")) if (part.trim() !== "") return part;
   throw new LatticeError("invalid-argument", "the file is empty");
 }
 
 function choiceOf(args: CommandArguments, purpose: Purpose): LayoutChoice {
+  // A tab is hard to type in a shell, so "tab" and `\t` mean one.
   const delimiter = args.value("delimiter")?.replace(/^(tab|\\t)$/i, "\t");
   if (delimiter !== undefined && !/^[^"\r\n]$/u.test(delimiter))
     throw new UsageError('--delimiter needs one character other than a quote, or "tab"');

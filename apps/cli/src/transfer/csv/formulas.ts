@@ -11,8 +11,12 @@ type Cells = Readonly<Record<string, string>>;
 
 const GUARD = "'";
 const NAMES = ["key", "value"] as const;
-/** Spreadsheets skip spaces before these signs, and some accept their full-width forms. */
+/**
+ * A cell that starts with a tab or one of `=+-@`. Spreadsheets skip spaces before these signs, and some accept their
+ * full-width forms.
+ */
 const FORMULA = /^(\t|\s*[=+\-@\uff1d\uff0b\uff0d\uff20])/;
+/** It starts like a formula, but is harmless, and a spreadsheet should show it as a number. */
 const NEGATIVE_NUMBER = /^-\d+(\.\d+)?$/;
 
 export function guardFormulas(fields: Cells): Cells {
@@ -20,7 +24,7 @@ export function guardFormulas(fields: Cells): Cells {
   for (const name of NAMES) {
     const text = fields[name] ?? "";
     const encoded = fields[`${name}_base64`] ?? "";
-    // Base64 may start with a plus sign.
+    // The base64 of bytes that are not text may start with a plus sign. That of UTF-8, as written below, never does.
     if (isFormula(encoded)) guarded[`${name}_base64`] = GUARD + encoded;
     if (!isFormula(text)) continue;
     guarded[name] = GUARD + text;
@@ -38,11 +42,15 @@ export function unguardFormulas(cells: Cells): Cells {
   for (const name of NAMES) {
     const text = cells[name] ?? "";
     const encoded = cells[`${name}_base64`] ?? "";
+    // The first case is guarded base64. In the second, a text beside the base64 of a formula shows that the export has
+    // guarded that text. Without a text, the base64 is the content itself, and stays.
     if (encoded.startsWith(GUARD)) fields[`${name}_base64`] = encoded.slice(GUARD.length);
     else if (text !== "" && isFormula(Buffer.from(encoded, "base64").toString())) {
       const unguarded = text.slice(GUARD.length);
+      // A spreadsheet may have dropped the apostrophe, or a person may have typed another text that starts with one.
       const isStillGuarded = text.startsWith(GUARD) && isFormula(unguarded);
       fields[name] = isStillGuarded ? unguarded : text;
+      // A line that has both a text and its base64 would be invalid.
       fields[`${name}_base64`] = "";
     }
   }

@@ -1,10 +1,10 @@
 /**
  * Finds the line with the column names in a sample of an imported CSV file, and reads the names.
  *
- * The header need not be the first line: reports often start with a title or a few settings. And a file may
- * have no header at all. The evidence is the width of a line, an empty line above it, labels such as "id",
- * "key" and "value", and words above columns of figures. A label is a cell of a possible header, without
- * padding and quotes.
+ * The header need not be the first line: reports often start with a title or a few settings. And a file may have no
+ * header at all. The evidence is the width of a line, an empty line above it, labels such as "id", "key" and "value",
+ * and words above columns of figures. A label is a cell of a possible header, without padding and quotes. The width of
+ * a line is its `extentOf`: the number of cells without the empty ones at its end.
  */
 import { LatticeError } from "@lattice/model";
 import { findKeyName, findName } from "../entry-fields.ts";
@@ -28,6 +28,7 @@ export interface HeaderChoice {
  */
 export function findHeader(table: readonly CsvRecord[], choice: HeaderChoice): CsvRecord | undefined {
   const extents = table.map(extentOf).toSorted((a, b) => a - b);
+  // Spreadsheets pad a title with empty cells. It has the width 1, and must never count as wide.
   const medianWidth = Math.max(2, extents[extents.length >>> 1] ?? 0);
   const top = table.slice(0, TITLE_COUNT_MAX);
   const firstWide = top.find((record) => extentOf(record) >= medianWidth);
@@ -36,9 +37,10 @@ export function findHeader(table: readonly CsvRecord[], choice: HeaderChoice): C
     if (firstWide === undefined || record.line <= firstWide.line) return true;
     // Below a header such as `setting,value`, "id" and "key" are ordinary keys.
     if (hasLabel(firstWide, "value")) return false;
-    // Below a wide row, a header must stand out.
+    // Any other row below a wide one may be data too. It needs a further sign: an empty line above it, or "value".
     return isAfterGap(record, top[at - 1]) || hasLabel(record, "value");
   });
+  // A narrow row that names the key may be part of a title, so a wide one is preferred.
   return named.find((record) => extentOf(record) >= medianWidth) ?? named[0] ?? firstWide;
 }
 
@@ -52,7 +54,8 @@ export function assertClearHeader(
   const above = records.filter((record) => record.line < line);
   const below = records.filter((record) => record.line > line && record.cells.length > 1);
 
-  // A row above the header that is just as wide may be the real header.
+  // A row above the header that is just as wide may be the real header. It is only a title if an empty line comes
+  // before the header, and the header has the label that `--key` names (by default, "value").
   const rival = above.find((record) => extentOf(record) >= extentOf(header));
   const startsTable = isAfterGap(header, above.at(-1)) && hasLabel(header, choice.key ?? "value");
   if (rival !== undefined && !startsTable)
@@ -61,6 +64,8 @@ export function assertClearHeader(
       `the column names may be in line ${rival.line} or ${line}: add --header with the line, or --header 0 if all lines are data`,
     );
 
+  // For a table, a line without figures is enough. Keys and values often come without a header, as in `apple,red`, so
+  // they need more evidence.
   const isNamed = choice.isTable
     ? !labelsOf(header).some((label) => FIGURE.test(label))
     : looksLikeHeader(header, below);
@@ -82,6 +87,7 @@ export function hasLabel(record: CsvRecord, label: string): boolean {
 /** Whether one of the labels names the column with the keys. */
 export function namesKey(record: CsvRecord, { key }: HeaderChoice): boolean {
   const labels = labelsOf(record);
+  // `--key 2` gives the number of a column, so a cell `2` is not evidence of a header.
   if (key !== undefined && !FIGURE.test(key) && findName(labels, key) !== undefined) return true;
   if (findKeyName(labels) === undefined) return false;
   // `id,7` is a setting, but `id,2025,2026` is a header.
@@ -100,6 +106,7 @@ function looksLikeHeader(header: CsvRecord, below: readonly CsvRecord[]): boolea
   return hasLabel(header, "value") || labels.some(hasFigures);
 }
 
+/** The sample is parsed without trimming, so the second cell of `id, "name"` still has its space and its quotes. */
 export function labelsOf({ cells }: CsvRecord): string[] {
   return cells.map((cell) =>
     cell
@@ -109,7 +116,10 @@ export function labelsOf({ cells }: CsvRecord): string[] {
   );
 }
 
-/** Returns at least two names. A column without a label is named by its number. Throws if a name repeats. */
+/**
+ * Returns the names up to the last label, but at least two, for a key and a value. A column without a label is named by
+ * its number. Throws if a name repeats.
+ */
 export function namesOf(header: CsvRecord): string[] {
   const names = labelsOf(header)
     .slice(0, Math.max(2, extentOf(header)))

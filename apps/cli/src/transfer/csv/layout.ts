@@ -18,8 +18,9 @@ import {
 import { csvRecords, extentOf, type CsvRecord, type Dialect } from "./records.ts";
 
 const DELIMITERS = ["\t", ";", ",", "|"];
+/** The number of rows that are judged. */
 const SAMPLE_COUNT = 200;
-/** Excel takes the delimiter from a first line such as `sep=;`. */
+/** Excel takes the delimiter from a first line such as `sep=;`. It may have quotes, and empty cells after it. */
 const DECLARED_DELIMITER = /^"?sep=(.)"?[,;\t]*[\r\n]/i;
 /** `--header 0` says that all lines are data. */
 const NO_HEADER = 0;
@@ -48,7 +49,7 @@ interface Reading {
   readonly records: readonly CsvRecord[];
   /** With `NO_HEADER`, this is the first row that has several cells. */
   readonly header: CsvRecord;
-  /** The rows that have as many cells as the header. */
+  /** The number of rows from the header on that have as many cells as the header, which counts too. */
   readonly fitCount: number;
 }
 
@@ -73,9 +74,12 @@ export async function findLayout(sample: string, choice: LayoutChoice): Promise<
 function layoutOf({ delimiter, records, header }: Reading, choice: LayoutChoice): Layout {
   const trim = isPadded(header);
   if (choice.headerLine === NO_HEADER) {
+    // The widest row gives the number of columns, but a key and a value need two. `records` lacks a line with `sep=`,
+    // so the data starts at the first of them.
     const names = Array.from({ length: Math.max(2, ...records.map(extentOf)) }, (_, at) => String(at + 1));
     return { delimiter, trim, names, firstLine: records[0]!.line, header: undefined, hasTitle: false };
   }
+  // Only a guessed header is doubted, and not one that `--header` names.
   if (choice.headerLine === undefined) assertClearHeader(header, records, choice);
   return {
     delimiter,
@@ -87,7 +91,7 @@ function layoutOf({ delimiter, records, header }: Reading, choice: LayoutChoice)
   };
 }
 
-/** Returns a layout if no delimiter splits most of the lines. */
+/** Returns the layout of a file with one column, if no delimiter splits its lines. */
 async function singleColumn(
   sample: string,
   readings: readonly Reading[],
@@ -106,7 +110,10 @@ async function singleColumn(
   };
 }
 
-/** Whether the delimiter splits the first line, or at least half of the lines from the header on. */
+/**
+ * Whether the delimiter splits the first line, or at least half of the lines from the header on. A later header alone
+ * is not enough, because it may be one value that contains the delimiter.
+ */
 function splitsLines({ records, header, fitCount }: Reading): boolean {
   if (header === records[0]) return true;
   const rowCount = records.filter(({ line }) => line >= header.line).length;
@@ -152,26 +159,31 @@ function bestReading(readings: readonly Reading[], choice: LayoutChoice): Readin
 }
 
 /**
- * Whether a header lies inside a quoted cell of another reading. A cell of several lines may contain a table
- * of its own.
+ * Whether a header lies inside a quoted cell of another reading, in a row below that reading's own header. A cell of
+ * several lines may contain a table of its own.
  */
 function isWithinCell({ line }: CsvRecord, { records, header }: Reading): boolean {
   return records.some((row) => header.line < row.line && row.line <= line && line < row.lastLine);
 }
 
-/** More fitting rows rank higher. A header that names the key column outranks all that do not. */
+/**
+ * More fitting rows rank higher. A header that names the key column outranks all that do not, because no `fitCount`
+ * exceeds `SAMPLE_COUNT`.
+ */
 function rankOf({ records, header, fitCount }: Reading, choice: LayoutChoice): number {
   if (choice.headerLine === NO_HEADER || !namesKey(header, choice)) return fitCount;
-  // Every export starts like this, and nothing in its values may outweigh that.
+  // Every export starts with the labels "key" and "value". Other delimiters in its values must not outweigh that.
   return header === records[0] && hasLabel(header, "value") ? Infinity : SAMPLE_COUNT + fitCount;
 }
 
 /** Whether the header has a space after each delimiter, as in `id, name`. Then spaces around cells are not data. */
 function isPadded(record: CsvRecord): boolean {
+  // Empty cells at the end do not count. But the second cell always does, since `every` is true of an empty list.
   return record.cells.slice(1, Math.max(2, extentOf(record))).every((cell) => cell.startsWith(" "));
 }
 
 function noTable({ headerLine }: LayoutChoice): LatticeError {
+  // `NO_HEADER` is 0, and names no line either.
   const place = headerLine ? ` in line ${headerLine}` : "";
   return new LatticeError(
     "invalid-argument",

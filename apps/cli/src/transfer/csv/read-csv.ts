@@ -19,24 +19,27 @@ export async function readCsv(
 ): Promise<RowSource> {
   const file = await CsvFile.open(text, args, { format, isTable: false });
   const { names, header } = file.layout;
-  const named = file.column(args.value("key")) ?? findKeyName(names);
-  const key = named ?? names[0]!;
+  const namedKey = file.column(args.value("key")) ?? findKeyName(names);
+  const key = namedKey ?? names[0]!;
   const value = file.column(args.value("value")) ?? onlyOtherColumn(names, key);
   const mapping = { key, value, prefix: args.value("prefix") ?? "" };
-  if (named === undefined && header !== undefined)
+  // Without a header, the columns have no names that the note could show.
+  if (namedKey === undefined && header !== undefined)
     file.notes.push(`the keys come from the column "${key}"; --key chooses another`);
 
+  // Numbers are rewritten only in values, never in keys. The column "value_base64" shows that the file is an export.
   const isInValue = (name: string): boolean => name !== key && (value === undefined || name === value);
   await file.findDecimalCommas(isInValue, { isExport: names.includes("value_base64") });
 
   const rowOf = ({ line, cells, caveat }: CsvLine): Row => {
     const row = toRow(line, unguardFormulas(cells), mapping);
+    // A row has only one caveat. One about its key or fields takes precedence over one about its quotes.
     return "problem" in row ? row : { ...row, caveat: row.caveat ?? caveat };
   };
   return {
     notes: file.notes,
     // If the first column is only a guess, repeated keys show that the guess is wrong.
-    uniqueKey: named === undefined ? key : undefined,
+    uniqueKey: namedKey === undefined ? key : undefined,
     async *rows(activity) {
       for await (const lines of file.lines(activity))
         yield lines.map((each) => ("problem" in each ? each : rowOf(each)));

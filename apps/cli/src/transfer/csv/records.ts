@@ -26,10 +26,7 @@ export interface CsvRecord {
   readonly strayQuotes?: "plain" | "after-backslash" | undefined;
 }
 
-/**
- * Four times as many as a spreadsheet has columns. More would not fit into a value, together with their
- * names.
- */
+/** Four times as many as a spreadsheet has columns. More would not fit into a value, together with their names. */
 const CELL_COUNT_MAX = 1 << 16;
 const LINE_BREAKS = /\r\n|\n|\r/g;
 const OPEN_QUOTE =
@@ -44,7 +41,9 @@ export async function* csvRecords(
 ): AsyncGenerator<CsvRecord[]> {
   const strict: Options = {
     ...dialect,
+    // By default, the parser would accept only the kind of line break that it meets first.
     record_delimiter: ["\r\n", "\n", "\r"],
+    // Titles have fewer cells than the table. The caller judges the width of each row.
     relax_column_count: true,
     // All further cells become one, so that they take no more memory than their text.
     ignore_last_delimiters: CELL_COUNT_MAX + 1,
@@ -52,7 +51,10 @@ export async function* csvRecords(
   /** The finished records that are not yielded yet. */
   const records: CsvRecord[] = [];
   let line = 1;
-  /** The parser counts neither delimiters nor padding, so the length of a row is counted here, in whole parts. */
+  /**
+   * The length of the unfinished record. The parser's own limit counts neither delimiters nor padding, so it is counted
+   * here. Counting whole parts is exact enough for a bound on memory.
+   */
   let openLength = 0;
   const invalid = (problem: string, cause?: unknown): LatticeError =>
     new LatticeError("invalid-argument", `line ${line}: ${problem}`, { cause });
@@ -61,7 +63,8 @@ export async function* csvRecords(
     openLength = 0;
     if (cells.length > CELL_COUNT_MAX) throw invalid(TOO_WIDE);
     const breakCount = cells.reduce((sum, cell) => sum + (cell.match(LINE_BREAKS)?.length ?? 0), 0);
-    // A stray quote is harmless within a line, as in `5" disk`. Across lines, it would swallow rows, so this throws.
+    // A stray quote is harmless within a line, as in `5" disk`. Across lines, it would swallow rows. So the strict
+    // parser runs only to throw in that case, and its error comes back from `parser.write` or `parser.end`.
     if (breakCount > 0 && keepsOpeningQuote(cells)) parse(raw, strict);
     const strayQuotes = strayQuotesOf(cells, raw, strict);
     if (!isBlank(cells, raw)) records.push({ line, lastLine: line + breakCount, cells, strayQuotes });
@@ -70,7 +73,8 @@ export async function* csvRecords(
 
   // With `raw`, the parser passes objects instead of arrays, which its types do not say.
   const parser = new Parser({ ...strict, relax_quotes: true, raw: true, on_record: take as never });
-  // The callbacks below get the same error.
+  // The callbacks below get the same error, but an "error" event without a listener would end the process. Only `take`
+  // gets the records, so `resume` keeps the unread stream flowing.
   parser.on("error", () => {}).resume();
 
   let error: unknown;
@@ -84,23 +88,29 @@ export async function* csvRecords(
   error ??= await new Promise((resolve) => parser.end(resolve as () => void));
   // The caller still gets the records before an error.
   yield records;
+  // The errors of the parser itself are all about quotes, because it accepts any number of cells.
   if (error) throw error instanceof LatticeError ? error : invalid(OPEN_QUOTE, error);
 }
 
-/** The lenient parser leaves the opening quote in a cell that goes on after its closing one. A valid cell may have one too. */
+/**
+ * The lenient parser leaves the opening quote in a cell that goes on after its closing one. This is only a suspicion,
+ * because the content of a valid cell may start with a quote too.
+ */
 function keepsOpeningQuote(cells: readonly string[]): boolean {
   return cells.some((cell) => cell.startsWith('"'));
 }
 
 function strayQuotesOf(cells: readonly string[], raw: string, strict: Options): CsvRecord["strayQuotes"] {
   const isQuoted = keepsOpeningQuote(cells);
+  // The parser takes the quote in `\"` for a closing one. Either the cell goes on and keeps its quotes, or a delimiter
+  // follows, and the cell ends with the backslash. But `"C:\"` is valid, so the strict parser decides.
   const mayBeEscaped = raw.includes('\\"') && (isQuoted || cells.some((cell) => cell.endsWith("\\")));
   const isSuspicious = isQuoted || mayBeEscaped;
   if (!isSuspicious || parses(raw, strict)) return undefined;
   return mayBeEscaped ? "after-backslash" : "plain";
 }
 
-/** Spaces in quotes are content. */
+/** Whether all cells are empty or only spaces, as in `;;`. Spaces in quotes are content, which only `raw` shows. */
 function isBlank(cells: readonly string[], raw: string): boolean {
   return cells.every((cell) => cell.trim() === "") && !/"\s+"/.test(raw);
 }
@@ -110,15 +120,12 @@ function parses(text: string, options: Options): boolean {
     parse(text, options);
     return true;
   } catch {
-    // This is only a trial. The real pass reports the error with its line.
+    // The failure is the answer. The caller says what is wrong with the quotes.
     return false;
   }
 }
 
-/**
- * Returns the number of cells up to the last one that is not empty. Spreadsheets pad all rows to the same
- * width.
- */
+/** Returns the number of cells up to the last one that is not empty. Spreadsheets pad all rows to the same width. */
 export function extentOf({ cells }: CsvRecord): number {
   return cells.findLastIndex((cell) => cell.trim() !== "") + 1;
 }
