@@ -19,17 +19,17 @@ export interface Verdict {
 
 export class AmountColumn {
   readonly #name: string;
-  /** Whether the table already has numbers in this column. Then a cell of text does not keep the others from being read. */
+  /** Whether the table already has numbers in this column. Then a cell of text does not keep the others as text. */
   readonly #holdsNumbers: boolean;
   /** The possible decimal signs: that of `--decimal`, or else both. */
   readonly #signs: readonly DecimalSign[];
   /** The first amount with each unit. Plain numbers are under `NO_UNIT`. */
   readonly #firstByUnit = new Map<string, Example>();
-  /** The first cell that each sign cannot read. */
+  /** The first cell that each sign cannot read, which rules that sign out. A cell of text rules out both. */
   readonly #misfits = new Map<DecimalSign, Cell>();
   /** The first cell that is not an amount, in a column that the table has as numbers. */
   #stray: Cell | undefined;
-  /** The first amount whose value depends on the decimal sign. */
+  /** The first amount whose value depends on the decimal sign. It matters only if no cell rules one of them out. */
   #ambiguous: Example | undefined;
   /** The number of amounts minus the number of other texts. If it is negative, the column is mostly text. */
   #lead = 0;
@@ -60,19 +60,17 @@ export class AmountColumn {
     if (amount.point !== amount.comma) this.#ambiguous ??= { line, text, ...amount };
   }
 
-  /**
-   * Returns undefined if this is not a column of amounts. `holdsText` says that the table already has it as
-   * text.
-   */
+  /** Returns undefined if this is not a column of amounts. `holdsText` says that the table already has it as text. */
   verdict({ holdsText }: { holdsText: boolean }): Verdict | undefined {
     const [first, second] = [...this.#firstByUnit.values()].filter(({ unit }) => unit !== NO_UNIT);
+    // A column without any unit has plain numbers, which the caller judges by other rules.
     if (first === undefined || this.#lead < 0) return undefined;
     const staysText = (why: string): Verdict => ({
       note: `column "${this.#name}" stays text, which does not compare like numbers, because ${why}`,
     });
     if (holdsText) return staysText("the table has it as text; for numbers, import into another --table");
 
-    // Beside percentages, 5 may be 5% or 500%.
+    // Plain numbers may be mixed with a currency, but not with percentages, beside which 5 may be 5% or 500%.
     const rival = second ?? (first.unit === "%" ? this.#firstByUnit.get(NO_UNIT) : undefined);
     if (rival !== undefined)
       return staysText(
@@ -81,6 +79,7 @@ export class AmountColumn {
 
     const [sign, otherSign] = this.#signs.filter((each) => !this.#misfits.has(each));
     if (sign === undefined) {
+      // The last misfit is the cell that has ruled out the last sign.
       const misfit = [...this.#misfits.values()].at(-1)!;
       return staysText(`${placeOf(misfit)} is not like its amounts; ${remedyFor(this.#name, misfit.text)}`);
     }

@@ -8,14 +8,20 @@
 import { jsonOfWord } from "../../fields/json-words.ts";
 import { withDecimalPoint, withoutThousands } from "../csv/decimal-commas.ts";
 
-/** Only common codes, because others are also words, as in `TOP 10`. */
+/**
+ * A symbol with up to two letters before it, as in `R$`, or a name. Only common codes are listed, because others are
+ * also words, as in `TOP 10`.
+ */
 const CURRENCY =
   "[A-Z]{0,2}\\p{Sc}|USD|EUR|GBP|CHF|JPY|CNY|INR|CAD|AUD|NZD|SEK|NOK|DKK|PLN|CZK|HUF|BRL|MXN|ZAR|kr\\.?|Fr\\.|zł|Kč|円|元";
-/** A sign or parenthesis may be on either side of the currency, which may be before or after the digits. */
+/**
+ * The currency may be before or after the digits, and a sign or parenthesis on either side of it: `-$3`, `$-3`, `3- €`.
+ */
 const AMOUNT = new RegExp(
   `^([-+(]?) *(${CURRENCY})? *([-+(]?)(\\d(?:[\\d.,' ]*\\d)?)([-)]?) *(${CURRENCY}|%)?([-)]?)$`,
   "u",
 );
+/** A longer cell is not an amount, so the pattern never has to search a long text. */
 const LENGTH_MAX = 50;
 /** The signs of a cell, joined. Accountants put a negative amount in parentheses. */
 const VALID_SIGNS = ["", "+", "-", "()"];
@@ -33,7 +39,7 @@ export interface Amount extends Readonly<Record<DecimalSign, number | undefined>
 /** As in a spreadsheet, `12%` is 0.12, and `(5)` is negative. */
 export function amountOf(cell: string): Amount | undefined {
   if (cell.length > LENGTH_MAX) return undefined;
-  // Documents have their own spaces, minus sign (U+2212) and apostrophe (U+2019).
+  // Typeset text has its own spaces, minus sign (U+2212) and apostrophe (U+2019).
   const plain = cell.trim().replace(/\s/g, " ").replace("\u2212", "-").replaceAll("\u2019", "'");
   const match = AMOUNT.exec(plain);
   if (match === null) return undefined;
@@ -46,6 +52,7 @@ export function amountOf(cell: string): Amount | undefined {
   const minus = /[-(]/.test(signs) ? "-" : "";
   // An exponent moves the decimal point exactly. A division by 100 would add rounding errors.
   const exponent = unitAfter === "%" ? -2 : 0;
+  // `jsonOfWord` refuses leftover separators, codes such as `007`, and digits that a double would round.
   const valueOf = (text: string): number | undefined =>
     jsonOfWord(text) === undefined ? undefined : Number(`${minus}${text}e${exponent}`);
 

@@ -10,8 +10,8 @@ import { escapeText, jsonText } from "../../print/text.ts";
 import { isFormula } from "../csv/formulas.ts";
 
 /**
- * Numbers as spreadsheets and people write them: `1.2345E+03`, `.5`. It leaves out `12e34`, which may be a
- * code.
+ * Numbers as spreadsheets and people write them: `1.2345E+03`, `.5`. It leaves out `12e34`, which may be a code, and
+ * numbers with more digits than a double has.
  */
 const SPELLED_NUMBER = /^-?(\d\.\d{1,16}e[-+]?\d{1,2}|\d{1,15}e[-+]\d{1,2}|\.\d{1,15})$/i;
 /** Spreadsheets save truth values in their own language. */
@@ -19,12 +19,13 @@ const TRUE = /^(true|wahr|vrai|verdadero|verdadeiro|vero|waar|prawda)$/i;
 const FALSE = /^(false|falsch|faux|falso|onwaar|fałsz)$/i;
 
 /**
- * Returns the header cell for a field. Reading a header trims quotes and collapses spaces. A name that would
- * change in that, or that could run as a formula or has control characters, is written as `$` and a JSON
- * string.
+ * Returns the header cell for a field. Reading a header trims quotes and collapses spaces. A name that would change in
+ * that, or that could run as a formula or has control characters, is written as `$` and a JSON string. No field's own
+ * name starts with `$`.
  */
 export function cellOfName(name: string): string {
   const isPlain = !/^[\s"]|[\s"]$|\s\s|[^\S ]/.test(name) && !isFormula(name) && escapeText(name) === name;
+  // Spaces are escaped inside the JSON too, so that reading the header cannot collapse them.
   return isPlain ? name : `$${jsonText(name).replace(/\s/g, escapeCode)}`;
 }
 
@@ -34,31 +35,29 @@ export function nameOfCell(cell: string): string {
   return typeof name === "string" ? name : cell;
 }
 
-/**
- * Reads a cell as JSON or text. It ignores the case of truth values, because a spreadsheet saves `true` as
- * `TRUE`.
- */
+/** Reads a cell as JSON or text. It ignores the case of truth values, because a spreadsheet saves `true` as `TRUE`. */
 export function valueOfCell(cell: string): Json {
   return /^(true|false)$/i.test(cell) ? cell.toLowerCase() === "true" : valueOfWord(cell);
 }
 
-/** Reads a truth value in several languages. Use it only for a column that is known to hold truth values. */
+/**
+ * Reads a truth value in several languages. Use it only for a column that is known to hold truth values, because
+ * elsewhere "faux" or "vero" is an ordinary word.
+ */
 export function booleanOf(cell: string): boolean | undefined {
   if (TRUE.test(cell)) return true;
   return FALSE.test(cell) ? false : undefined;
 }
 
-/**
- * Reads a cell in a column that is not text, so it can accept more spellings of numbers. A blank cell is
- * undefined.
- */
+/** Reads a cell in a column that is not text, so it can accept more spellings of numbers. A blank cell is undefined. */
 export function valueOfTypedCell(cell: string): Json | undefined {
   const text = cell.trim();
   if (text === "") return undefined;
-  // Documents have a minus sign of their own.
+  // U+2212 is the typographic minus.
   const number = text.replace(/^\u2212/, "-");
+  // `isFinite` is only defensive, because the pattern limits the exponent to two digits.
   if (SPELLED_NUMBER.test(number) && Number.isFinite(Number(number))) return Number(number);
   const value = valueOfCell(number);
-  // A text keeps the sign that it was written with.
+  // If the cell is not a number after all, it keeps its typographic minus.
   return typeof value === "number" ? value : valueOfCell(text);
 }

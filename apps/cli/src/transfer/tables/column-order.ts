@@ -12,19 +12,24 @@ import type { Table } from "./table.ts";
 
 const ORDER_TABLE = "$columns";
 
-/** Returns the remembered columns, even empty ones, and then the other fields by name. */
+/**
+ * Returns the remembered columns, even those in which no row has a value, and then the other fields by name. It leaves
+ * out "id" and names such as `$created`, which have fixed places.
+ */
 export async function orderColumns(table: Table, fields: Iterable<string>): Promise<string[]> {
   const names = await savedColumns(table);
   return [...new Set([...names, ...[...fields].toSorted()])].filter(isField);
 }
 
 /**
- * Saves the order if it has changed. Only a file with all fields of the table sets it, except for fields of
- * files, which CSV cannot hold.
+ * Saves the order, unless an export would have it anyway. Only a CSV file with all fields of the table sets it, so a
+ * file that updates a few columns leaves it alone. Fields that hold only files do not count, since CSV cannot have
+ * them.
  */
 export async function rememberColumns(table: Table, columns: readonly string[]): Promise<void> {
   const kinds = await table.kinds();
   const fields = [...kinds.keys()].filter((name) => kinds.get(name)!.some((kind) => kind !== "file"));
+  // `kinds` is empty if the table is, or if the store cannot list its fields. Then no order is saved.
   const hasAllFields = fields.length > 0 && fields.every((name) => columns.includes(name));
   if (!table.allowsSiblings || !hasAllFields) return;
 

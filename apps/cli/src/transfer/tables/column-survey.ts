@@ -30,6 +30,7 @@ const TEXT_COUNT_MAX = 3;
 const SHOWN_LENGTH_MAX = 40;
 /** Digits that would change as a number: with a leading zero or plus, too many of them, or with an `e`. */
 const CODE = /^(0\d+|\+\d+|\d{16,}|\d+e\d+)$/i;
+/** A short text that may be somebody's word for "no value", such as "Pending". */
 const WORDS = /^[\p{L} ]{1,40}$/u;
 /** What people and spreadsheets write for "no value", such as `n/a`, `-` and `#DIV/0!`. */
 const MISSING = /^(#?n\/?a|n\.a\.|nan|null|none|nil|tbd|unknown|[-–—?.]+|#[\w/]+[!?])$/i;
@@ -46,6 +47,7 @@ export async function surveyColumns(
     texts: [],
     hasCodes: false,
   }));
+  // This saves a pass over the file.
   if (names.length === 0) return { surveys, firstLine: undefined };
 
   let firstLine: number | undefined;
@@ -108,12 +110,18 @@ export function notesOn(
   return [...ofLines, ...ofCells];
 }
 
-/** A digit suggests a mistyped number, unless it belongs to a unit such as `m2`. */
+/**
+ * Whether a text may be a unit or a remark. A word for "no value" is neither. A digit suggests a mistyped number,
+ * unless it belongs to a unit such as `m2`.
+ */
 function mayBeRemark({ text }: Cell): boolean {
   return !MISSING.test(text) && !/\d/.test(text.replace(/\p{L}\d\b/gu, ""));
 }
 
-/** Says what the user can do about a cell of text in a column of numbers. */
+/**
+ * Says what the user can do about a cell of text in a column of numbers. `MISSING` and `WORDS` match no apostrophe, so
+ * the text is safe in the quotes of a shell.
+ */
 export function remedyFor(name: string, text: string): string {
   if (MISSING.test(text)) return `--missing '${text}' reads such cells as empty`;
   if (withoutThousands(text) !== text) return `--decimal point reads it as ${withoutThousands(text)}`;

@@ -1,12 +1,12 @@
 /**
- * Decides what each column holds when a CSV file from elsewhere is imported into a table. (An export of
- * Lattice says so itself; see export-reader.ts.) A column is judged as a whole, so the postal code 12345 is
- * text, like the 01234 above it. The first rule that applies decides:
+ * Decides what each column holds when a CSV file from elsewhere is imported into a table. (An export of Lattice says so
+ * itself; see export-reader.ts.) A column is judged as a whole, so the postal code 12345 is text, like the 01234 above
+ * it. The first rule that applies decides:
  *
  *   1. The table has only text in the column: it stays text.
- *   2. Its cells are amounts, such as `$1,200.50`: they become numbers, if `AmountColumn` finds one way to read them.
+ *   2. Its cells are amounts, such as `$1,200.50`, with one way to read them (`AmountColumn`): they become numbers.
  *   3. The table has no text in it, but other values: each cell is read as JSON if it can be.
- *   4. All its cells are JSON values, or the table has numbers in it and the file mostly too: the same.
+ *   4. All its cells are JSON values, or the table has numbers in it and the file has few texts there: as in rule 3.
  *   5. Otherwise, it stays text.
  */
 import type { CommandArguments } from "../../commands/command.ts";
@@ -48,12 +48,15 @@ export async function findColumnTypes(
 ): Promise<CellReader> {
   const { names, kindsOf } = columns;
   const candidates = names.filter((name) => !holdsOnlyText(kindsOf(name)));
+  // This comes first, because it decides how the later passes see the cells.
   await file.findDecimalCommas((name) => candidates.includes(name), { isExport: false, isTable: true });
   const amounts = await findAmounts(file, args.value("decimal"), columns);
   const withoutAmounts = candidates.filter((name) => !amounts.has(name));
   const { surveys, firstLine } = await surveyColumns(file, withoutAmounts);
 
+  // A column may be text if it is new, or if the table has some text in it. Otherwise rule 3 applies.
   const mayBeText = (name: string): boolean => kindsOf(name).length === 0 || kindsOf(name).some(isTextKind);
+  // A column with ambiguous commas or points has its own note already, and rule 4 must not guess its numbers.
   const unambiguous = surveys.filter(({ name }) => !file.ambiguous.has(name));
   const guessed = unambiguous
     .filter(({ name, valueCount, textCount }) => mayBeText(name) && valueCount > 0 && textCount === 0)
@@ -64,6 +67,7 @@ export async function findColumnTypes(
 
   const findings = { amounts, guessed, mixed, typed, firstLine };
   file.notes.push(...notesOf(findings));
+  // After a dry run, the table has no such column yet, so the user can still correct the import in place.
   if (leavesNumbersAsText(findings, candidates) && !args.has("dry-run"))
     file.notes.push("a table keeps a column of text as it is, so repeat the import with another --table");
   return cellReaderOf(file, columns, findings);
@@ -79,7 +83,10 @@ function notesOf({ amounts, guessed, mixed, typed, firstLine }: Findings): strin
   ];
 }
 
-/** Whether a column that looks like numbers becomes text. By rule 1, a second import would not correct that. */
+/**
+ * Whether a column that looks like numbers becomes text. By rule 1, a second import would not correct that.
+ * `candidates` leaves out the columns that the table already has as text.
+ */
 function leavesNumbersAsText({ amounts, mixed, typed }: Findings, candidates: readonly string[]): boolean {
   const unreadAmounts = candidates.filter(
     (name) => amounts.has(name) && amounts.get(name)!.sign === undefined,
@@ -92,6 +99,8 @@ function cellReaderOf(file: CsvFile, { kindsOf }: Columns, { amounts, typed }: F
     const cell = cells[name]!;
     if (cell === "") return undefined;
 
+    // `amountOf` applies the decimal sign itself, so it needs the cell as written. A cell that is not an amount, such
+    // as a word among the table's numbers, is read like any other.
     const sign = amounts.get(name)?.sign;
     if (sign !== undefined) return amountOf(written[name]!)?.[sign] ?? valueOfTypedCell(cell);
     if (!typed.has(name)) return cell;
@@ -112,7 +121,10 @@ export function isTextKind(kind: string): boolean {
   return kind === "string" || kind === "text";
 }
 
-/** Returns a verdict for each column of amounts. */
+/**
+ * Returns a verdict for each column of amounts. It includes the columns that the table has as text, so that their note
+ * can say why they stay so. `--decimal keep` leaves all amounts as written.
+ */
 async function findAmounts(
   file: CsvFile,
   decimal: string | undefined,
@@ -123,6 +135,7 @@ async function findAmounts(
     name,
     column: new AmountColumn(name, { decimal, holdsNumbers: kindsOf(name).includes("number") }),
   }));
+  // A cell that is empty, null or named by `--missing` is not evidence. Only `cells` shows the last, and not `written`.
   for await (const lines of file.lines("reading"))
     for (const { line, cells, written } of lines.filter((each) => "cells" in each))
       for (const { name, column } of columns)

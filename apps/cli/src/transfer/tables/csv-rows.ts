@@ -30,7 +30,9 @@ interface Plan {
   readonly firstColumn: string;
   /** The columns other than the id, `$created` and `$kinds`. */
   readonly dataColumns: readonly string[];
-  /** The columns that `--text` takes as written. */
+  /**
+   * The columns that `--text` takes as written. It never contains undefined, which only the type of `column` allows.
+   */
   readonly textColumns: ReadonlySet<string | undefined>;
   readonly reader: ExportReader | CellReader;
   /** Returns an empty text if the line has no id. */
@@ -47,6 +49,7 @@ interface LineInTable {
 
 export async function csvRows(file: CsvFile, args: CommandArguments, table: Table): Promise<RowLines> {
   const { names } = file.layout;
+  // A file need not have the column "id". Its lines then have no ids.
   const key = file.column(args.value("key")) ?? findName(names, "id") ?? "id";
   const isExport = LAST_COLUMNS.every((name) => names.includes(name));
   const textColumns = new Set(args.values("text").map((name) => file.column(name)));
@@ -60,6 +63,7 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
   };
   const target = {
     names: dataColumns.filter((name) => !textColumns.has(name)),
+    // A null fits any column, and says nothing about its kind.
     kindsOf: (name: string): string[] =>
       (kinds.get(nameOfCell(name)) ?? []).filter((kind) => kind !== "null"),
     storedRowOf: (line: CsvLine): StoredRow | undefined => storedRows.get(idOf(line)),
@@ -70,6 +74,8 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
   const plan = { isExport, firstColumn: names[0]!, dataColumns, textColumns, reader, idOf, storedRows };
 
   const columns = dataColumns.map(nameOfCell).filter(isField);
+  // A line without an id is matched with a row by its values, apart from the `added` columns. If the file lacked fields
+  // of the table, or the table had none, too few values might remain to tell the rows apart.
   const hasAllFields = kinds.size > 0 && kinds.keys().every((name) => columns.includes(name));
   return {
     notes: file.notes,
@@ -77,6 +83,8 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
     columns,
     added: hasAllFields ? columns.filter((name) => !kinds.has(name)) : [],
     isExport,
+    // In these columns, a cell that is read as text does not replace the table's equal number. An export states its
+    // kinds, and `--decimal keep` asks for the cells as written.
     guessed: isExport || args.value("decimal") === "keep" ? [] : target.names.map(nameOfCell),
     async *lines(activity) {
       for await (const lines of file.lines(activity))
@@ -108,10 +116,11 @@ function rowOf(line: CsvLine, plan: Plan): RowLine {
     id: id || undefined,
     fields: {
       ...Object.fromEntries(readings.map(({ field, value }) => [field, value])),
-      // A row that exists keeps its time of creation.
+      // A row that exists keeps its time of creation, so that cell is not sent, however a spreadsheet has spelled it.
       $created: stored === undefined ? createdOf(cells["$created"]) : undefined,
       // A cell that is not a JSON object goes to the store as it is, and the store judges it.
       $kinds: hints === undefined ? cells["$kinds"] || undefined : withoutHints(hints),
+      // `$unset` is sent only if it is needed, because nodes of releases 0.3 and 0.4 refuse it.
       ...(isExport && emptied.length > 0 && { $unset: emptied }),
     },
     written: Object.fromEntries(dataColumns.map((name) => [nameOfCell(name), written[name] || undefined])),
@@ -129,7 +138,8 @@ function readCell(
   const cell = line.written[name]!;
   const before = fieldOf(stored, field);
   const kind = fieldOf(hints, field);
-  // The hint "string" says that the cell is literal, so quotes in it belong to the text.
+  // An exported text that is unchanged keeps the table's value, even with `--text`. But the hint "string" says that the
+  // cell is literal, so there quotes belong to the text.
   if (kind !== "string" && isExportedText(cell, before)) return { value: before };
   if (textColumns.has(name)) return { value: cell || undefined };
   if (reader instanceof ExportReader) return reader.read(line, name, { stored, kind });
@@ -137,8 +147,8 @@ function readCell(
 }
 
 /**
- * Whether the cell is how an export writes the table's text: in the quotes of JSON, or empty. This also holds for an
- * export that has lost its last columns, and is no longer recognized as one.
+ * Whether the cell is how an export writes the table's text: in the quotes of JSON, or empty. Any file is checked for
+ * this, because an export that has lost its last columns is no longer recognized as one.
  */
 function isExportedText(cell: string, before: Json | undefined): boolean {
   return typeof before === "string" && (jsonOfWord(cell) === before || (cell === "" && before === ""));

@@ -22,7 +22,7 @@ import { fieldOf, type StoredRow } from "./row-lines.ts";
 /** Every export ends with these columns, by which an import recognizes it. */
 export const LAST_COLUMNS: readonly string[] = ["$created", "$kinds"];
 
-/** Spreadsheets save such a number unchanged, so as an id it needs no hint. */
+/** Spreadsheets save a whole number of up to 11 digits unchanged, so as an id it needs no hint. */
 const SHORT_NUMBER = /^(0|[1-9]\d{0,10})$/;
 
 /**
@@ -37,20 +37,26 @@ export function cellsOfRow(row: StoredRow, names: readonly string[], guards: boo
     if (value === undefined) return "";
     if (typeof value !== "string") return jsonText(value);
 
+    // The quotes of JSON escape control characters, and keep a formula from running. An import removes them without a
+    // hint.
     const isPrintable = decodePrintable(Buffer.from(value)) === value;
     if (!isPrintable || (guards && isFormula(value))) return jsonText(value);
     return cellOfText(value, name, kinds);
   });
 }
 
-/** Adds a hint to `kinds` if the text would be misread. A text gets the quotes of JSON only if no hint can explain it. */
+/**
+ * Adds a hint to `kinds` if the text would be misread. A text gets the quotes of JSON only if no hint can explain it.
+ */
 function cellOfText(text: string, name: string, kinds: Map<string, Json>): string {
   if (name === "id") {
+    // A spreadsheet rewrites what looks like a number or a date, and may drop a leading apostrophe. A changed id would
+    // make a new row, so the hint has the id itself.
     const mayBeRespelled = (looksTyped(text) || text.startsWith("'")) && !SHORT_NUMBER.test(text);
     if (mayBeRespelled) kinds.set(name, text);
     return quotedUnlessReadAs(text, textOf(text));
   }
-  // The store's own kind takes the place where a hint would go.
+  // A field has one entry in `$kinds`. If the store has put a kind there, no hint fits, and only quotes can help.
   if (kinds.has(name)) return quotedUnlessReadAs(text, valueOfExported(text, kinds.get(name)));
 
   if (text === "") kinds.set(name, "empty");
@@ -58,7 +64,10 @@ function cellOfText(text: string, name: string, kinds: Map<string, Json>): strin
   return text;
 }
 
-/** `read` is what an import would make of the bare text. */
+/**
+ * `read` is what an import would make of the bare text. A blank text always gets quotes, or it would look like no
+ * value.
+ */
 function quotedUnlessReadAs(text: string, read: Json | undefined): string {
   return read === text && text.trim() !== "" ? text : jsonText(text);
 }
@@ -71,6 +80,7 @@ function looksLikeValue(text: string): boolean {
 /** Reads a cell back. `kind` is the entry of its field in `$kinds`. Returns undefined if the row lacks the field. */
 export function valueOfExported(cell: string, kind: Json | undefined): Json | undefined {
   if (cell === "") return kind === "empty" ? "" : undefined;
+  // Both hints say that the field is a text, even if somebody has since filled the empty cell.
   if (isHint(kind)) return cell;
   return kind === "text" || kind === "blocks" ? textOf(cell) : valueOfCell(cell);
 }
@@ -80,6 +90,7 @@ export function valueOfExported(cell: string, kind: Json | undefined): Json | un
  * counts.
  */
 export function idOfExported(cell: string, hint: Json | undefined): string {
+  // The file's order of day and month is not known here, so an id that looks like a date may match in either.
   const isHinted = [true, false].some((isDayFirst) => isRespelling(cell, hint, isDayFirst));
   return typeof hint === "string" && isHinted ? hint : textOf(cell);
 }
@@ -89,7 +100,7 @@ export function kindsOfCell(cell = ""): StoredRow | undefined {
   return cell.startsWith("{") ? (jsonOfWord(cell) as StoredRow | undefined) : undefined;
 }
 
-/** Returns only the kinds that the store knows. */
+/** Returns only the kinds that the store knows. The entry "id" is always a hint, whatever its value. */
 export function withoutHints(kinds: StoredRow): StoredRow {
   return Object.fromEntries(Object.entries(kinds).filter(([name, kind]) => name !== "id" && !isHint(kind)));
 }

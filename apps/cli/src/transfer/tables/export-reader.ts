@@ -33,15 +33,15 @@ export interface Reading {
 
 export class ExportReader {
   readonly #target: Target;
-  /** The kinds that the exported lines have in each column. */
+  /** The kinds that the exported lines have in each column. They count only for a column that the table lacks. */
   readonly #kinds: ReadonlyMap<string, Set<string>>;
   /** The value of `--decimal`. */
   readonly #decimal: string | undefined;
   /** Only a spreadsheet with decimal commas saves an export with semicolons. */
   readonly #hasSemicolons: boolean;
   /**
-   * Each date that matches the table only with the day first adds 1. Each that needs the month first
-   * subtracts 1.
+   * Each date that matches the table only with the day first adds 1. Each that needs the month first subtracts 1. The
+   * file counts as day first if the sum is positive.
    */
   #dayFirstLead = 0;
 
@@ -55,6 +55,7 @@ export class ExportReader {
   static async open(file: CsvFile, args: CommandArguments, target: Target): Promise<ExportReader> {
     const mayHoldNumbers = (name: string): boolean =>
       target.names.includes(name) && !holdsOnlyText(target.kindsOf(name));
+    // For an export, this guesses nothing. It only applies `--decimal` and `--missing` to these columns.
     await file.findDecimalCommas(mayHoldNumbers, { isExport: true });
 
     const reader = new ExportReader(file, args, target);
@@ -72,14 +73,17 @@ export class ExportReader {
     const before = fieldOf(stored, nameOfCell(name));
     if (before !== undefined && valueOfExported(cell, kind) === before) return { value: before };
 
+    // `isRespelling` may also accept a cell that equals the table's text, for which the remark would be false.
     if (cell !== before && isRespelling(cell, before, this.#dayFirstLead > 0)) {
+      // `--text` would turn a number into a text, so it is offered only for a text.
       const remedy = typeof before === "string" ? "; --text NAME takes a column as written" : "";
       const remark = `column "${name}" only spells the table's value as a spreadsheet does, so that value stays${remedy}`;
       return { value: before, remark };
     }
 
     const value = this.#exported(line, name, kind);
-    // An exported line that the table lacks is being copied into it, and keeps its values exactly.
+    // An exported line that the table lacks is being copied into it, and keeps its values exactly. A cell with an entry
+    // in `$kinds` has its kind from there. Only other cells get the kind of their column.
     const isCopy = stored === undefined && wasExported(line);
     return { value: isCopy || kind !== undefined ? value : this.#fitted(value, { name, cell }) };
   }
@@ -94,15 +98,15 @@ export class ExportReader {
       const before = fieldOf(stored, field);
       if (value !== undefined && value !== null) found.add(typeof value);
       if (value === before) continue;
+      // A respelling that fits both orders, or is not a date, adds and subtracts 1.
       if (isRespelling(cell, before, true)) this.#dayFirstLead++;
       if (isRespelling(cell, before, false)) this.#dayFirstLead--;
     }
   }
 
-  /**
-   * Reads a cell as an export has written it, except that a spreadsheet may have given it a decimal comma.
-   */
+  /** Reads a cell as an export has written it, except that a spreadsheet may have given it a decimal comma. */
   #exported({ cells, written }: CsvLine, name: string, kind: Json | undefined): Json | undefined {
+    // A cell with an entry in `$kinds` is read as written, so that `--decimal` and `--missing` cannot change a text.
     if (kind !== undefined) return valueOfExported(written[name]!, kind);
     const cell = cells[name]!;
     const hasComma = this.#hasSemicolons && this.#decimal === undefined && /^-?\d+,\d+$/.test(cell);
@@ -115,6 +119,7 @@ export class ExportReader {
     const kinds = stored.length > 0 ? stored : [...this.#kinds.get(name)!];
     if (typeof value === "number" || typeof value === "boolean") return holdsOnlyText(kinds) ? cell : value;
 
+    // The value differs from the cell if that was empty, or JSON such as `"a"`, `null` or `[1]`, which states its kind.
     const isPlainText = value === cell;
     const mayBeText = kinds.length === 0 || kinds.some(isTextKind);
     if (!isPlainText || mayBeText) return value;
@@ -124,7 +129,10 @@ export class ExportReader {
     return spelled ?? valueOfTypedCell(cell);
   }
 
-  /** Reads an amount. Returns undefined if its value depends on a decimal sign that is not known. */
+  /**
+   * Reads an amount. Returns undefined with `--decimal keep`, or if its value depends on a decimal sign that is not
+   * known.
+   */
   #numberOf(cell: string): number | undefined {
     const sign = this.#decimal ?? (this.#hasSemicolons ? "comma" : undefined);
     const { point, comma } = amountOf(cell) ?? {};

@@ -31,12 +31,17 @@ export async function importRows(job: ImportJob, table: Table): Promise<ImportOu
   if (args.has("dry-run")) return { writtenCount: 0, deletedCount };
 
   const writer = new BatchWriter(table, { refused: (line, error) => report.refusedInWrite(line, error) });
+  // With `--skip-invalid`, this leaves out the lines that the check has reported: those without an entry, and those
+  // that the store has refused.
   for await (const rows of source.rows("importing"))
     await writer.add(rows.filter((row) => "entry" in row).filter(({ line }) => !refusedLines.has(line)));
   await writer.finish();
 
+  // Only CSV has an order of columns. `rememberColumns` compares it with the table's fields, so the rows come first.
   if (source.columns !== undefined) await rememberColumns(table, source.columns);
+  // `obsolete` has the rows for `--delete-others`. They go last, so that a failed import deletes nothing.
   await table.delete(source.obsolete);
+  // The writer's own count would include the unchanged rows.
   return { writtenCount: table.counts.inserted + table.counts.updated, deletedCount };
 }
 
@@ -71,6 +76,7 @@ async function checkWithStore(
     await checkRows(source, report, checker);
   } catch (error) {
     const lacksTable = LatticeError.from(error).details["unknown"] === "table";
+    // For a numbered copy, the note above has already said this.
     if (lacksTable && isNamedLikeFile && original === undefined)
       report.note("the table is named like the file; --table chooses another");
     throw error;
@@ -79,8 +85,8 @@ async function checkWithStore(
 }
 
 /**
- * An unknown name or kind of value is usually in every line, and the way out is the same for all, so listing the lines
- * would not help. But `--skip-invalid` can skip the lines with another kind of value.
+ * Whether a refused line ends the check. An unknown name or kind of value is usually in every line, with the same
+ * remedy for all, so listing the lines would not help. Only an unknown kind can be skipped, with `--skip-invalid`.
  */
 function stopsAtOnce({ details }: LatticeError, { skipsInvalid }: { skipsInvalid: boolean }): boolean {
   if (details["unknown"] === "kind") return !skipsInvalid;

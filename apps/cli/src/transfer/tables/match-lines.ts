@@ -1,17 +1,16 @@
 /**
- * Gives ids to the lines of an imported file that have none, so that importing the file again, or a longer
- * version of it, does not add the same rows twice. Think of a bank statement that repeats last week's
- * payments.
+ * Gives ids to the lines of an imported file that have none, so that importing the file again, or a longer version of
+ * it, does not add the same rows twice. Think of a bank statement that repeats last week's payments.
  *
- * A line belongs to the row that an equal line has made, or else to a row with its values. Each row takes one
- * line, so two equal lines stay two rows. An id contains a hash of its line, which still matches after
- * somebody edits the row:
+ * A line belongs to the row that the same line of the same file has made (by place), or else to one that an equal line
+ * has made, or else to a row with its values. Each row takes one line, so two equal lines stay two rows. An id contains
+ * a hash of its line, which still matches after somebody edits the row:
  *
  *   id of a new row   "r" ‖ a number that keeps the rows in order [8] ‖ hash of the line [13]
- *   id by place       hash of the file [13] ‖ number of the line [9]; for --add-all, and from releases 0.3 and 0.4
+ *   id by place       hash of file and table [13] ‖ number of the line [9]
  *
- * Lengths are in characters. In a table where only a row's author may change it, each id starts with that
- * person's prefix.
+ * Lengths are in characters. `--add-all` makes ids by place, and releases 0.3 and 0.4 made no others. In a table where
+ * only a row's author may change it, each id starts with that person's prefix.
  */
 import { hash } from "node:crypto";
 import { withDecimalPoint } from "../csv/decimal-commas.ts";
@@ -57,9 +56,7 @@ interface Pairing {
   readonly ids: Map<number, string>;
 }
 
-/**
- * The `added` columns are new to the table, so its rows cannot have their values, and they are not compared.
- */
+/** The `added` columns are new to the table, so its rows cannot have their values, and they are not compared. */
 export function fingerprintOf({ line, written, fields }: RowLine, added: readonly string[]): LineFingerprint {
   const names = Object.keys(fields).filter((name) => !added.includes(name));
   return { line, written: hashOf(pairsOf(written, Object.keys(written))), values: valuesOf(fields, names) };
@@ -71,14 +68,16 @@ export async function matchLines(
   table: Table,
   { digest, named, names, appends }: FileFacts,
 ): Promise<Map<number, string>> {
+  // This saves loading the table.
   if (fingerprints.length === 0) return new Map();
   const rows = await table.rows();
   const ownPrefix = await table.ownPrefix();
-  const start = ownPrefix + shortHash(`${digest} ${table.name}`);
-  const idByPlace = ({ line }: LineFingerprint): string => start + String(line).padStart(9, "0");
+  const placePrefix = ownPrefix + shortHash(`${digest} ${table.name}`);
+  const idByPlace = ({ line }: LineFingerprint): string => placePrefix + String(line).padStart(9, "0");
   if (appends) return new Map(fingerprints.map((fingerprint) => [fingerprint.line, idByPlace(fingerprint)]));
 
-  // Each round pairs only the lines and rows that are left, from the surest sign to the weakest.
+  // Each round pairs only the lines and rows that are left, from the surest sign to the weakest. The rows of other
+  // authors are never free, because two people's equal lines are separate rows.
   const free = new Set(rows.keys().filter((id) => id.startsWith(ownPrefix) && !named.has(id)));
   const pairing = { fingerprints, free, ids: new Map<number, string>() };
   pairEqual(pairing, { ofLine: idByPlace, ofRow: (id) => id });
@@ -86,6 +85,7 @@ export async function matchLines(
   pairByValues(pairing, new Map(Array.from(free, (id) => [id, valuesOf(rows.get(id)!, names)])));
 
   const { ids } = pairing;
+  // New rows are numbered after all others, including those that this file's lines with ids will create.
   let lastNumber = [...rows.keys(), ...named].reduce(
     (last, id) => Math.max(last, decodeId(id, ownPrefix)?.number ?? 0),
     0,
@@ -104,7 +104,10 @@ function decodeId(id: string, prefix: string): { number: number; lineHash: strin
   return match === null ? undefined : { number: Number(match[1]), lineHash: match[2]! };
 }
 
-/** Compares dates as they are spelled first, and then by their meaning. The file and the table may spell them differently. */
+/**
+ * Pairs lines and rows with equal values. The first round takes dates as they are spelled, and the second by their
+ * meaning. The file and the table each have their own order of day and month.
+ */
 function pairByValues(pairing: Pairing, valuesById: ReadonlyMap<string, Values>): void {
   pairEqual(pairing, { ofLine: ({ values }) => keyOf(values), ofRow: (id) => keyOf(valuesById.get(id)!) });
 
@@ -136,11 +139,13 @@ function valuesOf(fields: Fields, names: readonly string[]): Values {
   const isDate = (value: unknown): value is string => typeof value === "string" && isMoment(value);
   const pairs = pairsOf(fields, names);
   return {
+    // A date leaves only its field's name in the hash, so that `keyOf` can add it in either form.
     digest: hashOf(pairs.map(([name, value]) => (isDate(value) ? [name] : [name, value]))),
     dates: pairs.map(([, value]) => value).filter(isDate),
   };
 }
 
+/** By default, the dates stay as they are spelled. */
 function keyOf({ digest, dates }: Values, keyOfDate: (text: string) => string = String): string {
   return [digest, ...dates.map(keyOfDate)].join("\n");
 }
@@ -160,9 +165,11 @@ function pairsOf(fields: Fields, names: readonly string[]): [string, unknown][] 
 function hashOf(pairs: readonly unknown[]): string {
   return shortHash(
     JSON.stringify(pairs, (_name, value: unknown) => {
-      // The first import may give decimal points to a column that stays text. Later ones leave it as written.
+      // The first import may give decimal points to a column that stays text. Later ones leave it as written. So the
+      // hash always has the points. It also ignores spaces around a text, and how Unicode encodes its accents.
       if (typeof value === "string")
         return (value.includes(",") ? withDecimalPoint(value) : value).trim().normalize();
+      // JSON Lines keeps the digits of a number, and `3.50` there must match 3.5 in the table.
       return digitsOf(value) === undefined ? value : Number(digitsOf(value));
     }),
   );

@@ -7,7 +7,7 @@
  * `isDayFirst`.
  */
 
-/** A date of two or three numbers with one separator, a time, or both. */
+/** A date of two or three numbers with one kind of separator, a time, or both. */
 const MOMENT =
   /^(?:(\d{1,4})([-/.])(\d\d?)(?:\2(\d{1,4}))?)?(?:(?:^|[T ])(\d\d?):(\d\d)(?::(\d\d(?:\.\d+)?))? ?([AP]M|Z)?)?$/i;
 /** `31 Jan` or `January 31`, with an optional year. */
@@ -29,8 +29,9 @@ export function isMoment(text: string): boolean {
 }
 
 /**
- * Whether a spreadsheet may have saved the table's `text` as `cell`. It may hide the century and the seconds,
- * and it adds a year to `1/2`. But a cell without a year does not match a text with one.
+ * Whether a spreadsheet may have saved the table's `text` as `cell`. It may hide the century and the seconds, and it
+ * adds a year to `1/2`. So two years match if one is the end of the other, except that a cell without a year does not
+ * match a text with one.
  */
 export function isSameMoment(cell: string, text: string, isDayFirst: boolean): boolean {
   const saved = momentOf(cell, isDayFirst);
@@ -45,8 +46,8 @@ export function isSameMoment(cell: string, text: string, isDayFirst: boolean): b
 }
 
 /**
- * Returns a function that gives all spellings of a date the same key. `texts` are all dates of one source. If
- * only one order of day and month fits them all, it counts. A date that stays ambiguous or has no year is its
+ * Returns a function that gives all spellings of a date the same key. `texts` are all dates of one source. If only one
+ * order of day and month fits them all, each is read in that order. A date that stays ambiguous or has no year is its
  * own key.
  */
 export function dateKeys(texts: readonly string[]): (text: string) => string {
@@ -68,14 +69,16 @@ function dateKey(text: string, isDayFirst: boolean): string {
 }
 
 function momentOf(text: string, isDayFirst: boolean): Moment | undefined {
+  // `MOMENT` would match the empty text, which is not a moment.
   const match = text === "" ? null : MOMENT.exec(text);
   if (match === null) return namedDateOf(text);
 
   const [, first = "", mark, second = "", third = "", hour = "0", minute = "0", seconds, suffix = ""] = match;
   // A date with points never starts with the month.
   const { year, month, day } = dateOf({ first, second, third }, isDayFirst || mark === ".");
-  // Versions such as 1.2 and 1.2.3 are not dates.
+  // Versions are not dates: 1.2.3 has a year of one or three digits, and 1.2 has points but no year.
   const isVersion = year.length % 2 === 1 || (mark === "." && third === "");
+  // A month above 12 shows that the order is wrong. Other impossible dates do no harm, since they are only compared.
   if (isVersion || Number(month) > 12) return undefined;
 
   const rest = [Number(month), Number(day), hourOfDay(Number(hour), suffix), Number(minute)].join();
@@ -101,6 +104,7 @@ function namedDateOf(text: string): Moment | undefined {
   if (match === null) return undefined;
   const [, dayBefore, nameAfter, nameBefore, dayAfter, year = ""] = match;
   const name = (nameBefore ?? nameAfter!).toLowerCase();
+  // The name may be cut short, as in "Jan" or "Sept".
   const monthIndex = MONTHS.findIndex((each) => each.startsWith(name));
   if (monthIndex < 0) return undefined;
   return { year, rest: [monthIndex + 1, Number(dayAfter ?? dayBefore), 0, 0].join(), seconds: undefined };

@@ -50,7 +50,7 @@ interface Scan {
 
 interface Comparison {
   readonly rows: ReadonlyMap<string, StoredRow>;
-  /** The start of the ids of this person's rows; empty in most tables. */
+  /** The start of this person's ids, in a table where only a row's author may change it. Otherwise it is empty. */
   readonly ownPrefix: string;
   /** The ids for the lines that have none, by the line's number. */
   readonly ids: ReadonlyMap<number, string>;
@@ -88,10 +88,12 @@ function jsonRows(text: TextFile, chosen: string | undefined): RowLines {
   const key = chosen ?? "id";
   const rowOf = ({ line, fields: all }: JsonLine): RowLine | Problem => {
     if (chosen !== undefined && !Object.hasOwn(all, key)) return { line, problem: `"${key}" is missing` };
+    // A missing, null or empty id all mean that the line has none.
     const { [key]: given = null, ...fields } = all;
     const id = typeof given === "string" ? given : digitsOf(given);
     if (id === undefined && given !== null)
       return { line, problem: `the id ("${key}") must be text or a number` };
+    // No flag changes how JSON is read, so the fields are as the file spells them.
     return { line, id: id || undefined, fields, written: fields };
   };
   return {
@@ -137,11 +139,12 @@ async function compare(
   scanned: Scan,
 ): Promise<Comparison> {
   const { named, fingerprints, names } = scanned;
-  // JSON Lines with an id in every line can be imported without loading the table into memory.
+  // JSON Lines with an id in every line can be imported without loading the table into memory. For CSV, `csvRows` has
+  // already loaded the rows, and the table keeps them.
   const needsRows = fingerprints.length > 0 || args.has("delete-others") || format !== "jsonl";
   const rows = needsRows ? await table.rows() : new Map<string, StoredRow>();
   const ownPrefix = await table.ownPrefix();
-  // A line may state its id without the prefix.
+  // A line may state its id without the prefix, which the store then adds. So that row counts as named too.
   for (const id of named) if (rows.has(ownPrefix + id)) named.add(ownPrefix + id);
 
   const facts = { digest: text.digest, named, names, appends: args.has("add-all") };
@@ -151,6 +154,10 @@ async function compare(
   return { rows, ownPrefix, ids, matched, others };
 }
 
+/**
+ * Rows that the file lacks get a note only if they may surprise the user: they were deleted from an export, or may be
+ * the old versions of edited lines without an id.
+ */
 function notesOn({ ids, matched, others }: Comparison, file: RowLines, args: CommandArguments): string[] {
   const appends = args.has("add-all");
   const notes: string[] = [];
@@ -169,18 +176,20 @@ function notesOn({ ids, matched, others }: Comparison, file: RowLines, args: Com
 }
 
 function importedRow(line: RowLine, file: RowLines, { rows, ownPrefix, ids, matched }: Comparison): Row {
+  // `--key` has chosen another column. The store reserves the name "id", so `entryOf` would overwrite this field.
   if (line.fields["id"] !== undefined)
     return { line: line.line, problem: `the ids come from "${file.key}", so "id" needs another name` };
   const id = line.id ?? ids.get(line.line)!;
   const stored = rows.get(id) ?? rows.get(ownPrefix + id);
+  // A line that states its id replaces the row's values. A matched line only repeats an earlier import.
   const fields = matched.has(id) ? correctedFields(line, stored!, file.added) : line.fields;
   return entryOf(line, id, withStoredNumbers(fields, stored, file.guessed));
 }
 
 /**
- * Returns the fields to write for a line that was imported before. The line must not undo later edits of its
- * row. So it writes only new columns, and values that are still another reading of its cell, which a flag
- * such as `--decimal` corrects.
+ * Returns the fields to write for a line that was imported before. The line must not undo later edits of its row. So it
+ * writes only new columns, and corrections: if the stored value is another reading of the same cell, nobody has edited
+ * it, and a flag such as `--decimal` now reads it differently.
  */
 function correctedFields({ fields, written }: RowLine, row: StoredRow, added: readonly string[]): Fields {
   const isCorrected = ([name, value]: [string, unknown]): boolean => {
@@ -193,7 +202,10 @@ function correctedFields({ fields, written }: RowLine, row: StoredRow, added: re
   return Object.fromEntries(Object.entries(fields).filter(isCorrected));
 }
 
-/** Other cells can make a column look like text. That must not turn the numbers of the table into texts. */
+/**
+ * Keeps the table's number if the line has a text that only spells it. One word in another line can make a `guessed`
+ * column look like text, which must not turn the table's numbers into texts.
+ */
 function withStoredNumbers(fields: Fields, row: StoredRow | undefined, guessed: readonly string[]): Fields {
   const kept = guessed.flatMap((name) => {
     const value = fieldOf(fields, name);
@@ -205,15 +217,14 @@ function withStoredNumbers(fields: Fields, row: StoredRow | undefined, guessed: 
   return { ...fields, ...Object.fromEntries(kept) };
 }
 
-/**
- * Returns the values that an import can make of a cell, depending on its flags and the rest of the column.
- */
+/** Returns the values that an import can make of a cell, depending on its flags and the rest of the column. */
 function readingsOf(cell: string): unknown[] {
   return [cell, valueOfTypedCell(cell), amountOf(cell)?.point, amountOf(cell)?.comma];
 }
 
 /**
- * A table stores numbers as doubles, so a line is invalid if it has a whole number that a double cannot hold.
+ * A table stores numbers as doubles, so a line is invalid if it has a whole number that a double cannot hold, such as a
+ * 64-bit id. Fractions may be rounded. The replacer changes nothing: it only finds the digits that JSON Lines has kept.
  */
 function entryOf({ line, caveat }: RowLine, id: string, fields: Fields): Row {
   let rounded: string | undefined;

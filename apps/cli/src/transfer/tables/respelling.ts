@@ -16,8 +16,9 @@ const NUMBER = /^[-+]?(\d+([.,]\d*)?|\.\d+)(e[-+]?\d+)?$/i;
  * purpose.
  */
 const SAVED_NUMBER = /^-?(0|[1-9]\d*)([.,]\d*[1-9])?$|^-?\d([.,]\d+)?E[-+]\d+$/;
-/** Spreadsheets show this many digits of a fraction, or more. They keep 15 of a whole number. */
+/** Spreadsheets show at least this many digits of a fraction. */
 const SHOWN_DIGIT_COUNT = 9;
+/** Spreadsheets keep this many digits of a whole number, and turn the rest into zeros. */
 const KEPT_DIGIT_COUNT = 15;
 
 /** Whether `cell` only spells `value` in another way. `isDayFirst` says how the file writes dates. */
@@ -29,7 +30,8 @@ export function isRespelling(cell: string, value: Json | undefined, isDayFirst: 
   // It saves truth values in capitals, and in its own language.
   if (/^(true|false)$/i.test(value))
     return cell === cell.toUpperCase() && booleanOf(cell) === booleanOf(value);
-  // A spreadsheet that saves the year first has guessed the order of each date.
+  // A cell such as `2026/01/02` does not show how the spreadsheet has read the table's `01/02/2026`. It guesses the
+  // order of each date by itself, so both count.
   const orders = /^\d{4}\//.test(cell) ? [true, false] : [isDayFirst];
   return isSameNumber(cell, value.trim()) || orders.some((order) => isSameMoment(cell, value, order));
 }
@@ -45,12 +47,14 @@ export function looksTyped(text: string): boolean {
 function isSameNumber(cell: string, text: string): boolean {
   const saved = amountOf(cell);
   const amount = amountOf(text);
+  // A cell with a currency or a percent sign must have the same one as the text. A plain number has the unit "".
   if (saved?.unit)
     return saved.unit === amount?.unit && (saved.point ?? saved.comma) === (amount.point ?? amount.comma);
   if (!SAVED_NUMBER.test(cell)) return false;
 
   // Long ids that differ in their last digits are the same double, so whole numbers are compared as text.
   if (/^\d+$/.test(cell) && /^\+?\d+$/.test(text)) {
+    // A spreadsheet drops a plus sign and leading zeros.
     const digits = text.replace(/^\+?0*(?=\d)/, "");
     const cut = digits.slice(0, KEPT_DIGIT_COUNT).padEnd(digits.length, "0");
     return cell === digits || cell === cut;
@@ -63,7 +67,8 @@ function isSameNumber(cell: string, text: string): boolean {
 }
 
 /**
- * Whether the cell differs from the number only by a spreadsheet's rounding. `3.14` for 3.14159 is an edit.
+ * Whether the cell differs from the number only by a spreadsheet's rounding. `3.14` for 3.14159 is an edit. A cell with
+ * exactly that number is not rounded, and is read like any other.
  */
 function isRounded(cell: string, number: number): boolean {
   if (!SAVED_NUMBER.test(cell) || numberOf(cell) === number) return false;
@@ -73,9 +78,10 @@ function isRounded(cell: string, number: number): boolean {
   const roundsTo = (count: number): boolean =>
     Number(number.toPrecision(Math.min(Math.max(1, count), 100))) === numberOf(cell);
 
+  // With an exponent, a spreadsheet may show any number of digits.
   if (cell.includes("E")) return roundsTo(digits.length);
   if (Number.isInteger(number)) return roundsTo(KEPT_DIGIT_COUNT);
-  // Below 1, the zeros after the decimal point may count as shown digits.
+  // Below 1, the zeros after the decimal point may count as shown digits. But a plain `0` is an edit.
   const isSmall = Math.abs(number) < 1 && Number(number.toFixed(SHOWN_DIGIT_COUNT)) === numberOf(cell);
   return (isSmall && digits !== "") || roundsTo(Math.max(SHOWN_DIGIT_COUNT, digits.length));
 }

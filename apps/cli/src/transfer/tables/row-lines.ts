@@ -16,7 +16,7 @@ export interface RowLine {
   readonly written: Fields;
   /** Why the row may not be what the file's author meant. Only the first line with each caveat gets a note. */
   readonly caveat?: string | undefined;
-  /** Each remark becomes one note, which counts the lines that have it. */
+  /** Remarks say how cells were treated. Unlike a caveat's note, that of a remark counts the lines that have it. */
   readonly remarks?: readonly string[];
 }
 
@@ -27,11 +27,17 @@ export interface RowLines {
   readonly key: string;
   /** The fields of a CSV file, in its order. */
   readonly columns?: readonly string[];
-  /** The new columns of a CSV file that also has all the fields of the table. Empty for any other file. */
+  /**
+   * The new columns of a CSV file that also has all the fields of the table. Empty for any other file. They are ignored
+   * when a line without an id is matched with a row, so a file can be imported again with a further column.
+   */
   readonly added: readonly string[];
   /** Whether the file is a CSV export of Lattice. */
   readonly isExport: boolean;
-  /** The columns whose kind neither the file nor a flag states. */
+  /**
+   * The columns whose kind neither the file nor a flag states. In these, a text does not replace the table's equal
+   * number.
+   */
   readonly guessed: readonly string[];
   /** Reads the file from its start. `activity` names the pass in the progress line. */
   lines(activity: string): AsyncIterable<readonly (RowLine | Problem)[]>;
@@ -48,9 +54,7 @@ export function fieldOf<Value>(
   return row !== undefined && Object.hasOwn(row, name) ? row[name] : undefined;
 }
 
-/**
- * Whether a name is that of a user's field. The id, and names such as `$created`, describe the row itself.
- */
+/** Whether a name is that of a user's field. The id, and names such as `$created`, describe the row itself. */
 export function isField(name: string): boolean {
   return name !== "id" && !name.startsWith("$");
 }

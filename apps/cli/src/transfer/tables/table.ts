@@ -1,9 +1,9 @@
 /**
  * Reads and writes many rows of one table, for imports and exports of JSON Lines and CSV.
  *
- * The command knows no store type by name. So any type has tables if it has one query that dumps rows page by
- * page, and one command that loads rows and can do a dry run. The functions at the end recognize these
- * methods, and two optional ones, by the fields of their messages. Rows travel as JSON texts.
+ * The command knows no store type by name. So any type has tables if it has one query that dumps rows page by page, and
+ * one command that loads rows and can do a dry run. The functions at the end recognize these methods, and two optional
+ * ones for listing fields and deleting a row, by the fields of their messages. Rows travel as JSON texts.
  */
 import { basename, extname } from "node:path";
 import { isRepeated, jsonFormOf } from "@lattice/rpc/reflecting";
@@ -73,6 +73,7 @@ export class Table {
     const isFound = dump !== undefined && load !== undefined;
 
     const { flags, stores } = isFound ? KEY_VALUE_FLAGS : TABLE_FLAGS;
+    // `has` knows only the switches, and `values` only the flags with a value.
     const given = flags.find((flag) => args.has(flag) || args.values(flag).length > 0);
     if (given !== undefined)
       throw new UsageError(`--${given} works only for ${stores}, and this is a ${calls.type}`);
@@ -83,7 +84,9 @@ export class Table {
     return new Table(calls, name, { dump, load });
   }
 
-  /** Whether an import can create tables in the store. */
+  /**
+   * Whether an import can create tables in the store. A store type with fixed tables has no field `new` in its request.
+   */
   get allowsSiblings(): boolean {
     return has(this.#methods.load.request, "new");
   }
@@ -93,7 +96,10 @@ export class Table {
     return new Table(this.#calls, name, this.#methods);
   }
 
-  /** Returns the rows by id, as they were at the first call. A table that does not exist yet has none. */
+  /**
+   * Returns the rows by id, as they were at the first call, so that all passes of an import compare with the same rows.
+   * A table that does not exist yet has none.
+   */
   async rows(): Promise<ReadonlyMap<string, StoredRow>> {
     if (this.#rows !== undefined) return this.#rows;
     const found = new Map<string, StoredRow>();
@@ -107,8 +113,9 @@ export class Table {
   }
 
   /**
-   * In a table whose name ends with `@author`, only its author may change a row, and the row's id starts with
-   * that person's id. Returns that start for this node's person, or an empty text for any other table.
+   * In a table whose name ends with `@author`, only its author may change a row, and the row's id starts with 32 hex
+   * digits of that person's id and a hyphen. Returns that start for this node's person, or an empty text for any other
+   * table.
    */
   async ownPrefix(): Promise<string> {
     const person = this.name.endsWith("@author") ? await this.#calls.person() : undefined;
@@ -124,10 +131,7 @@ export class Table {
     } while (cursor.length > 0);
   }
 
-  /**
-   * Returns the kinds of values that each field has now, such as "number". It is empty if the store cannot
-   * say.
-   */
+  /** Returns the kinds of values that each field has now, such as "number". It is empty if the store cannot say. */
   async kinds(): Promise<ReadonlyMap<string, readonly string[]>> {
     const method = this.#calls.find(describesFields);
     if (method === undefined) return new Map();
@@ -139,17 +143,14 @@ export class Table {
     );
   }
 
-  /**
-   * Throws if the store would refuse one of the rows. `allowsNew` permits a new table, field or kind of
-   * value.
-   */
+  /** Throws if the store would refuse one of the rows. `allowsNew` permits a new table, field or kind of value. */
   async check(entries: readonly Entry[], { allowsNew }: { allowsNew: boolean }): Promise<void> {
     await this.#load(entries, { new: allowsNew, dryRun: true });
   }
 
   /**
-   * Takes only rows that were checked. It always permits new fields, because earlier batches may have changed
-   * which exist.
+   * Takes only rows that `check` has accepted. It always permits new fields and kinds: earlier batches may have removed
+   * the last value of one, and the store would then take it for new.
    */
   async write(entries: readonly Entry[]): Promise<void> {
     const counts = await this.#load(entries, { new: true, dryRun: false });
@@ -157,6 +158,7 @@ export class Table {
   }
 
   async delete(ids: readonly string[]): Promise<void> {
+    // Every import calls this, so a store type without the method must not fail unless there is something to delete.
     if (ids.length === 0) return;
     const method = this.#calls.find(deletesRow);
     if (method === undefined)
@@ -171,8 +173,10 @@ export class Table {
     entries: readonly Entry[],
     options: { new: boolean; dryRun: boolean },
   ): Promise<Table["counts"]> {
+    // The value is the whole row with its id, so the key is not sent.
     const rows = entries.map(({ value }) => Buffer.from(value).toString());
     const request = { table: this.name, rows, ...options };
+    // An old node refuses `$unset` as the name of a field, and `explainOldLoad` turns that into advice.
     return (await this.#calls.call(this.#methods.load, request).catch(explainOldLoad)) as Table["counts"];
   }
 }
@@ -199,6 +203,7 @@ function describesFields({ kind, request, reply }: StoreMethod): boolean {
   return kind === "query" && has(request, "table") && has(reply, "fields");
 }
 
+/** This goes by the name too, because other methods, such as a restore, take the same fields. */
 function deletesRow({ rpc, request }: StoreMethod): boolean {
   return /^delete$/i.test(rpc) && has(request, "table", "id");
 }

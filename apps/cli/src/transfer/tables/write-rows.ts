@@ -61,6 +61,7 @@ function warnOfLosses(context: Context, total: Omit<TablePage, "rows">): void {
 async function columnsOf(table: Table): Promise<string[]> {
   const names = new Set<string>();
   for await (const { rows } of table.pages()) for (const row of rows) for (const name in row) names.add(name);
+  // `orderColumns` leaves out "id" and the names with `$`. An import recognizes an export by `LAST_COLUMNS`.
   return ["id", ...(await orderColumns(table, names)), ...LAST_COLUMNS];
 }
 
