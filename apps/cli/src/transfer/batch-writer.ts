@@ -8,7 +8,7 @@
 import { LatticeError } from "@lattice/model";
 import type { Entry } from "./key-value-store.ts";
 
-/** Every member applies a batch in one step, which must not keep it from answering. */
+/** Every member applies a batch in one step, and answers nobody meanwhile. These limits keep that step short. */
 const BATCH_COUNT_MAX = 400;
 const BATCH_BYTES_MAX = 256 << 10;
 
@@ -25,7 +25,7 @@ interface Sink {
 }
 
 interface Listener {
-  /** Called when all rows up to this line are on disk. */
+  /** Called when all rows up to this line are on disk or refused. Only an import that can resume needs it. */
   readonly written?: (line: number) => void;
   /** Called if the store refuses a row. The import continues unless this throws. */
   readonly refused: (line: number, error: LatticeError) => void;
@@ -78,7 +78,7 @@ export class BatchWriter {
       this.#listener.written?.(rows.at(-1)!.line);
     } catch (cause) {
       const error = LatticeError.from(cause);
-      // The store lacks the table, which is the fault of no single line.
+      // The store lacks the table. That is the fault of no line, and repeating the command would not help.
       if (error.details["unknown"] === "table") throw error;
       if (!isCausedByRow(error))
         throw new LatticeError(
@@ -97,6 +97,7 @@ export class BatchWriter {
 
 /** Whether the batch may succeed without one of its rows. A lost connection, for example, fails any batch. */
 function isCausedByRow({ code, details }: LatticeError): boolean {
+  // A table's write rule can forbid a single row, and the error then names it. Otherwise, no write is allowed at all.
   const isForbiddenRow = code === "permission-denied" && details["row"] !== undefined;
   return code === "too-large" || code === "invalid-argument" || isForbiddenRow;
 }

@@ -1,6 +1,6 @@
 /**
- * The first pass of an import of JSON Lines or CSV. It reads all lines and throws if the import should not
- * start, so that a mistake near the end of a file does not leave half of the file in the store.
+ * The first pass of an import of JSON Lines or CSV. It reads all lines and throws if the import should not start. So a
+ * mistake near the end of a file does not leave half of the file in the store.
  */
 import { LatticeError } from "@lattice/model";
 import type { BatchWriter } from "./batch-writer.ts";
@@ -26,11 +26,14 @@ export async function checkRows(
     await tableChecker?.add(rows.filter((row) => "entry" in row));
   }
   await tableChecker?.finish();
+  // This throws if a line is invalid, unless the user has passed `--skip-invalid`.
   report.assertImportable();
 
+  // `rows` is lazy, and `example` starts this second pass only if it suspects a repeated key.
   const linesWithSameKey = await keys.example(source.rows("checking"));
   if (linesWithSameKey === undefined) return;
   const place = `as in lines ${linesWithSameKey.join(" and ")}`;
+  // A repeated key is an error only if its column was guessed, or holds the ids of a table. Then `uniqueKey` names it.
   if (source.uniqueKey === undefined)
     return report.warn(`keys repeat, ${place}; the last line of each key counts`);
   throw new LatticeError(

@@ -38,7 +38,10 @@ export interface Mapping {
   readonly prefix: string;
 }
 
-/** Control characters other than tabs and line feeds do not survive editors, and U+FFFD looks like damage. */
+/**
+ * Matches U+FFFD, which looks like damage, and the control characters except tab and line feed, which do not survive
+ * editors.
+ */
 const NOT_TEXT = /[^\P{Cc}\t\n]|\ufffd/u;
 /** The first cell of a line in which a spreadsheet sums up the lines above. */
 export const TOTALS_LABEL = /^(Grand [Tt]otal|Subtotal|Totals?|TOTALS?|Sum):?$/;
@@ -88,6 +91,7 @@ function caveatOf(fields: Fields, mapping: Mapping): string | undefined {
   const key = fields[mapping.key];
   if (typeof key === "string" && key !== key.trim()) return "the key keeps the spaces around it";
   if (typeof key === "string" && TOTALS_LABEL.test(key)) return TOTALS_CAVEAT;
+  // The file has a field for values, but its further fields make each value an object, which may be a surprise.
   const wrapsValue = mapping.value === undefined && ("value" in fields || "value_base64" in fields);
   if (!wrapsValue) return undefined;
   return 'the file has more fields than "value", so each row becomes one JSON object; --value value takes only that one';
@@ -100,9 +104,11 @@ function otherFields(fields: Fields, key: string): Uint8Array {
 
 /** Returns the bytes of a field or of its base64 twin, or else a text that says what is wrong. */
 function bytesOf(fields: Fields, name: string): Uint8Array | string {
+  // The user chooses the name, which may be that of an inherited property, such as `constructor`.
   const plain = Object.hasOwn(fields, name) ? fields[name] : undefined;
+  // A null counts as a missing field.
   const encoded = fields[`${name}_base64`] ?? undefined;
-  // A CSV export has both columns, and the unused one is empty.
+  // A CSV export has both columns, and the unused one is empty. Only without a plain field does empty base64 count.
   const usesBase64 = encoded !== undefined && (encoded !== "" || plain === undefined);
   if (usesBase64) {
     if ((plain ?? "") !== "") return `both "${name}" and "${name}_base64" are set`;
@@ -110,6 +116,7 @@ function bytesOf(fields: Fields, name: string): Uint8Array | string {
   }
   if (plain === undefined) return `"${name}" is missing`;
   if (typeof plain !== "string") return Buffer.from(JSON.stringify(plain));
+  // JSON can spell half of a surrogate pair, which `Buffer.from` would silently replace by U+FFFD.
   return plain.isWellFormed() ? Buffer.from(plain) : `"${name}" is not valid Unicode`;
 }
 

@@ -80,7 +80,8 @@ async function writeExport(
   async function* counting(): AsyncGenerator<Uint8Array> {
     for await (const { data, count, missing: lacked = [] } of parts) {
       missing.push(...lacked);
-      // An incomplete export is better than none, but must not replace an older one.
+      // An incomplete export is better than none, but must not replace an older one. The first part already says what
+      // is missing, and after an error `writeOutput` leaves the old file as it is.
       if (lacked.length > 0 && !acceptsIncomplete && existsSync(path))
         throw incomplete(`the new export would be incomplete, so ${path} stays as it is`);
       total.count = count;
@@ -88,10 +89,12 @@ async function writeExport(
       yield data;
     }
   }
+  // An old node lacks only the method for signed exports, so the error names those whatever the format.
   await writeOutput(context, { path, mayReplace: args.has("force") }, counting()).catch((error: unknown) =>
     explainOldNode(error, "signed exports"),
   );
 
+  // On standard output, a summary would mix with the data. `writeOutput` has already refused "-" with `--json`.
   const content = counted(total.count, noun);
   if (output.json)
     output.document({
@@ -105,6 +108,7 @@ async function writeExport(
 
   if (format !== "lattice" && (await context.store()).encrypted === true)
     output.note("the store is encrypted, but this export is not; a signed export (.lattice) is");
+  // The file stays, but the command fails, so that a script does not take it for a complete backup.
   if (missing.length > 0 && !acceptsIncomplete) throw incomplete("the export is written, but incomplete");
 }
 
@@ -124,9 +128,7 @@ function incomplete(what: string): LatticeError {
   );
 }
 
-/**
- * The default is a signed export, unless the name of the file suggests that the user expects something else.
- */
+/** The default is a signed export, unless the name of the file suggests that the user expects something else. */
 function formatOf({ session }: Context, args: CommandArguments): Format {
   const path = args.text("file");
   const named = namedFormat(path, args);
@@ -140,10 +142,7 @@ function formatOf({ session }: Context, args: CommandArguments): Format {
   return format;
 }
 
-/**
- * Exports `root` in full, or else the selected store, for which `--since` may name an earlier export to build
- * on.
- */
+/** Exports `root` in full, or else the selected store, for which `--since` may name an earlier export to build on. */
 async function* signedParts(
   context: Context,
   args: CommandArguments,
@@ -152,6 +151,7 @@ async function* signedParts(
   const { output, signal } = context;
   const store = storeKey(root ?? (await context.store()));
   const since = root ? undefined : await earlierHeader(context, args);
+  // `--accept-ahead` also exports unsent writes that are dated ahead, whose time can then no longer be corrected.
   const request = { store, acceptAhead: args.has("accept-ahead"), ...(since && { since }) };
   for await (const part of (await context.client()).store.export(request, { signal })) {
     for (const text of part.warnings) output.warn(text);
@@ -160,7 +160,10 @@ async function* signedParts(
   }
 }
 
-/** Verifies all of the earlier file, because the new one is useless without it. */
+/**
+ * Returns the header of the export that `--since` names. It verifies all of that file, because the new one is useless
+ * without it.
+ */
 async function earlierHeader(
   context: Context,
   args: CommandArguments,
@@ -171,5 +174,6 @@ async function earlierHeader(
   if (existsSync(path) && existsSync(since) && realpathSync(path) === realpathSync(since))
     throw new UsageError(`the new export needs ${since} and cannot replace it: choose another file`);
   await using file = await InputFile.open(context, since);
+  // Without `await`, the file would be closed before it is read.
   return await file.named(verifyExport(file.chunks("checking")));
 }

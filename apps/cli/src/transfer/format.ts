@@ -59,6 +59,7 @@ export function namedFormat(path: string, args: CommandArguments): Format | unde
 
 export function checkFlags(format: Format, args: CommandArguments): void {
   for (const { flags, formats, text } of SPECIAL_FLAGS) {
+    // `has` knows only the switches, and `value` only the flags with a value.
     const given = flags.find((flag) => args.has(flag) || args.value(flag) !== undefined);
     if (given !== undefined && !formats.includes(format))
       throw new UsageError(`--${given} works only for ${text}`);

@@ -1,9 +1,8 @@
 /**
- * Imports a JSON Lines or CSV file into a key-value store. It checks all lines, and then writes them in
- * batches.
+ * Imports a JSON Lines or CSV file into a key-value store. It checks all lines, and then writes them in batches.
  *
- * After each batch it saves the number of the last line in a `ResumePoint`. If the import is interrupted, the
- * same command continues after that line.
+ * After each batch it saves the number of the last line in a `ResumePoint`. If the import is interrupted, the same
+ * command continues after that line, or earlier if the store has changed since.
  */
 import { utf8 } from "@lattice/model";
 import { BatchWriter } from "./batch-writer.ts";
@@ -17,7 +16,10 @@ import type { RowSource } from "./row-source.ts";
 import { StoredEntries } from "./stored-entries.ts";
 import { openText } from "./text-file.ts";
 
-/** These flags decide how a file is read. With other values, it is another import, which does not resume. */
+/**
+ * These flags decide how a file is read. With other values, it is another import, which does not resume. A flag that is
+ * not listed does no harm, because `lastImportedLine` compares the rows with the store.
+ */
 const READING_FLAGS = ["key", "value", "prefix", "encoding", "delimiter", "header", "decimal"];
 
 interface Transfer {
@@ -32,6 +34,7 @@ export async function importEntries(job: ImportJob, store: KeyValueStore): Promi
   const source = await (format === "jsonl" ? readJsonLines(text, args) : readCsv(text, args, format));
   for (const note of [...text.notes, ...source.notes]) report.note(note);
 
+  // This throws if a line is invalid, unless the user has passed `--skip-invalid`.
   await checkRows(source, report);
   if (args.has("dry-run")) return { writtenCount: 0 };
 
@@ -48,8 +51,10 @@ async function writeEntries(job: ImportJob, transfer: Transfer): Promise<ImportO
 
   const writer = new BatchWriter(store, {
     written: (line) => resume.write(line),
+    // This ends the import too, unless invalid lines are skipped.
     refused: (line, error) => report.refusedInWrite(line, error),
   });
+  // A row without an entry is an invalid line, which the check has reported. "importing" labels the progress line.
   for await (const rows of source.rows("importing"))
     await writer.add(rows.filter((row) => "entry" in row).filter(({ line }) => line > doneLine));
   await writer.finish();

@@ -45,6 +45,7 @@ export class ImportReport {
 
   addInvalid(line: number, problem: string): void {
     this.#invalidCount++;
+    // Lines do not come in order, because the store answers for a batch while later lines are already being read.
     this.#firstInvalidLine = Math.min(this.#firstInvalidLine, line);
     if (this.#invalidCount <= LISTED_COUNT_MAX || this.#skipsInvalid) this.warn(`line ${line}: ${problem}`);
   }
@@ -65,7 +66,7 @@ export class ImportReport {
     this.invalidate(line, message);
   }
 
-  /** Called after all lines are checked. A file without any valid line fails even with `--skip-invalid`. */
+  /** Called after all lines are checked. A file with only invalid lines fails even with `--skip-invalid`. */
   assertImportable(): void {
     if (this.#invalidCount === 0) return;
     const hasValidLines = this.#validCount !== 0;
@@ -79,12 +80,13 @@ export class ImportReport {
     );
   }
 
-  /** With `--json`, which hides notes, it becomes a warning, because programs need to know about guesses too. */
+  /** `--json` hides notes, but programs need to know about guesses too. So there a note becomes a warning. */
   note(text: string): void {
     if (this.#output.json) this.warn(text);
     else this.#output.note(escapeText(`${this.#fileName}: ${text}`));
   }
 
+  /** `output.warn` escapes its text by itself, unlike `output.note`. */
   warn(text: string): void {
     this.#output.warn(`${this.#fileName}: ${text}`);
   }

@@ -22,6 +22,7 @@ import { importSigned } from "./signed/import-signed.ts";
 export async function importFiles(context: Context, args: CommandArguments): Promise<void> {
   const files: InputFile[] = [];
   try {
+    // The files are opened one by one, so that `finally` closes the earlier ones if a later one fails.
     for (const path of args.list("file").flatMap(expandPattern)) {
       const file = await InputFile.open(context, path);
       files.push(file);
@@ -29,6 +30,7 @@ export async function importFiles(context: Context, args: CommandArguments): Pro
     const formats = await Promise.all(files.map((file) => file.named(formatOf(file, args))));
     checkFlagsForFiles(formats, args);
 
+    // The list may be empty, and then neither branch does anything.
     const signed = files.filter((_, at) => formats[at] === "lattice");
     if (args.has("dry-run")) await describeSigned(context, signed);
     else {
@@ -43,14 +45,15 @@ export async function importFiles(context: Context, args: CommandArguments): Pro
   }
 }
 
-/** Takes the format of each file. */
+/** Throws unless the flags suit all files. `formats` has the format of each. */
 function checkFlagsForFiles(formats: readonly Format[], args: CommandArguments): void {
   for (const format of formats) checkFlags(format, args);
+  // Each file would delete the rows of the others, and a skipped line would lose its row.
   if (args.has("delete-others") && (formats.length > 1 || args.has("skip-invalid")))
     throw new UsageError("--delete-others needs all rows to keep: give one file, without --skip-invalid");
 
   const hasSigned = formats.includes("lattice");
-  // Waiting covers this node's own writes to the selected store, but an export has any authors and stores.
+  // `--wait` covers this node's own writes to the selected store, but an export may have any authors and stores.
   if (hasSigned && args.values("wait").length > 0)
     throw new UsageError('--wait does not work for signed exports; run "store sync" after the import');
   if (wantsPhrase(args) && !hasSigned) throw new UsageError("only signed exports take a phrase");
@@ -66,6 +69,7 @@ async function formatOf(file: InputFile, args: CommandArguments): Promise<Format
   if (equalBytes(start.subarray(0, EXPORT_MAGIC.length), EXPORT_MAGIC)) return "lattice";
   if (named !== undefined) return named;
   if (start.length === 0) throw new LatticeError("invalid-argument", "the file is empty");
+  // An array is not JSON Lines, but that reader's error says how to convert it.
   if (/^\s*[{[]/.test(start.toString())) return "jsonl";
   const remedy = /\.(xlsx?|ods|numbers)$/i.test(file.path)
     ? "save the sheet as CSV"
@@ -74,8 +78,9 @@ async function formatOf(file: InputFile, args: CommandArguments): Promise<Format
 }
 
 /**
- * Expands stars in a file's name, because neither the command's own prompt nor the shells of Windows do. As
- * in a shell, hidden files do not match, and a pattern without matches stays as it is.
+ * Expands stars in a file's name, because neither the command's own prompt nor the shells of Windows do. As in a shell,
+ * hidden files do not match, and a pattern without matches stays as it is. So does the name of an existing file that
+ * has a star in it.
  */
 function expandPattern(path: string): string[] {
   const folder = dirname(path);

@@ -41,6 +41,7 @@ export class InputFile implements AsyncDisposable {
       return new InputFile(context, { path, handle, size });
     } catch (error) {
       const code = systemErrorName(error);
+      // Only errors of the system are reworded. The test for `LatticeError` is merely defensive.
       if (code === undefined || error instanceof LatticeError) throw error;
       throw new LatticeError(
         code === "ENOENT" ? "not-found" : "failed-precondition",
@@ -60,15 +61,13 @@ export class InputFile implements AsyncDisposable {
     return this.#read(0);
   }
 
-  /**
-   * Reads the file from its start. `activity` names the pass in the progress line, as in "checking a.csv: 40
-   * %".
-   */
+  /** Reads the file from its start. `activity` names the pass in the progress line, as in "checking a.csv: 40 %". */
   async *chunks(activity: string): AsyncGenerator<Buffer> {
     for (let offset = 0; offset < this.#size;) {
       this.#context.signal.throwIfAborted();
       this.#context.progress(`${activity} ${this.name}: ${Math.floor((100 * offset) / this.#size)} %`);
       const chunk = await this.#read(offset);
+      // The file has become shorter, and the loop would never end.
       if (chunk.length === 0)
         throw new LatticeError("conflict", "the file changed while it was read: try again");
       offset += chunk.length;
@@ -76,7 +75,7 @@ export class InputFile implements AsyncDisposable {
     }
   }
 
-  /** Adds the file's name to the error of `work`. */
+  /** Adds the file's name to the error of `work`. A `UsageError` is about the flags and not the file, so it stays. */
   async named<T>(work: Promise<T>): Promise<T> {
     try {
       return await work;
@@ -98,15 +97,14 @@ export class InputFile implements AsyncDisposable {
   }
 }
 
-/**
- * Only a single command has `streams`. In a session of several commands, standard input is not free for data.
- */
+/** `streams` is undefined at the prompt and in a script, where standard input is not free for data. */
 function standardInput({ session }: Context): AsyncIterable<Uint8Array> {
   const { streams } = session.options;
   if (streams === undefined) throw new UsageError("- works only for a single command: name a file");
   return streams.input;
 }
 
+/** Anything but a regular file is copied like a pipe. For a directory, that fails with EISDIR. */
 async function openSeekable(path: string): Promise<FileHandle> {
   const handle = await open(path);
   return (await handle.stat()).isFile() ? handle : spool(handle.createReadStream());
@@ -122,6 +120,7 @@ async function spool(chunks: AsyncIterable<Uint8Array>): Promise<FileHandle> {
   try {
     // The open handle keeps the content. Without a name, the file disappears even if the process is killed.
     await rm(path);
+    // On a handle, `writeFile` continues at the current position, and writes all of the chunk.
     for await (const chunk of chunks) await handle.writeFile(chunk).catch(fail);
     return handle;
   } catch (error) {

@@ -25,7 +25,7 @@ interface Methods {
 
 export class KeyValueStore {
   readonly id: string;
-  /** The keys that `pages` has left out, because they have files. */
+  /** The number of keys that `pages` has left out, because they have a file, which these formats cannot hold. */
   fileCount = 0;
   readonly #calls: StoreCalls;
   readonly #methods: Methods;

@@ -50,6 +50,7 @@ function summaryOf(
   table: Table | undefined,
   deletedCount: number,
 ): string {
+  // The summary counts all valid lines, even those that needed no write or that an interrupted run has imported.
   const { validCount, invalidCount } = report;
   const isDryRun = args.has("dry-run");
   const verb = isDryRun ? "would import" : "imported";
@@ -60,7 +61,7 @@ function summaryOf(
   return `${verb} ${what} from ${file.name}${place}${skipped}${args.has("delete-others") ? deletion : ""}`;
 }
 
-/** Says nothing if all rows are new. */
+/** Says nothing if all rows are new, or after a dry run, which counts nothing. */
 function changesText({ inserted, updated, unchanged }: Table["counts"]): string {
   return updated + unchanged === 0 ? "" : ` (${inserted} new, ${updated} changed, ${unchanged} unchanged)`;
 }

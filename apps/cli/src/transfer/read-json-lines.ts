@@ -13,8 +13,8 @@ import type { RowSource } from "./row-source.ts";
 import { RECORD_LENGTH_MAX, type TextFile } from "./text-file.ts";
 
 /**
- * Bounds the memory for parsing a line. The largest value of a store, 512 KiB, cannot have more elements,
- * because each takes at least three characters.
+ * Bounds the memory for parsing a line. An element is an inner object, or a text in a list. Each takes at least three
+ * characters, so the largest value of a store, 512 KiB, cannot have more.
  */
 const ELEMENT_COUNT_MAX = 180_000;
 
@@ -39,7 +39,8 @@ type Parsed = KeyedLine | Problem;
 export async function readJsonLines(file: TextFile, args: CommandArguments): Promise<RowSource> {
   const value = args.value("value");
   const prefix = args.value("prefix") ?? "";
-  // One line with further fields makes objects of all values, so that they have one shape.
+  // If any line has more than a key and a value, every value becomes an object of its line's fields, so that all have
+  // one shape. Finding that out takes a pass of its own.
   const makesObjects = value === undefined && (await hasFurtherFields(keyedLines(file, args, "reading")));
   const rowOf = ({ line, fields, key }: KeyedLine): Row =>
     toRow(line, fields, { key, prefix, value: makesObjects ? undefined : (value ?? valueNameOf(fields)) });
@@ -80,6 +81,7 @@ async function* keyedLines(
     if (key === undefined) return { line, problem: 'no field "key" or "id"; name the field with --key' };
     const given = fields[`${key}_base64`] ?? fields[key];
     if (given === undefined) return { line, problem: `"${key}" is missing` };
+    // Raw JSON is a number here.
     if (typeof given !== "string" && !isRawJSON(given))
       return { line, problem: `the key ("${key}") must be text or a number` };
     return { line, fields, key };
@@ -95,6 +97,7 @@ export async function* jsonLines(file: TextFile, activity: string): AsyncGenerat
   const read = (text: string): JsonLine | Problem | [] => {
     line++;
     if (text.trim() === "") return [];
+    // The whole file is probably one array, so a single error is more useful than one for each line.
     if (line === 1 && text.startsWith("["))
       throw new LatticeError(
         "invalid-argument",
@@ -111,12 +114,14 @@ export async function* jsonLines(file: TextFile, activity: string): AsyncGenerat
     const lines = (rest + part).split(/\r\n|\n|\r(?!$)/);
     rest = lines.pop()!;
     yield lines.flatMap(read);
+    // This comes after the `yield`, so that the caller still gets the lines before the long one.
     if (rest.length > RECORD_LENGTH_MAX)
       throw new LatticeError(
         "too-large",
         `line ${line + 1} is longer than 4 MiB: write one JSON object per line`,
       );
   }
+  // The last line may have no line break.
   yield [rest].flatMap(read);
 }
 

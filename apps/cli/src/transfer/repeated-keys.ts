@@ -26,6 +26,7 @@ export class RepeatedKeys {
 
   /** Returns the numbers of two lines with the same key. Reads `rows` only if some hashes are equal. */
   async example(rows: AsyncIterable<readonly Row[]>): Promise<readonly [number, number] | undefined> {
+    // A typed array sorts by number, and in place, so equal hashes become neighbours without a copy.
     const repeated = this.#hashes
       .subarray(0, this.#count)
       .sort()
@@ -34,8 +35,8 @@ export class RepeatedKeys {
     if (suspects.size === 0) return undefined;
 
     const lineByKey = new Map<string, number>();
-    for await (const some of rows) {
-      for (const row of some) {
+    for await (const part of rows) {
+      for (const row of part) {
         if ("problem" in row || !suspects.has(hashOf(row.entry.key))) continue;
         const first = lineByKey.get(bytesKey(row.entry.key));
         if (first !== undefined) return [first, row.line];
@@ -46,7 +47,10 @@ export class RepeatedKeys {
   }
 }
 
-/** Joins a CRC of 32 bits and a second hash of 20 bits. A double holds these 52 bits exactly. */
+/**
+ * Joins a CRC of 32 bits and a second hash of 20 bits, since 32 bits alone would often collide in a large file. A
+ * double holds these 52 bits exactly.
+ */
 function hashOf(key: Uint8Array): number {
   return crc32(key) * 2 ** 20 + key.reduce((hash, byte) => (hash * 31 + byte) & 0xfffff, 0);
 }

@@ -1,9 +1,9 @@
 /**
- * Lets an interrupted import into a key-value store continue where it stopped. It keeps the number of the
- * last imported line in the data directory, as `imports/<hash>`, until the import is complete.
+ * Lets an interrupted import into a key-value store continue where it stopped. It keeps the number of the last imported
+ * line in the data directory, as `imports/<hash>`, until the import is complete.
  *
- * The number is written after the entries are on disk, so it is never ahead of the store. Errors are ignored:
- * without the number, an import only starts earlier than necessary.
+ * The number is written after the entries are on disk, so it is never ahead of the store. The file is not synced, and
+ * errors are ignored: without the number, an import only starts earlier than necessary.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -15,12 +15,14 @@ const DIGIT_COUNT = 15;
 export class ResumePoint {
   readonly #path: string;
 
-  /** `identity` is everything that decides what the import writes, and where. */
+  /**
+   * `identity` distinguishes this import from others. It has the store, a hash of the file, and how the file is read.
+   */
   constructor(dataDirectory: string, identity: readonly unknown[]) {
     this.#path = join(dataDirectory, "imports", toHex(sha256(utf8(JSON.stringify(identity)))));
   }
 
-  /** Returns 0 if no such import was interrupted. */
+  /** Returns 0 if no such import was interrupted, or if the saved number is damaged. */
   read(): number {
     const text = attempt(() => readFileSync(this.#path, "utf8")) ?? "";
     return text.length === DIGIT_COUNT && /^\d+$/.test(text) ? Number(text) : 0;

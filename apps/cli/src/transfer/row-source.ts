@@ -4,11 +4,9 @@
  */
 import type { Row } from "./entry-fields.ts";
 
-/** The rows of a JSON Lines or CSV file. */
+/** The rows of a JSON Lines or CSV file. Each is either an entry to write, or the problem of an invalid line. */
 export interface RowSource {
-  /**
-   * What the reader has guessed or changed, such as the column of the keys. The user sees each as one line.
-   */
+  /** What the reader has guessed or changed, such as the column of the keys. The user sees each as one line. */
   readonly notes: readonly string[];
   /**
    * The name of the key column, if a repeated key is an error and not just a warning. That is so if the

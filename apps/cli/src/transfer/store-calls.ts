@@ -34,15 +34,15 @@ export class StoreCalls {
     return new StoreCalls(context, { id: storeKey(store), type: store.type, methods });
   }
 
-  /** Returns undefined unless exactly one method fits. */
+  /** Returns undefined unless exactly one method fits. With several, the command cannot know which one is meant. */
   find(fits: (method: StoreMethod) => boolean): StoreMethod | undefined {
     const found = this.#methods.filter(fits);
     return found.length === 1 ? found[0] : undefined;
   }
 
   /**
-   * Returns the id of the person whose device this node is, or the node's own key if it has no person in the
-   * store.
+   * Returns the id of the person whose device this node is, or the node's own key if it has no person in the store.
+   * Returns undefined if the node is not a member.
    */
   async person(): Promise<Uint8Array | undefined> {
     const { client, signal } = this.#context;
@@ -57,7 +57,9 @@ export class StoreCalls {
     const call = {
       store: this.id,
       method: rpc,
+      // The type of the message is known only at run time, so `fields` needs a cast.
       message: request.toBinary(request.create(fields as never)),
+      // The user may allow reading a store that needs newer software, as it was before.
       stale,
     };
     const { message, warnings } = await (await client()).dynamic.call(call, { signal });

@@ -16,10 +16,7 @@ export class StoredEntries {
     this.#sortedHashes = sortedHashes;
   }
 
-  /**
-   * Leaves out keys with conflicting versions, so that the import writes them again and resolves the
-   * conflict.
-   */
+  /** Leaves out keys with conflicting versions, so that the import writes them again and resolves the conflict. */
   static async read(pages: AsyncIterable<readonly Entry[]>): Promise<StoredEntries> {
     let hashes = new BigUint64Array(0);
     let count = 0;
@@ -39,13 +36,13 @@ export class StoredEntries {
   }
 
   /**
-   * Returns the last line, at most `lineMax`, up to which the store holds every valid row. Returns 0 if there
-   * is none.
+   * Returns the last line, at most `lineMax`, up to which the store holds every valid row. Returns 0 if there is none.
+   * The import writes all later rows again, even those that the store has.
    */
   async lastMatchingLine(rows: AsyncIterable<readonly Row[]>, lineMax: number): Promise<number> {
     let line = 0;
-    for await (const some of rows) {
-      for (const row of some) {
+    for await (const part of rows) {
+      for (const row of part) {
         if ("problem" in row) continue;
         if (row.line > lineMax || !this.#has(row.entry)) return line;
         line = row.line;

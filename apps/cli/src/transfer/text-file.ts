@@ -48,7 +48,10 @@ export async function openText(file: InputFile, wanted: string | undefined): Pro
   };
 }
 
-/** Binary files have zeros near their start. */
+/**
+ * Binary files have zeros near their start. The bytes are decoded first, because text in UTF-16 has zero bytes too.
+ * This is also where an unknown `--encoding` is refused.
+ */
 function assertText(start: Uint8Array, encoding: string): void {
   const text = decoderOf(encoding).decode(start.subarray(0, 256));
   if (text.includes("\0"))
@@ -87,6 +90,7 @@ async function scan(
   encoding: string,
 ): Promise<{ digest: string; isValid: boolean; hasWideText: boolean }> {
   const hash = createHash("sha256");
+  // The strict decoder stops at the first error, but `hasWideText` is about all of the file, so it needs a second one.
   const strict = new TextDecoder(encoding, { fatal: true });
   const lenient = new TextDecoder(encoding);
   let isValid = true;
@@ -94,6 +98,7 @@ async function scan(
   for await (const chunk of file.chunks("reading")) {
     hash.update(chunk);
     isValid &&= decodes(strict, chunk);
+    // The range ends before U+FFFD, which replaces invalid bytes.
     hasWideText ||= /[\u0080-\ufffc]/.test(lenient.decode(chunk, { stream: true }));
   }
   return { digest: hash.digest("hex"), isValid: isValid && decodes(strict, undefined), hasWideText };
@@ -113,5 +118,6 @@ function decodes(decoder: TextDecoder, chunk: Uint8Array | undefined): boolean {
 async function* decodeAll(chunks: AsyncIterable<Uint8Array>, encoding: string): AsyncGenerator<string> {
   const decoder = new TextDecoder(encoding);
   for await (const chunk of chunks) yield decoder.decode(chunk, { stream: true });
+  // If the file ends within a character, this yields U+FFFD, so that its line counts as damaged.
   yield decoder.decode();
 }

@@ -23,7 +23,7 @@ const MOJIBAKE = new RegExp(
     .join("|"),
   "gu",
 );
-/** A few odd characters may be real, so this share of those beyond ASCII is tolerated. */
+/** A few odd characters may be real, so this share of those beyond ASCII is tolerated. It is a rule of thumb. */
 const MOJIBAKE_SHARE_MAX = 0.2;
 
 /** Takes text that was decoded as Windows-1252. Returns a sample of it if another encoding is likely. */
@@ -42,7 +42,8 @@ export async function findMojibake(parts: AsyncIterable<string>): Promise<string
 }
 
 /**
- * Returns the word around a position, as an example for the error. It ends at a space or a delimiter of CSV.
+ * Returns the word around a position, as an example for the error. It ends at a space or a delimiter of CSV, and the
+ * slices keep it short.
  */
 function wordAt(text: string, index: number): string {
   const before = /\p{L}*$/u.exec(text.slice(Math.max(0, index - 10), index))![0];

@@ -40,6 +40,7 @@ export async function* keyParts(
     yield { data: utf8(entries.map(lineOf).join("")), count };
   }
 
+  // `pages` has counted these keys while it left them out.
   if (store.fileCount > 0)
     context.output.warn(
       `${counted(store.fileCount, "key with a file is", "keys with files are")} left out; a signed export (.lattice) contains files`,

@@ -1,8 +1,8 @@
 /**
  * Writes an export or a downloaded file, to a path or to standard output ("-").
  *
- * A file is written under a temporary name beside its target, and is renamed only when it is complete and on
- * disk. So a failure leaves neither half a file nor a damaged older one.
+ * A file is written under a temporary name beside its target, and is renamed only when it is complete and on disk. So a
+ * failure leaves neither half a file nor a damaged older one. Only the user can read the new file.
  */
 import { randomBytes } from "node:crypto";
 import { realpathSync, rmSync, statSync } from "node:fs";
@@ -28,6 +28,8 @@ export async function writeOutput(
   try {
     await writeFile(target, parts, context.signal);
   } catch (error) {
+    // `writeError` words an error of the system as "cannot write". That fits neither a cancellation nor an error that
+    // has its own message.
     throw error instanceof LatticeError || context.signal.aborted ? error : writeError(target.path, error);
   }
 }
@@ -40,17 +42,19 @@ async function writeFile(
   const partial = `${finalPath(target)}.${randomBytes(4).toString("hex")}.partial`;
   const discard = (): void => rmSync(partial, { force: true });
   await using file = await openSecretFile(partial, "wx");
-  // After a signal, the process may end before this function does.
+  // After Ctrl-C, the process may end before `finally` runs, so the file is removed at once.
   signal.addEventListener("abort", discard);
   try {
     for await (const part of parts) await file.writeFile(part);
     await file.sync();
+    // After a cancellation, the temporary file is already gone.
     signal.throwIfAborted();
     // The target is checked again, because a file may have appeared there in the meantime.
     system.rename(partial, finalPath(target));
     // The new name survives a crash only after its directory is synced.
     system.sync(dirname(partial));
   } finally {
+    // After the rename, `discard` finds nothing to remove.
     signal.removeEventListener("abort", discard);
     discard();
   }
@@ -63,6 +67,7 @@ async function writeFile(
 function finalPath({ path, mayReplace }: Target): string {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined) return path;
+  // The rename would replace a device or a pipe, instead of writing to it.
   if (!found.isFile())
     throw new LatticeError(
       "failed-precondition",
@@ -77,11 +82,13 @@ async function writeStandardOutput(
   parts: AsyncIterable<Uint8Array>,
 ): Promise<void> {
   const { streams, console } = session.options;
+  // `streams` is undefined at the prompt and in a script.
   if (streams === undefined) throw new UsageError("- works only for a single command: name a file");
   if (output.json) throw new UsageError("use either --json or -, not both: both write to standard output");
   for await (const part of parts) {
     // The progress line would mix with the data.
     if (console.isTerminal) console.progress(undefined);
+    // Waiting for each write keeps a slow reader from filling the memory.
     const error = await new Promise((resolve) => streams.output.write(part, resolve));
     if (error) throw new LatticeError("cancelled", "the output was closed: what it got is incomplete");
   }

@@ -12,10 +12,12 @@ import { contentOf, showResult } from "./summary.ts";
 import { takeImportable, verifyAll } from "./verified-files.ts";
 
 export async function describeSigned(context: Context, files: readonly InputFile[]): Promise<void> {
+  // An import of only JSON Lines or CSV calls this too, and must not get the note at the end.
   if (files.length === 0) return;
   const trial = await ImportTrial.begin(context);
   const waiting = await verifyAll(context, files, (file) => trial.verify(file));
   while (waiting.length > 0) {
+    // This removes the file from `waiting`, or throws if the node would import none of them.
     const verified = await takeImportable(waiting, (header) => trial.accept(header));
     const { exporter, createdMs, missing } = verified.header;
     const kind = kindOf(verified.header);
@@ -24,6 +26,7 @@ export async function describeSigned(context: Context, files: readonly InputFile
     showResult(context, verified, { text, newCount: 0 });
     for (const each of missing) context.output.warn(`${verified.file.name} lacks ${each}`);
   }
+  // The note says what a dry run cannot check.
   context.output.note(trial.unchecked);
 }
 

@@ -33,7 +33,10 @@ export async function importSigned(
   const waiting = await verifyAll(context, files, verifyExport);
   const { signal } = context;
 
+  // Only a store that prunes has a `window`, and `partCount` is 0 if the file has no snapshot of it.
   const hasSnapshots = waiting.some(({ header }) => header.stores.some(({ window }) => window?.partCount));
+  // The phrase can admit this node only to roots that it already has. A single file without a phrase has no other
+  // source of keys than itself, which `importOne` handles.
   const needsKeys = phrase !== undefined || (hasSnapshots && waiting.length > 1);
   const early = needsKeys ? await importRoots(context, waiting) : undefined;
   if (early !== undefined && phrase !== undefined) await recoverRoots(context, early.roots, phrase);
@@ -50,8 +53,8 @@ export async function importSigned(
 }
 
 /**
- * Imports only the first store of each file. It skips a file whose first store prunes its writes (has a
- * `window`).
+ * Imports only the first store of each file, which is usually a root store. It skips a file whose first store prunes
+ * its writes (has a `window`): only child stores do that, and their snapshots are what needs the keys.
  */
 export async function importRoots(context: Context, all: readonly Verified[]): Promise<ImportedRoots> {
   const { signal } = context;
@@ -74,10 +77,7 @@ export async function importRoots(context: Context, all: readonly Verified[]): P
   return { counts, roots };
 }
 
-/**
- * Imports a whole file, prints its summary, and returns the node's warnings. `earlyCount` is from
- * `importRoots`.
- */
+/** Imports a whole file, prints its summary, and returns the node's warnings. `earlyCount` is from `importRoots`. */
 export async function importOne(
   context: Context,
   verified: Verified,
@@ -88,16 +88,17 @@ export async function importOne(
   const client = await context.client();
   const send = () => importExport(client, file.chunks("importing"), { signal });
   const importing = send().catch((error: unknown) => {
-    // The file itself has made this node a member, so it can open the snapshots only in a second pass.
+    // The file itself has made this node a member, so the node can open the snapshots only in a second pass.
     if (advises(error, "import-again")) return send();
     throw error;
   });
   const { store, warnings, ...imported } = await file.named(importing);
   const newCount = earlyCount + imported.newCount;
 
-  // An account's own store is never selected.
+  // Plain files of the same command, and later commands of the session, need a selected store. The account's own store
+  // only describes the account, so it is never selected.
   if (store.ofAccount !== true) {
-    // If no store can be selected, for whatever reason, the imported one takes its place.
+    // If the session has no store, or fails to find one for whatever reason, the imported one is selected.
     const selected = await session.seekStore(signal).catch(() => undefined);
     if (selected === undefined) session.select(store);
   }

@@ -53,12 +53,14 @@ export class ImportTrial {
 
   /** Like `verifyExport`, and checks the writes too. */
   async verify(file: AsyncIterable<Uint8Array>): Promise<daemon.ExportHeader> {
+    // The import is dynamic, so that only a dry run loads these checks of the kernel.
     const code = await import("@lattice/runtime/internal/exported-writes");
     // The header is known only with the first batch, or at the end if the file has no batch.
     let stores: ExportedWrites[] | undefined;
     const storesOf = (header: daemon.ExportHeader): ExportedWrites[] =>
       (stores ??= header.stores.map((target) => new code.ExportedWrites(target)));
     const header = await verifyExport(file, (batch, of) => storesOf(of)[batch.storeIndex]!.add(batch));
+    // `end` throws if a snapshot lacks parts.
     for (const writes of storesOf(header)) writes.end();
     this.#writes.set(header, storesOf(header));
     return header;
@@ -72,16 +74,14 @@ export class ImportTrial {
     if (this.#client !== undefined) {
       const ancestors = this.#ancestorsOf(ofFile[0]!);
       await this.#client.store.checkImport({ ...header, stores: [...ancestors, ...stores] }, { signal });
+      // `checkImport` sees only the header, so the times of the writes are checked here. That needs the node's key.
       const { publicKey } = await this.#client.node.getStatus({}, { signal });
       assertNotAhead(ofFile, publicKey);
     }
     this.#accepted.push(...ofFile);
   }
 
-  /**
-   * Returns the store with a new base: only the writes that no accepted file has, so that the node must have
-   * them.
-   */
+  /** Returns the store with a new base: only the writes that no accepted file has, so that the node must have them. */
   #remainderOf(writes: ExportedWrites): daemon.ExportedStore {
     const { target } = writes;
     // An export without a base is a full one, and must contain every write that it refers to.
@@ -89,14 +89,15 @@ export class ImportTrial {
       throw new LatticeError("invalid-argument", "some writes are missing: export the store again");
     const earlier = this.#accepted.filter((each) => equalBytes(each.target.genesis, target.genesis));
     const lacked = writes.lackedAfter(earlier);
-    // A store that prunes has a window, which repeats the base with authors and sequence numbers.
+    // A store that prunes has a window, which repeats the base with authors and sequence numbers (`tip`). Both lists
+    // must be replaced.
     const window = target.window && { ...target.window, base: lacked.flatMap(({ tip }) => tip ?? []) };
     return { ...target, base: lacked.map(({ id }) => id), ...(window && { window }) };
   }
 
   /**
-   * Returns the stores above this one that accepted files would add, so that the node does not miss the
-   * parent.
+   * Returns the stores above this one that accepted files would add, so that the node does not miss the parent. Their
+   * bases are left out, because those were checked when their files were accepted.
    */
   #ancestorsOf({ parent }: ExportedWrites): daemon.ExportedStore[] {
     const found = this.#accepted.find(({ target }) => equalBytes(sha256(target.genesis), parent));
@@ -105,8 +106,7 @@ export class ImportTrial {
 }
 
 /**
- * Throws if a write is dated too far in the future for the node. It accepts its own writes whatever their
- * time.
+ * Throws if a write is dated too far in the future for the node. The node accepts its own writes whatever their time.
  */
 function assertNotAhead(stores: readonly ExportedWrites[], self: Uint8Array): void {
   const others = stores.flatMap(({ latest }) => [...latest].filter(([author]) => author !== bytesKey(self)));

@@ -21,15 +21,18 @@ export async function recoverRoots(
     // An older node has no accounts.
     if (LatticeError.from(error).code !== "unimplemented") throw error;
   });
+  // A node that has an account, or whose account has ended, stays as it is, and joins each root by itself.
   if (account?.state === "none") {
     const adopted = await adoptAccount(context, { phrase });
     if (adopted) output.note('this node is one of your devices now; "account status" shows the others');
   }
+  // This skips the teams that the account has just entered, because this node is a member of those by now.
   for (const store of roots.keys()) await recoverRoot(context, { store, phrase });
 }
 
 /**
- * Enters the account of a phrase, and its teams. Returns undefined if this node has no copy of that account.
+ * Enters the account of a phrase, and its teams. Returns undefined if this node has no copy of that account. `force`
+ * accepts a keeper that lacks writes which the account knows.
  */
 export async function adoptAccount(
   context: Context,
@@ -60,8 +63,9 @@ export async function recoverRoot(
   if (peers.some(({ self }) => self)) return;
 
   context.progress("recovering with the phrase");
+  // A join needs a token that names the store. The link of the imported copy is one, and the phrase does the admitting.
   const { link: token } = await client.store.link({ store }, { signal });
-  // Joining reports its progress in steps. Only the warnings of the last step are shown.
+  // Joining reports its progress in steps. Only the warnings of the last step, which is the result, are shown.
   let warnings: readonly string[] = [];
   for await (const step of client.node.join({ token, phrase }, { signal })) warnings = step.warnings;
   for (const text of warnings) output.warn(text);

@@ -12,6 +12,7 @@ export function showResult(
   result: { text: string; newCount: number },
 ): void {
   if (!output.json) return output.line(escapeText(result.text));
+  // No write is ever skipped as invalid, because a damaged file fails as a whole.
   const counts = { total_count: countOf(header), written_count: result.newCount, invalid_count: 0 };
   output.document({ file: file.path, format: "lattice", store: idOf(header.stores[0]!), ...counts });
 }
@@ -20,6 +21,7 @@ export function showResult(
 export function contentOf(header: daemon.ExportHeader): string {
   const [top, ...children] = header.stores;
   const below = children.length === 0 ? "" : ` and ${counted(children.length, "child store")}`;
+  // Only a store that prunes has a `window`, and `partCount` is 0 if the file has no snapshot of it.
   const snapshotCount = header.stores.filter(({ window }) => (window?.partCount ?? 0) > 0).length;
   const snapshots = snapshotCount === 0 ? "" : ` and ${counted(snapshotCount, "snapshot")}`;
   // The export of an encrypted store has no name.

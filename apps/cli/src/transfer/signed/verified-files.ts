@@ -32,7 +32,8 @@ export async function verifyAll(
 }
 
 /**
- * A file names its own store, so `--store` cannot choose another one. If the flag is given, it must agree.
+ * A file names its own store, so `--store` cannot choose another one. If the flag is given, it must name that store or
+ * one of the child stores in the file.
  */
 async function assertWantedStore(context: Context, { stores }: daemon.ExportHeader): Promise<void> {
   const query = storeFlagOf(context);
@@ -57,14 +58,15 @@ async function assertWantedStore(context: Context, { stores }: daemon.ExportHead
 /** Returns the value of `--store`. LATTICE_STORE and the store of a session are only defaults for other commands. */
 function storeFlagOf({ session, storeQuery }: Context): string | undefined {
   const { store, env, mode } = session.options;
+  // For a single command, `store` is the flag or else the variable, so only a difference shows that the flag was given.
+  // `storeQuery` is the flag on the command's own line.
   const isFromFlag = mode === "one-shot" && store !== env["LATTICE_STORE"];
   return storeQuery ?? (isFromFlag ? store : undefined);
 }
 
 /**
- * Removes and returns the first waiting file that `check` accepts. If there is none, it throws the first
- * file's error. The oldest file is not always the right one, because different nodes may have made them with
- * different clocks.
+ * Removes and returns the first waiting file that `check` accepts. If there is none, it throws the first file's error.
+ * The oldest file is not always the right one, because the files may come from nodes with different clocks.
  */
 export async function takeImportable(
   waiting: Verified[],
@@ -79,6 +81,7 @@ export async function takeImportable(
       firstError ??= error;
     }
   }
+  // This always throws. If the node lacks the method, the error says that it is too old.
   return explainOldNode(firstError, "signed exports");
 }
 
