@@ -30,7 +30,10 @@ interface Step {
   inverses: Promise<Changes>[];
   /** Names the row and the fields, if the writes are typing. */
   readonly typingTarget: string | undefined;
-  /** The time of the step's latest write, which `record` sets. It matters only for typing, and is 0 after a move. */
+  /**
+   * The time of the step's latest write, which `record` sets. It matters only for typing, so a step that an undo or
+   * redo has made keeps 0.
+   */
   lastMs: number;
   /** The number of the write, undo or redo that has put the step on its stack. See `#callCount`. */
   readonly call: number;
@@ -53,7 +56,7 @@ export class UndoHistory {
   #queue: Promise<unknown> = Promise.resolve();
   /** Counts new steps, undos and redos, and so gives each its number. */
   #callCount = 0;
-  /** The number of the latest write that the node has accepted. */
+  /** The `call` of the latest step of which the node has accepted a write. */
   #lastWriteCall = 0;
   /** The inverses of the writes that the node has not answered. Each write ends redo, unless it is refused. */
   readonly #pending = new Set<Promise<Changes>>();
@@ -72,9 +75,9 @@ export class UndoHistory {
   }
 
   /**
-   * Adds a write, given the promise of its inverse. If it fails or changes nothing, it leaves no step. The writer calls
-   * `onChange` later. Here the write is not sent yet, so a listener that made another write would get that one sent
-   * first.
+   * Adds a write, given the promise of its inverse. If it fails or changes nothing, it leaves no step. This does not
+   * call `onChange`, and the writer does so later: the write is not sent yet, so a write by a listener would overtake
+   * it.
    */
   record(reply: Promise<Changes>, typingTarget: string | undefined): void {
     const nowMs = Date.now();
@@ -137,6 +140,7 @@ export class UndoHistory {
   /** Forgets a write that had no effect, and also its step if that has no other write. */
   #removeWrite(step: Step, inverse: Promise<Changes>): void {
     step.inverses = step.inverses.filter((each) => each !== inverse);
+    // An undo may have taken the step off the stack already, or the limit on steps may have dropped it.
     if (step.inverses.length === 0 && this.#done.includes(step))
       this.#done.splice(this.#done.indexOf(step), 1);
     this.#options.onChange();
@@ -146,9 +150,11 @@ export class UndoHistory {
     const isUndo = direction === "undo";
     const from = isUndo ? this.#done : this.#undone;
     const to = isUndo ? this.#undone : this.#done;
-    // Only the answers to the pending writes show whether there is still something to redo.
+    // Only the answers to the pending writes show whether there is still something to redo. An undo waits only for the
+    // writes of its own step, below.
     if (!isUndo && this.#pending.size > 0) await Promise.all(this.#pending);
 
+    // The steps of later calls may lie on top, and must stay.
     const at = from.findLastIndex((step) => step.call < call);
     if (at < 0) return false;
     const step = from.splice(at, 1)[0]!;

@@ -52,15 +52,15 @@ export async function keepUnsavedTyping(options: UnsavedTypingOptions): Promise<
 }
 
 /**
- * After `visibilitychange`, a page keeps running, so it just writes its typing at once. After `pagehide` it may end, so
- * it also leaves the typing in `localStorage`.
+ * After `visibilitychange`, a page keeps running, so it only writes its typing at once, whether it is now hidden or
+ * shown. After `pagehide` it may end, so it also leaves the typing in `localStorage`.
  */
 function saveWhenPageEnds(prefix: string, { unsaved, flush, closed }: UnsavedTypingOptions): void {
   const onEvent = ({ type }: Event): void => {
     const { changes, texts } = unsaved();
     if (changes.length + texts.length === 0) return;
 
-    // The random end keeps the entries of two tabs apart that close in the same millisecond.
+    // The random suffix separates the entries of two tabs that close in the same millisecond.
     const key = prefix + Date.now() + toHex(crypto.getRandomValues(new Uint8Array(4)));
     const entry: Entry = {
       changes: changes.map((change) => toHex(rowsV1.Change.toBinary(change))),
@@ -80,9 +80,9 @@ function saveWhenPageEnds(prefix: string, { unsaved, flush, closed }: UnsavedTyp
 }
 
 /**
- * Resolves to whether the entry is finished, or else is worth another try at the next start. Each change and text is a
- * write of its own, so one that is refused for good does not stop the others. After a temporary failure, the whole
- * entry is repeated next time. A damaged entry counts as finished.
+ * Resolves to true if the entry is finished, and to false if it is worth another try at the next start. Each change and
+ * text is a write of its own, so one that is refused for good does not stop the others. After a temporary failure, the
+ * whole entry is repeated next time. A damaged entry counts as finished.
  */
 function writeEntry(client: UnsavedTypingOptions["client"], json: string | null): Promise<boolean> {
   return attempt(async () => {

@@ -62,8 +62,8 @@ export class Writer {
   #typing: Typing | undefined;
   /**
    * A node may wait for the content of files before it writes, and later writes must not overtake that one. So from
-   * such a write on, each write waits for the answer to the one before. This is the end of that queue, until the queue
-   * is empty.
+   * such a write on, each write waits for the answer to the one before. This is the end of that queue, and is undefined
+   * again once the queue is empty.
    */
   #barrier: Promise<unknown> | undefined;
 
@@ -126,8 +126,8 @@ export class Writer {
     if (ongoing === undefined) this.#endTyping();
 
     const batch = ongoing?.held ?? new Batch();
-    // `seen` lists the versions that a change replaces, and the batch keeps that of its first keystroke. Its typing has
-    // covered any version that arrived since, so the person has not seen that, and it must stay as a conflict.
+    // `seen` lists the versions that a change replaces, and the batch keeps that of its first keystroke. A version that
+    // has arrived since then was hidden behind the typing. The person has not seen it, so it must stay as a conflict.
     const { seen } = batch.changes[0] ?? change;
     batch.changes[0] = { ...change, seen: seen! };
     // `unsavedTyping` needs the values that the node will have just before this batch. For a held batch, those are the
@@ -255,7 +255,8 @@ export class Writer {
     try {
       const inverse = await this.#request(batch.changes, { mayWaitForFiles });
       this.#unsaved.delete(batch);
-      // Hiding the changes any earlier would show the old rows for a moment.
+      // Hiding the changes any earlier would show the old rows for a moment. No `onChange` is needed here, unlike in
+      // `#rollBack`, because live queries notify the app themselves right after this callback.
       this.#options.whenCurrent(() => batch.hide());
       batch.reply.resolve(inverse);
     } catch (caught) {
@@ -297,6 +298,7 @@ export class Writer {
     // The caller of `#request` gets the error.
     const answered = reply.catch(() => undefined);
     const barrier = answered.then(() => {
+      // A later write may have made the queue longer meanwhile.
       if (this.#barrier === barrier) this.#barrier = undefined;
     });
     this.#barrier = barrier;
