@@ -32,14 +32,15 @@ const NOTHING_HIDDEN: Hidden = {
 
 /**
  * A graph can be dropped during a pause, because other graphs take its place or too much was written. `withHidden` then
- * starts a new one, and might never end.
- * So it pauses only while it builds this many, and builds the next without a pause.
+ * starts a new one, and might never end. So it pauses only while it builds this many graphs, and builds the next one
+ * without a pause.
  */
 const PAUSED_GRAPH_COUNT_MAX = 2;
 
 /**
- * Describes a cache that each store has for itself: its graphs, by the JSON of their relations. The one that was used
- * last comes last. `weightOf` tells the store when it is cheaper to drop them than to pass each write to `update`.
+ * The store's graphs, by the JSON of their relations, with the most recently used one last. This object only describes
+ * the cache, and `cached` keeps a separate map for each store. `weightOf` tells the store when it is cheaper to drop
+ * them than to pass each write to `update`.
  */
 const graphs: Cache<RowsOp, Map<string, RowGraph>> = {
   build: () => new Map(),
@@ -83,8 +84,8 @@ export async function withHidden<Result>(
 }
 
 /**
- * Finds the hidden rows for a copy of the store, which has the relations as JSON.
- * It neither pauses nor keeps the graph.
+ * Finds the hidden rows for a copy of the store, which has the relations as JSON. It neither pauses nor keeps the
+ * graph.
  */
 export function hiddenIn(read: StateReader, relationsJson: string): Hidden {
   const relations = parseJson(relationsJson, "the relations");
@@ -99,16 +100,16 @@ export function hiddenIn(read: StateReader, relationsJson: string): Hidden {
 }
 
 /**
- * Returns the store's graph for these relations. Call it again after each pause, because only `cached` tells the graph
- * of new writes.
+ * Returns the store's graph for these relations. Call it again after each pause, because the graph learns of new writes
+ * only during a call of `cached`.
  */
 export function graphOf({ read, cached }: Context, relations: readonly Relation[]): RowGraph {
   const all = cached(graphs);
   const key = JSON.stringify(relations);
   const graph = all.get(key) ?? new RowGraph(read, checked(relations));
 
-  // A map keeps the order of insertion.
-  // So this moves the graph to the end, and drops the one that was used longest ago.
+  // A map keeps the order of insertion. So this moves the graph to the end, and drops the one that was used longest
+  // ago.
   all.delete(key);
   all.set(key, graph);
   if (all.size > GRAPH_COUNT_MAX) all.delete(all.keys().next().value!);
@@ -125,8 +126,8 @@ export function hiddenInOnlyOne(a: Hidden, b: Hidden): RowName[] {
 }
 
 /**
- * Checks a list once, before its graph is made.
- * The error uses the words of apps, in which a relation is a ref that cascades.
+ * Checks a list once, before its graph is made. The error uses the words of apps, in which a relation is a ref that
+ * cascades.
  */
 function checked(relations: readonly Relation[]): readonly Relation[] {
   if (relations.length > RELATION_COUNT_MAX)

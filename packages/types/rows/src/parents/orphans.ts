@@ -3,8 +3,8 @@
  *
  * Each of the request's *relations* names a field that holds the id of a parent row. A deleted parent hides the child
  * rows whose latest writes the deleting device had seen. An *orphan* is a child row that stays visible, such as a card
- * that somebody added offline to a column that was deleted meanwhile.
- * A row whose parent was never written is an orphan too.
+ * that somebody added offline to a column that was deleted meanwhile. A row whose parent was never written is an orphan
+ * too.
  *
  * The stream sends the whole list at the start, and again whenever it may have changed.
  */
@@ -23,8 +23,8 @@ export async function* followOrphans(
   { relations }: FollowOrphansRequest,
   signal: AbortSignal,
 ): AsyncIterable<OrphanList> {
-  // Despite its name, `Hidden` also has the orphans. It stays the same object until a write concerns one of its rows,
-  // so `===` shows that nothing has changed.
+  // Despite its name, `Hidden` also has the orphans. It stays the same object until a write touches a hidden row, an
+  // orphan or a missing parent, or makes a row one of these. So `===` shows that nothing has changed.
   let lastSent: Hidden | undefined;
   const listIfChanged = (hidden: Hidden): OrphanList[] => {
     if (hidden === lastSent) return [];

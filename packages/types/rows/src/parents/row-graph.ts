@@ -24,24 +24,27 @@ import { StoredRow } from "../state/stored-row.ts";
 import { hasSeen, writesOf, type Mark, type Writes } from "./seen.ts";
 
 /**
- * A result. It stays the same object until a write touches a hidden row, an orphan or a missing parent, or makes a row
- * one of these. So callers can compare results with `===`.
+ * The hidden rows and the orphans: the *result* of step 3. It stays the same object until a write touches a hidden row,
+ * an orphan or a missing parent, or makes a row one of these. So callers can compare results with `===`.
  */
 export interface Hidden {
   /** The hidden rows. Each comes after the row through which it is hidden. */
   readonly rows: ReadonlySet<RowName>;
   /** The ids of the same rows, by table. */
   readonly ids: ReadonlyMap<string, ReadonlySet<string>>;
-  /** A hash of their names. A stream puts it into its positions, to recognize this result when its caller resumes. */
+  /**
+   * A hash of their names. The stream of a live query gives it to its caller, and so recognizes this result when that
+   * caller resumes.
+   */
   readonly digest: Uint8Array;
   /**
-   * The orphans, sorted by table and id.
-   * Each maps to the missing row above it, and hidden rows may lie between the two.
+   * The orphans, sorted by table and id. Each maps to the missing row above it, and hidden rows may lie between the
+   * two.
    */
   readonly orphans: ReadonlyMap<RowName, RowName>;
 }
 
-/** One of the latest writes to a row. */
+/** One of the latest writes to a row, named by its device, sequence number and time. */
 export interface RowTip extends Mark {
   readonly row: RowName;
 }
@@ -65,7 +68,10 @@ const LINK_COST_FACTOR = 2;
 export class RowGraph {
   readonly #read: StateReader;
   readonly #relations: readonly Relation[];
-  /** By table and id. It has exactly the tables that the relations name. */
+  /**
+   * By table and id. It has exactly the tables that the relations name. A vertex is never removed, even if its row is
+   * deleted.
+   */
   readonly #vertices = new Map<string, Map<string, Vertex>>();
   /** The rows that have children, but are deleted or were never written. */
   readonly #missingParents = new Set<Vertex>();
@@ -135,8 +141,8 @@ export class RowGraph {
   }
 
   /**
-   * Brings a vertex up to date with its row. It drops the result if the vertex concerns that, either before or after.
-   * So the same test comes twice.
+   * Brings a vertex up to date with its row. The result is outdated if step 3 visits the vertex in either its old or
+   * its new state. So the same test comes before and after the change.
    */
   #link(vertex: Vertex, row: Pick<StoredRow, "exists" | "value">): void {
     if (this.#concernsResult(vertex)) this.#hidden = undefined;
@@ -144,8 +150,8 @@ export class RowGraph {
     const formerParents = vertex.parents;
     vertex.exists = row.exists;
     vertex.writes = undefined;
-    // A deleted row has no parents here.
-    // It is a missing parent itself, and its own delete decides about the rows below it.
+    // A deleted row has no parents here. It is a missing parent itself, and its own delete decides about the rows below
+    // it.
     vertex.parents = this.#relations.flatMap(({ table, field, parent }) => {
       const id = vertex.exists && table === vertex.table ? row.value(field) : undefined;
       // The field can have any value. Only a valid id names a parent.
@@ -178,6 +184,7 @@ export class RowGraph {
    */
   #findHidden(): Hidden | undefined {
     const rows = new Set<Vertex>();
+    // Each row whose latest writes a delete has not seen, with the missing parent from which the walk came.
     const missingParentByUnseenRow = new Map<Vertex, Vertex>();
     // An orphan can be below several missing parents. Sorting makes every node report the same one.
     for (const missing of [...this.#missingParents].sort(compareNames)) {

@@ -42,6 +42,7 @@ export async function trash(
 ): Promise<v1.TrashReply> {
   checkStoredName(table);
   const { read } = context;
+  // A `Turn` adds up the work, and says when to pause so that the node can answer others.
   const turn = new Turn();
   const restorable: Deleted[] = [];
   const latestDeletionByDevice = new Map<string, Head>();
@@ -64,7 +65,8 @@ export async function trash(
 
   const latestFirst = restorable.sort((a, b) => b.timeMs - a.timeMs);
   const rows = deletedRows(read, table, latestFirst.slice(0, limit || PAGE_COUNT_DEFAULT));
-  // Only the log has the sequence number of a deletion. So one that a checkpoint covers is left out.
+  // Only the log has the sequence number of a deletion. So one that a checkpoint covers is left out, and the app does
+  // not wait for it. That is a known limit; see docs/internals/rows.md.
   const ops = [...latestDeletionByDevice.values()].flatMap(({ id }) => context.op(id) ?? []);
   return { rows, deletions: ops.map(({ author, seq }) => ({ author, seq })) };
 }
@@ -94,13 +96,15 @@ function deletedRows(read: StateReader, table: string, found: readonly Deleted[]
 
 /**
  * Whether a row has any value, file or set. The internal set `SEEN_FIELD`, which says which rows a delete hides, does
- * not count, because an erasure leaves that one in place.
+ * not count, because an erasure leaves that one in place. `fields` also lists removed fields, but `sets` has only sets
+ * with elements. Rich texts do not count.
  */
 export function hasValues({ fields, sets }: StoredRow): boolean {
   const visibleSetCount = sets.size - (sets.has(SEEN_FIELD) ? 1 : 0);
   return fields.values().some(({ content }) => content !== REMOVED) || visibleSetCount > 0;
 }
 
+/** Deletes all rows that deleted parents hide, in batches. Each *relation* names a field that holds a parent's id. */
 export async function deleteHidden(
   context: Context,
   { relations }: v1.DeleteHiddenRequest,

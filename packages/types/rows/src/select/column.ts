@@ -170,9 +170,9 @@ export class Column {
   /**
    * Sorts new slots into *runs*, within which no other slot belongs. In general, each slot is a run of its own.
    *
-   * Longer runs are only for speed. A scan adds slots in the order of their ids, so those with one key are sorted
-   * already, and all come after the older ones with that key. Most fields have few distinct keys, and then only those
-   * need sorting. This holds only while all ids rise.
+   * Longer runs are only for speed. A scan adds slots in the order of their ids. So the new slots with one key are
+   * sorted already, come after all older ones with that key, and form one run. Only the distinct keys then need
+   * sorting, and most fields have few. This holds only while all ids rise.
    */
   #sortedRuns(firstSlot: number, length: number): number[][] {
     const slots = Array.from({ length }, (_, at) => firstSlot + at);

@@ -10,9 +10,9 @@
  * There are two plans for a list. If few rows meet one narrow condition, it sorts those. Otherwise it walks along the
  * order of the first field in `orderBy`, and sorts only the rows that have equal keys there.
  *
- * The generators yield undefined when it is time for a pause. Writes can happen then, but they change no slot: that of
- * a changed or deleted row *ends*, and a changed row gets a new one. So a search goes on with the slots and orders from
- * its start. A *cost* is an estimate of work, which a `Turn` adds up to know when to pause.
+ * The generators yield undefined when it is time for a pause. Writes can happen then, but they change no key: the slot
+ * of a changed or deleted row *ends*, and a changed row gets a new one. So a search goes on with the slots and orders
+ * from its start. A *cost* is an estimate of work, which a `Turn` adds up to know when to pause.
  */
 import { INDEXED_CONDITION_COUNT_MAX } from "../limits.ts";
 import {
@@ -46,22 +46,22 @@ interface ColumnPart {
 
 /** The work of sorting one row, in an index or in a search. */
 const SORT_COST = 1 / 2;
-/** A search gives up if its columns were dropped so often that it has had to build them more often than this. */
+/** A pause can drop a column, which is then built again. A search gives up beyond this many builds per column. */
 const BUILD_COUNT_MAX = 2;
 /**
  * When a plan is chosen, the limit of a query counts as at most this part of the table. A walk passes each slot only
  * once, however high the limit is, and the formula in `#isCheaperToSort` ignores that. Without this cap, a query
- * without a limit would always sort. With it, that plan takes at most a sixteenth of the table. The exact number
- * affects only speed.
+ * without a limit would always sort. With it, a query sorts only if at most a sixteenth of the table matches. The exact
+ * number affects only speed.
  */
 const LIMIT_PART_MAX = 1 / 32;
 
 const TEXT_OPERATORS = ["contains", "search", "words"];
 
 /**
- * Returns the conditions that the index checks. It keeps only the start of a long text, so it does not help to search
- * in texts. Each condition needs a column, and a table keeps only a limited number. So this takes only the first few,
- * or a query would drop its own columns. The caller checks the rest.
+ * Returns the conditions that the index checks. Searches in texts are left out, because the index keeps only the start
+ * of a long text. Each condition needs a column, and a table keeps only a limited number. So this takes only the first
+ * few, or a query would drop its own columns. The caller checks the rest.
  */
 export function indexedConditions({ where }: Selection): [field: string, condition: Condition][] {
   return requiredConditions(where)
@@ -75,7 +75,8 @@ function onlySearchesText(condition: Condition): boolean {
 }
 
 /**
- * Brings the columns that a query needs up to date, and returns its search. Without `isOrdered`, that can only count.
+ * Brings the columns that a query needs up to date, and returns its search. Without `isOrdered`, the search can only
+ * count.
  *
  * During a pause, columns can be dropped: by searches for other fields, or because a revocation has changed the past.
  * If that keeps happening, this returns undefined, and the caller must scan the table.
@@ -95,7 +96,7 @@ export function* indexedSearch(
   // A dropped column comes back as a new object, so the size of this set counts the builds.
   const startedColumns = new Set<Column>();
   for (;;) {
-    // Asking for the index again is what tells it of the writes during a pause.
+    // The index learns of the writes during a pause only in this call, so it is inside the loop.
     const index = indexOf(context, selection.table);
     const columns = new Map(
       neededFields.map((field) => [field, index.column(field, selection.defaults.get(field) ?? null)]),
@@ -157,8 +158,8 @@ class IndexedSearch {
   }
 
   /**
-   * Counts the rows that meet the indexed conditions.
-   * Without a narrow one, it looks at all slots, which needs no order.
+   * Counts the rows that meet the indexed conditions. Without a narrow one, it looks at all slots, which needs no
+   * order.
    */
   *count(): Steps<never, number> {
     const [smallest] = this.#narrowParts;
@@ -175,8 +176,8 @@ class IndexedSearch {
   }
 
   /**
-   * Yields the rows that meet the indexed conditions, in the query's order.
-   * Each has only its id and the fields of that order.
+   * Yields the rows that meet the indexed conditions, in the query's order. Each has only its id and the fields of that
+   * order.
    */
   candidates(): Steps<FieldReader> {
     const { selection, columns } = this.#options;
@@ -319,8 +320,8 @@ function sizeOf({ intervals }: ColumnPart): number {
 }
 
 /**
- * Gives the same answers as `holds`.
- * For speed, it looks up the values of `in`, of which there can be thousands, in a set.
+ * Gives the same answers as `holds`. For speed, it looks up the values of `in`, of which there can be thousands, in a
+ * set.
  */
 function testOf(condition: Condition): Filter["holds"] {
   if (typeof condition !== "object" || condition?.in === undefined) return (value) => holds(condition, value);

@@ -29,7 +29,8 @@ import { textCandidates } from "./text-candidates.ts";
 import { Turn, type Steps } from "./turn.ts";
 
 // A *miss* is a candidate that was read in vain, usually because of a condition that the index does not check. After
-// this many, plus this part of the table, one scan is cheaper than reading further rows one by one.
+// `MISS_COUNT_BASE` misses plus `MISS_PART_MAX` of the table's rows, one scan is cheaper than reading further rows one
+// by one.
 const MISS_COUNT_BASE = 64;
 const MISS_PART_MAX = 1 / 32;
 /** Reading a row from the state costs as much as passing this many rows in the index. */
@@ -83,7 +84,8 @@ export class Search {
     const turn = this.#turn;
 
     const tableSize = rowCount(context.read, selection.table);
-    // `$or` counts as a condition here. The index never checks it, so it never counts such a query.
+    // `$or` counts as a condition here. `indexedConditions` leaves it out, so the index is never used to count a query
+    // with `$or`.
     const conditionCount = Object.keys(selection.where).length;
     // All hidden rows exist and are of this table, so they can be subtracted.
     if (tableSize === 0 || conditionCount === 0) return tableSize - (selection.hidden?.size ?? 0);
@@ -156,8 +158,8 @@ export class Search {
   }
 
   /**
-   * The keys that follow the previous page of a query by id.
-   * A row can have several keys, so it skips all of the last row's.
+   * The keys that follow the previous page of a query by id. A row can have several keys, so it skips all of the last
+   * row's.
    */
   get #rangeAfterCursor(): StateRange {
     const { table, orderBy, after } = this.#selection;
@@ -187,8 +189,8 @@ export class Search {
   }
 
   /**
-   * Reads the rows of these ids, and yields those that match.
-   * An undefined id is a request for a pause, and is passed on.
+   * Reads the rows of these ids, and yields those that match. An undefined id is a request for a pause, and is passed
+   * on.
    */
   *#readMatching(ids: Iterable<string | undefined>): Steps<StoredRow> {
     for (const id of ids) {
@@ -203,8 +205,8 @@ export class Search {
   }
 
   /**
-   * Rows can be large. So while they are sorted,
-   * each is only a function that returns its id and the values of the order.
+   * Rows can be large. So while they are sorted, each is only a function that returns its id and the values of the
+   * order.
    */
   *#candidatesOf(ids: Iterable<string | undefined>): Steps<FieldReader> {
     const names = ["id", ...this.#selection.orderBy.map(orderedField)];
@@ -215,8 +217,8 @@ export class Search {
       }
       const read = readerOf(row, this.#selection);
       const values = new Map(names.map((name) => [name, read(name)]));
-      // An arrow function would share this scope, and could keep the whole row in memory.
-      // A bound method holds only the map.
+      // An arrow function would share this scope, and could keep the whole row in memory. A bound method holds only the
+      // map.
       yield values.get.bind(values);
     }
   }
@@ -252,7 +254,7 @@ export class Search {
         missCount += 1;
         if (missCount > missCountMax) possibleIds ??= yield* this.#allMatchingIds();
       }
-      // The scan has found no row at all, so the remaining candidates need no look.
+      // The scan or the search in texts has found no row at all, so the remaining candidates need no look.
       if (possibleIds?.size === 0) return;
     }
   }

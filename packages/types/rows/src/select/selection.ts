@@ -23,8 +23,8 @@ export interface Selection {
   /** The values that count for the fields that a row lacks. They come from the app's schema. */
   readonly defaults: ReadonlyMap<string, Json>;
   /**
-   * The ids of the rows that count as deleted because a parent row is.
-   * Callers add this and `after` to the parsed query.
+   * The ids of the rows that count as deleted because a parent row is. Callers add this and `after` to the parsed
+   * query.
    */
   readonly hidden?: ReadonlySet<string> | undefined;
   /** The last row of the previous page. Only rows that sort after it are selected. */

@@ -40,7 +40,7 @@ export class Slots {
 
   /** Returns the current slot of a row. */
   find(id: string): number | undefined {
-    // For speed, the first scan skips the map, which is empty then.
+    // The test of `size` is only for speed: the first scan asks for every row while the map is still empty.
     const other = this.#others.size > 0 ? this.#others.get(id) : undefined;
     const slot = other ?? this.#findSorted(id);
     return slot !== undefined && this.#endedAt[slot] === NOT_ENDED ? slot : undefined;
@@ -65,10 +65,11 @@ export class Slots {
 
   #findSorted(id: string): number | undefined {
     if (this.#isAfterSorted(id)) return undefined;
-    // `#next` can lie beyond the sorted slots. It cannot match there, because `find` has found such a row in the map.
+    // `#next` can lie beyond the sorted slots. It cannot match there, because such a row is in the map, and `find` then
+    // does not call this.
     if (this.ids[this.#next] === id) return this.#next++;
-    // This binary search can run for every row,
-    // so it is written out: the callback of the shared `partitionPoint` is slower.
+    // This binary search can run for every row, so it is written out: the callback of the shared `partitionPoint` is
+    // slower.
     let low = 0;
     for (let high = this.#sortedCount; low < high;) {
       const middle = (low + high) >>> 1;

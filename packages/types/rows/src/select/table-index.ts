@@ -2,9 +2,9 @@
  * The index of one table, with which queries filter and sort. It has a *column* for each field that they have lately
  * needed. A column keeps a *key* for each row: its value in that field, shortened if it is large. Core; no I/O.
  *
- * The index is kept only in memory. One scan builds it, whereas each checkpoint would have to write an index on disk
- * again. Writes do not update it.
- * The next query learns from the log which rows they have touched, and reads those again.
+ * The index is kept only in memory. One scan builds it, whereas an index on disk would have to be written again at each
+ * checkpoint. Writes do not update it. The next query learns from the log which rows they have touched, and reads those
+ * again.
  *
  * Each row has a *slot*, its position in all columns. If its keys change, that slot *ends* and the row gets a new one.
  * So a search that has paused still sees the keys from its start.
@@ -31,8 +31,8 @@ const OUTDATED_SURPLUS_MAX = 4096;
 const ROWS_PER_WEIGHT = 16;
 
 /**
- * Describes a cache that each store has for itself: its indexes, by table.
- * `cached` passes it the writes since the last call.
+ * The store's indexes, by table. This object only describes the cache. `cached` keeps a separate map for each store,
+ * and passes the writes since its last call to `update`.
  */
 const indexes: Cache<RowsOp, Map<string, TableIndex>> = {
   build: () => new Map(),
@@ -43,14 +43,14 @@ const indexes: Cache<RowsOp, Map<string, TableIndex>> = {
 };
 
 /**
- * For how many small writes an op counts.
- * A cache that is too many writes behind is built again instead of being updated.
+ * Returns for how many small writes an op counts. A cache that is too many writes behind is built again instead of
+ * being updated.
  */
 export function weightOf({ payload }: { readonly payload: RowsOp }): number {
   return Math.max(1, payload.rows.length / ROWS_PER_WEIGHT);
 }
 
-/** Call it again after each pause, because only this call tells the index of new writes. */
+/** Call it again after each pause, because the index learns of new writes only during this call. */
 export function indexOf({ read, cached }: IndexContext, table: string): TableIndex {
   const byTable = cached(indexes);
   const index = byTable.get(table);
@@ -64,7 +64,7 @@ export class TableIndex {
   readonly slots: Slots = new Slots();
   /** The ids of the rows that were written, and not yet read again. */
   readonly #touched = new Set<string>();
-  /** By field and fallback. The one that was used last comes last. */
+  /** By field and fallback. The most recently used one comes last. */
   readonly #columns = new Map<string, Column>();
 
   constructor(read: StateReader, table: string) {
@@ -93,8 +93,8 @@ export class TableIndex {
       this.#columns.get(name) ??
       new Column({ field, fallback, ids: this.slots.ids, unread: rangeUnder(this.#table) });
 
-    // A map keeps the order of insertion.
-    // So this moves the column to the end, and drops the one that was used longest ago.
+    // A map keeps the order of insertion. So this moves the column to the end, and drops the one that was used longest
+    // ago.
     this.#columns.delete(name);
     this.#columns.set(name, column);
     if (this.#columns.size > INDEX_COUNT_MAX) this.#columns.delete(this.#columns.keys().next().value!);

@@ -21,7 +21,8 @@ import type { Steps, Turn } from "./turn.ts";
 /** `words` folds as `search` does, so the two share their columns. */
 const FOLDS = { contains: (text: string): string => text.toLowerCase(), search: foldForSearch };
 
-// With more candidates than this many, plus this part of the table, one scan is cheaper than reading each.
+// With more candidates than `CANDIDATE_COUNT_BASE` plus `CANDIDATE_PART_MAX` of the table's rows, one scan is cheaper
+// than reading each.
 const CANDIDATE_COUNT_BASE = 64;
 const CANDIDATE_PART_MAX = 1 / 8;
 
@@ -35,8 +36,9 @@ interface Needle {
 }
 
 /**
- * Describes a cache that each store has for itself: its columns, by table, field and operator. The one that was used
- * last comes last. `weightOf` tells the store when it is cheaper to drop them than to pass each write to `update`.
+ * The store's columns, by table, field and operator, with the most recently used one last. This object only describes
+ * the cache, and `cached` keeps a separate map for each store. `weightOf` tells the store when it is cheaper to drop
+ * them than to pass each write to `update`.
  */
 const textColumns: Cache<RowsOp, Map<string, TextColumn>> = {
   build: () => new Map(),
@@ -51,7 +53,7 @@ const textColumns: Cache<RowsOp, Map<string, TextColumn>> = {
 
 /**
  * Returns the ids of all rows that meet the conditions, and of some others. Undefined if no column narrows them down.
- * It yields when it is time for a pause.
+ * It yields when `turn`, which adds up the work, says that it is time to pause and let the node answer others.
  */
 export function* textCandidates(
   context: IndexContext,
@@ -74,8 +76,8 @@ export function* textCandidates(
 }
 
 /**
- * Returns needles of which every matching row has at least one, or undefined if there are none. One from a condition
- * outside `$or` is enough. Otherwise every alternative of `$or` must give one.
+ * Returns needles of which every matching row has at least one, or undefined if the query gives no such list. One
+ * needle from a condition outside `$or` is enough. Otherwise every alternative of `$or` must give one.
  */
 function needlesOf(selection: Selection): Needle[] | undefined {
   const required = longestNeedle(selection);
@@ -103,9 +105,9 @@ function longestNeedle({ table, where, defaults }: Selection): Needle | undefine
 }
 
 /**
- * Returns undefined if the column finds too many rows, or cannot hold all texts. Only `cached` tells a column of
- * writes, and this does not call it again after a pause.
- * So it may miss a row that changes meanwhile, as any search may.
+ * Returns undefined if the column finds too many rows, or cannot hold all texts. A column learns of new writes only
+ * during a call of `cached`, which this function makes once, at its start. So it may miss a row that changes during a
+ * pause, as any search may.
  */
 function* find(
   { read, cached }: IndexContext,
@@ -128,7 +130,10 @@ function* find(
   }
 }
 
-/** Keeps the columns that were used last, as far as they fit into the limits of the store. */
+/**
+ * Keeps the columns that were used last, as far as they fit into the limits of the store. Their number has the same
+ * limit as the columns of a table's index.
+ */
 function dropLeastRecentlyUsed(columns: Map<string, TextColumn>): void {
   let bytes = 0;
   let count = 0;

@@ -6,8 +6,8 @@
  * it finds all rows that match, and some that once did, and the caller must check each. Because nothing moves, several
  * searches can fill and read it across their pauses.
  *
- * A *cost* is an estimate of work.
- * A search adds its costs up in a `Turn`, and yields when that says it is time for a pause.
+ * A *cost* is an estimate of work. A search adds its costs up in a `Turn`, and yields when that says it is time for a
+ * pause.
  */
 import type { StateRange, StateReader } from "@lattice/store";
 import { TEXT_COLUMNS_BYTES_MAX } from "../limits.ts";
@@ -32,13 +32,13 @@ interface Chunk {
 }
 
 const REREAD_ROWS_PER_STEP = 16;
-// Each changed row must be read on its own, and leaves its old text behind. After this many, plus this part of the
-// table, a new scan is cheaper than keeping the column.
+// Each changed row must be read on its own, and leaves its old text behind. After `CHANGED_COUNT_BASE` of them plus
+// `CHANGED_PART_MAX` of the table's rows, a new scan is cheaper than keeping the column.
 const CHANGED_COUNT_BASE = 1024;
 const CHANGED_PART_MAX = 1 / 4;
 /** The memory of a usual id and an offset. */
 const ENTRY_BYTES = 64;
-/** Engines keep a text without these letters in one byte for each, and any other in two. */
+/** Engines store a text in one byte per letter if it has only Latin-1, and otherwise in two. */
 const BEYOND_LATIN_1 = /[^\0-\xff]/;
 
 export class TextColumn {
@@ -105,8 +105,8 @@ export class TextColumn {
   }
 
   /**
-   * Adds the next rows of the first scan, or else some that were touched.
-   * Returns the cost, which is 0 if there are none.
+   * Adds the next rows of the first scan, or else some that were touched. Returns the cost, which is 0 if there are
+   * none.
    */
   #fillSome(): number {
     const { read, table } = this.#source;

@@ -7,8 +7,8 @@
 import { TURN_COST_MAX } from "../limits.ts";
 
 /**
- * Long work as a synchronous generator. It yields its items, and undefined when it is time for a pause.
- * Its caller then waits.
+ * Long work as a synchronous generator. It yields its items, and undefined when it is time for a pause. Its caller then
+ * waits.
  */
 export type Steps<Item, Result = void> = Generator<Item | undefined, Result>;
 

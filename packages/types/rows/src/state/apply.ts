@@ -8,7 +8,8 @@
  * most cells of a row into one *record*.
  *
  * A *cut* op is one that a revocation or a write rule has denied. It shows nowhere, but the registers and documents
- * still note it, because writes that count may build on it.
+ * still note it, because writes that count may build on it. If one does, the writes that the cut op has replaced stay
+ * replaced. So applying a cut op can change a row, and it updates the indexes and gives events like any other.
  */
 import { applyCutWrite, applyWrite, openRegisters } from "@lattice/kvstore/internal";
 import { utf8 } from "@lattice/model";
@@ -98,8 +99,8 @@ function applyCells(tx: StateTx, row: RowWrite, { op, isCut }: Applying): void {
     return (isCut ? applyCutWrite : applyWrite)(registers, key, write).after;
   };
 
-  // The value of the existence is the write's sequence number,
-  // so readers can name a row's latest writes without the log.
+  // The value of the existence is the write's sequence number, so readers can name a row's latest writes without the
+  // log.
   writeCell(cellKey(row, EXISTENCE), row.isDeleted ? REMOVED : String(op.seq), row);
   if (row.birth !== undefined) writeCell(cellKey(row, BIRTH), birthContent(row.birth), row.birth);
 
@@ -136,6 +137,7 @@ export function replaceIds({ rows, hasRules }: RowsOp, newIdOf: (id: Uint8Array)
     supersedes: part.supersedes.map(newIdOf),
   });
   return {
+    // The field is optional, and even false would be encoded. So an op without rules stays without it.
     ...(hasRules && { hasRules }),
     rows: rows.map((row) => ({
       ...withNewIds(row),

@@ -38,7 +38,7 @@ export function isKnownTable(read: StateReader, table: string): boolean {
 }
 
 export function rowCount(read: StateReader, table: string): number {
-  // No bytes read as zero.
+  // A table without rows has no entry, and `NO_BYTES` is read as zero.
   return readSeqBe(read.table(COUNTS).get(utf8(countKey(table, "id", "string"))) ?? NO_BYTES);
 }
 

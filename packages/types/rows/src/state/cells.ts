@@ -67,8 +67,8 @@ export function withCells<State extends StateReader>(state: State, cells: Partia
 }
 
 /**
- * The cells of one row while a write changes them.
- * It takes the place of the table `CELLS`, until `save` stores the record.
+ * The cells of one row while a write changes them. It takes the place of the table `CELLS`, until `save` stores the
+ * record.
  */
 export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
   readonly #table: StateTable;
@@ -92,7 +92,8 @@ export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
     const held = isListed ? cells[at]!.row : undefined;
     if (held !== undefined) return encodeRow(held);
 
-    // A listed cell is loose here. One that is not listed can exist only after a full list, or the list would have it.
+    // A listed cell that the record does not hold is loose. A cell that is not listed can exist only if it sorts after
+    // a full list.
     const isAfterFullList = at === RECORD_CELL_COUNT_MAX;
     return isListed || isAfterFullList ? this.#table.get(key) : undefined;
   }
@@ -140,8 +141,8 @@ export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
   }
 
   /**
-   * Returns the name of a cell. `slice` is faster here than `subarray`,
-   * for which V8 would first move the short key out of its heap.
+   * Returns the name of a cell. `slice` is faster here than `subarray`, for which V8 would first move the short key out
+   * of its heap.
    */
   #nameIn(key: Uint8Array): Uint8Array {
     return key.slice(this.#key.length);
