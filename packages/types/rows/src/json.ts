@@ -19,8 +19,8 @@ export type JsonObject = Readonly<Record<string, Json>>;
  */
 const SIMPLE_VALUE = /^(?:"[ !#-[\]-\ud7ff]*"|0|[1-9]\d{0,14}|true|false)$/;
 /**
- * The pattern is not tried on texts with more code units, because an engine may run out of stack if it repeats very
- * often.
+ * The pattern is not tried on texts with more code units, because an engine may run out of stack if the `*` repeats
+ * very often.
  */
 const SIMPLE_UNIT_COUNT_MAX = 1024;
 

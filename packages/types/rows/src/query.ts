@@ -15,8 +15,8 @@ export type Json = null | boolean | number | string | readonly Json[] | { readon
 export type Scalar = null | boolean | number | string;
 
 /**
- * All operators that are given must hold.
- * `gt`, `gte`, `lt` and `lte` hold only for values of the same type as their bound.
+ * All operators that are given must hold. `gt`, `gte`, `lt` and `lte` hold only for values of the same type as their
+ * bound.
  */
 export interface Operators {
   readonly in?: readonly Scalar[];
@@ -126,8 +126,8 @@ function compareToBound(value: Json, bound: number | string): number {
 
 /**
  * Negative if `a` comes first. A "-" before a name reverses its order. The id decides last, in the direction of the
- * first name. So the order by "-rank" is exactly the reverse of that by "rank",
- * and a node can walk its index backwards.
+ * first name. So the order by "-rank" is exactly the reverse of that by "rank", and a node can walk its index
+ * backwards.
  */
 export function compareRows(orderBy: readonly string[], a: FieldReader, b: FieldReader): number {
   for (const each of orderBy) {
@@ -141,8 +141,8 @@ export function compareRows(orderBy: readonly string[], a: FieldReader, b: Field
 }
 
 /**
- * Null, then booleans, numbers and texts. Arrays and objects come last, and are all equal.
- * Texts sort by UTF-16 code units.
+ * Null, then booleans, numbers and texts. Arrays and objects come last, and are all equal. Texts sort by UTF-16 code
+ * units.
  */
 export function compareValues(a: Json, b: Json): number {
   // Two values of the type "object" also go by their rank, which puts null before arrays and objects.

@@ -32,8 +32,8 @@ interface RowInState {
 }
 
 /**
- * A large row is written in several parts.
- * Each ends once it is larger than this, which leaves room in its op for the last cell.
+ * A large row is written in several parts. Each ends once it is larger than this, which leaves room in its op for the
+ * last cell.
  */
 const PART_BYTES = WRITE_BYTES_MAX / 2;
 
@@ -120,16 +120,16 @@ function layersOf({ read, row }: RowInState): CellWrite[][] {
 }
 
 /**
- * Merges a row into the target's row of the same id, unless that one is deleted. Sets and rich texts are united. Values
- * that differ become a conflict, which shows the one that was written later.
- * Only the shown version of each field is merged.
+ * Merges a row into the target's row of the same id, unless that one is deleted: it then stays deleted, and gets
+ * nothing. Sets and rich texts are united. Values that differ become a conflict, which shows the one that was written
+ * later. Only the shown version of each field is merged.
  */
 function* mergingWrites(from: RowInState, to: RowInState, warn: Warn): Iterable<RowWrite> {
   if (!to.row.exists) return;
 
   const added: CellWrite[] = [];
-  // The added values get new times, and so would be shown.
-  // If the target's value was the later one, it is written once more.
+  // The added values get new times, and so would be shown. If the target's value was the later one, it is written once
+  // more. If that is a removal, the added value is still shown, because a value wins over a concurrent removal.
   const shownAgain: CellWrite[] = [];
   for (const [field, { content, register }] of from.row.fields) {
     if (content === REMOVED) continue;
@@ -153,8 +153,8 @@ function* mergingWrites(from: RowInState, to: RowInState, warn: Warn): Iterable<
   const layers = [added, shownAgain].filter((layer) => layer.length > 0);
   for (const cells of layers.flatMap(splitBySize)) yield { ...emptyWrite(to.row), cells };
 
-  // `textsOf` gives snapshots, and a snapshot would replace the target's text. Without that property, the same bytes
-  // are a plain update, which is added to it.
+  // `textsOf` gives snapshots, and a snapshot would replace the target's text. Without the property `snapshot`, the
+  // same bytes are a plain update, which is added to that text.
   for (const { snapshot: _snapshot, ...text } of textsOf(from, warn))
     yield { ...emptyWrite(to.row), texts: [{ ...text, generation: to.row.generation }] };
 }

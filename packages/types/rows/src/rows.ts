@@ -57,15 +57,15 @@ export const rows: StoreType<RowsClient> = defineStore({
   // An author could set `hasRules` in an op of schema 1, and release 0.3 would not see it. All nodes must read an op
   // alike, so they decode that schema with a message that lacks the field.
   payloadOf: (schema) => (schema < RULES_SCHEMA ? RowsOp1 : RowsOp),
-  // These are tables of the state, and not those of an app: the registers,
-  // and the updates and cut updates of rich texts.
+  // These are tables of the state, and not those of an app: the registers, and the updates and cut updates of rich
+  // texts.
   tables: [...registerTables(CELLS), UPDATES, CUTS],
   indexes,
   files: { inOp: namesFile, inState: filesInState },
 
-  // A snapshot of a rich text replaces the updates that its author had seen. Nothing else asks what a write had seen,
-  // so `asksSeen` spares all other ops the list of earlier writes that this needs. `idsInState` names the writes that a
-  // snapshot may ask about.
+  // A snapshot of a rich text replaces the updates that its author had seen. To show that, its op lists the latest
+  // write of each author. No other op needs this list, so `asksSeen` spares them its size. `idsInState` names the
+  // writes that a snapshot may ask about.
   tracksSeen: true,
   asksSeen: (op) => op.rows.some(({ texts }) => texts.some(({ snapshot }) => snapshot !== undefined)),
   idsInState: updateIds,
@@ -100,7 +100,7 @@ export const rows: StoreType<RowsClient> = defineStore({
     writeRelated: write,
     deleteHidden,
     // The methods for rich texts load Yjs on first use. Even an `await` for loaded code would let a later call write
-    // first, so a push avoids it once Yjs is loaded. The other two methods write nothing, and can always wait.
+    // first, so a push avoids it once Yjs is loaded. `setCursor` and `followText` write nothing, and can always wait.
     pushText: async (context, request) =>
       await (loadedEditing() ?? (await loadEditing())).pushText(context, request),
   },

@@ -4,10 +4,10 @@
  *
  * The rule is part of the table's stored name, and a row's author is part of its id. So a verdict needs only the write,
  * and the role and person of its author. It does not depend on earlier writes, and nobody can change it by dating a
- * write back. Both forms are a released format:
+ * write back. The forms of table names and of row ids are a released format:
  *
- *   table  name U+001F rule                        people see `posts@author`
- *   id     32 hex digits of a person's id "-" name  only under the rule `author`
+ *   table  plain name, U+001F, rule                       people see `posts@author`
+ *   id     32 hex digits of a person's id, "-", plain id  only under the rule `author`
  */
 import { toHex } from "@lattice/model";
 import type { Authority } from "@lattice/store";
@@ -46,7 +46,7 @@ export function shownName(table: string): string {
   return table.replace(RULE_SEPARATOR, "@");
 }
 
-/** Returns the id of a row that belongs to a person, whose own id is in hex. */
+/** Returns the id of a row that belongs to a person. `person` is their id in hex, and `name` the row's plain id. */
 export function authorsId(person: string, name: string): string {
   return `${shortAuthor(person)}-${name}`;
 }
@@ -58,8 +58,8 @@ export function authorIn(id: string): string | undefined {
 
 /**
  * Returns what queries see as `$author`. Under the rule `author`, that is the person that the id names, even if an
- * admin has inserted the row. Otherwise, or if the id names nobody,
- * it is `signer`: the device that has inserted the row.
+ * admin has inserted the row. Otherwise, or if the id names nobody, it is `signer`: the device that has inserted the
+ * row.
  */
 export function authorOf(
   { table, id }: { readonly table: string; readonly id: string },
@@ -80,8 +80,8 @@ export function shortAuthor(hex: string): string {
 }
 
 /**
- * Whether the table's rule lets an author write a row. `people` has the id of the person that the writing device
- * belongs to. Only a hostile device belongs to several.
+ * Whether the table's rule lets an author write a row. `people` has the id of each person for whom the writing device
+ * may write. Only a hostile device has several.
  */
 export function mayWriteRow(
   { table, id }: { readonly table: string; readonly id: string },

@@ -61,6 +61,7 @@ export async function activity(
       const key = rowKey(row) + bytesKey(entry.author);
       const later = earliestEntries.get(key);
       if (later !== undefined && canMerge(later, entry)) {
+        // The entry keeps its later values, and takes only the id of the earlier write.
         later.write = entry.write;
         continue;
       }
@@ -100,8 +101,8 @@ function actionOf({ isDeleted, birth }: RowWrite, fields: readonly string[]): st
 }
 
 /**
- * `later.write` is the id of the earliest write that the entry has absorbed, and an id contains its time. The pause is
- * measured from that write, so continuous typing stays one entry.
+ * `later.write` is the id of the earliest write that the entry has absorbed, and an id contains its time. The time
+ * between two writes is measured from that one, so continuous typing stays one entry.
  */
 function canMerge(later: ActivityEntry, earlier: ActivityEntry): boolean {
   if (!onlyReplacesValues(later) || !onlyReplacesValues(earlier)) return false;

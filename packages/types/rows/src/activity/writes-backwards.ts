@@ -72,7 +72,8 @@ function* alongLinks(context: Context, request: ActivityRequest, rows: readonly 
     const countingOp = context.op(id);
     // A write that counts may build on one that a revocation has cut. That is not listed, but its links are followed.
     const op = countingOp ?? context.cutOp?.(id);
-    // If the log begins at a checkpoint, that has replaced the missing write. Without a log to ask, this is assumed.
+    // A write is missing if the log begins at a checkpoint that has replaced it. Without a log to ask, that is assumed
+    // to be the cause.
     if (op === undefined) isPruned = context.log?.isPruned() ?? true;
 
     for (const earlier of wantedRows(op, request).flatMap(({ supersedes }) => supersedes)) {

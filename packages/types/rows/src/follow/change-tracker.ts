@@ -3,8 +3,9 @@
  * stream then reads those rows, and sends them as they are now. A *position* is an opaque point in this node's log.
  *
  * The store notifies streams with a `Change` once writes are on disk. Its events name the touched rows. But the state
- * may already show later writes. A step with only the rows of the change would show a part of such a later write: the
- * rows that both have touched. So a step always goes up to the present position, and takes the rest from the log.
+ * may already show later writes. If a step sent only the rows of the change, the caller would see such a later write in
+ * some of its rows, and not in the others. So a step always goes up to the present position, and takes the rest from
+ * the log.
  *
  *   last step        end of the change        now
  *       ├─── its events ───┼──── the log ──────┤
@@ -51,6 +52,7 @@ export class ChangeTracker {
     // come from the log.
     const usableChange = equalBytes(this.#nextChangeStart, this.#position) ? change : undefined;
     if (change !== undefined) this.#nextChangeStart = change.position;
+    // An earlier step has covered this change already, or nothing was written.
     if (equalBytes(now, this.#position)) return [];
 
     const keys = new Set<string>();

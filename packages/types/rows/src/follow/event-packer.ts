@@ -1,11 +1,12 @@
 /**
  * Packs the rows that the stream `Follow` sends into events of a bounded size. Core; no I/O.
  *
- * The stream sends *steps*. The first has the results of the caller's queries, and each has the rows that have changed.
- * A step can take several events, and only its last has a position. The caller collects them up to that one, and
- * applies them at once.
+ * The stream sends *steps*. Each has the rows that have changed, and the first also has the results of the caller's
+ * queries. A step can take several events, and only its last has a position. The caller collects them up to that one,
+ * and applies them at once.
  *
- * The packer fills one open event. When that is full or its step ends, it joins those that `take` returns.
+ * The packer fills one open event. That event is *complete* when it is full or its step ends, and `take` then returns
+ * it.
  */
 import type { FollowEvent, Result, Row, TableChange } from "../gen/lattice/rows/v1/rows.ts";
 import { EVENT_ROW_COUNT_MAX, ID_BYTES_MAX, NAME_BYTES_MAX, REPLY_BYTES_MAX } from "../limits.ts";

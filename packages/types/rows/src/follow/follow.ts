@@ -93,6 +93,7 @@ export async function* follow(
         const hasFitted = packChanges(context, packer, { touched, hidden });
         if (!hasFitted) return false;
         // The first step is sent even if it is empty, because it completes the results and gives the caller a position.
+        // A later one without rows, as after a write to another table, is not sent.
         const isFirstStep = change === undefined;
         if (isFirstStep || touched.length > 0) packer.endStep(concatBytes(tracker.position, hidden.digest));
         return true;
@@ -128,12 +129,13 @@ async function* loadResults(
   { packer, signal }: { readonly packer: EventPacker; readonly signal: AbortSignal },
 ): AsyncIterable<FollowEvent> {
   for (const [index, selection] of selections.entries()) {
-    // It reads one row beyond the limit, to know whether there are more.
+    // The loop reads one row beyond the limit, to know whether there are more.
     let count = 0;
     for await (const row of selectRows(context, selection, signal)) {
       count += 1;
       if (count > selection.limit) break;
       packer.addResult(index, rowMessage(context.read, row));
+      // A full event is sent at once, and the node then gets to answer others.
       for (const event of packer.take()) {
         yield event;
         await context.pause?.();

@@ -27,6 +27,7 @@ export async function insert(context: Context, request: v1.InsertRequest): Promi
   // to an id that names nobody.
   const id = storedId(context, table, givenId);
 
+  // Opening the editor checks that the table is known, unless the request has `new`.
   const editor = await TableEditor.open(context.read, request, [input]);
   await changeRow(context, { table, id }, (draft) => {
     draft.insert(input.createdMs);

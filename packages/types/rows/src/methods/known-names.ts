@@ -5,8 +5,10 @@
  * therefore accept only the tables, fields and *kinds* of values that rows already have. A kind is a type of JSON, or
  * "set", "file" or "text". That last one is a rich text, while a plain text is a "string".
  *
- * `mayCreate` does not skip a check. It says that the method has the option `new`, which would, so that the error can
- * advise it. Each error has the detail `unknown`, by which an import sees that the table, the field or the kind is new.
+ * `mayCreate` only changes the words of an error, and skips no check. It says that the calling method has the option
+ * `new`, so the error advises that option. If a request has `new`, the method does not call the check at all.
+ *
+ * Each error has the detail `unknown`, by which an import sees that the table, the field or the kind is new.
  */
 import { advice, didYouMean, LatticeError, reason } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
@@ -107,8 +109,8 @@ export function assertSelectable(read: StateReader, { table, where, orderBy }: S
   for (const [field, condition] of conditions) {
     // The other fields with "$" are `$created` and `$updated`.
     const kinds = field.startsWith("$") ? ["number"] : [...kindsOf(read, table, field).keys()];
-    // The next loop has the better error for a field with only files or rich texts. One that has them in some rows
-    // accepts any value.
+    // The next loop refuses a field with only files or rich texts, and has the better error. A field that has them in
+    // only some rows accepts any value.
     if (kinds.some(isInvisibleToQueries)) continue;
     for (const value of comparedValues(condition)) assertKind(field, kindOf(value), { kinds });
   }

@@ -29,8 +29,8 @@ interface Batch {
 }
 
 export async function load(context: Context, request: LoadRequest): Promise<LoadReply> {
-  // With `new`, opening the editor does not check the table. An invalid name must not be reported as the fault of a
-  // row.
+  // With `new`, opening the editor does not check the table. An invalid name would then be noticed only at the first
+  // row, and reported as that row's fault.
   checkStoredName(request.table);
   const rows = await parseRows(context, request.rows);
   const editor = await TableEditor.open(context.read, request, rows);

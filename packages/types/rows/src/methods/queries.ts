@@ -41,8 +41,8 @@ import { storedTableName, typedTableName } from "./table-names.ts";
 type Context = QueryContext<v1.RowsOp>;
 
 /**
- * Imports keep the order of columns in this table. It is internal, so `tables` lists it only if the request has a
- * prefix that matches it.
+ * In this table, an import of CSV notes the order of its columns for a later export. It is internal, so `tables` lists
+ * it only if the request has a prefix that matches it.
  */
 const COLUMN_ORDERS = "$columns";
 /** After this size, the further tables of a reply come without their fields. */
@@ -68,7 +68,7 @@ export function tables({ read }: Context, { prefix }: v1.TablesRequest): v1.Tabl
   // People write a table's write rule after "@", but the stored name has another character there. So the search uses
   // only the part before it, and the loop compares the whole prefix.
   const storedPrefix = prefix.split("@")[0]!;
-  // No name has a longer prefix, and it might be too long for a key.
+  // A prefix that is longer than any name matches nothing. It is not looked up, because it might be too long for a key.
   const candidates = storedPrefix.length > NAME_BYTES_MAX ? [] : tableNames(read, storedPrefix);
 
   const listed: v1.Table[] = [];
@@ -140,8 +140,8 @@ export function download({ read }: Context, { table, id, field }: v1.DownloadReq
 }
 
 /**
- * Both people and apps call this. Apps always give `defaults`, at least "{}", and people do not, which tells them
- * apart. Apps use stored names, know their schema, and may count tables and fields that have no rows yet.
+ * Both people and apps call this. It tells them apart by `defaults`: apps always give those, at least "{}", and people
+ * never do. Apps use stored names, know their schema, and may count tables and fields that have no rows yet.
  */
 export async function count(context: Context, request: v1.CountRequest): Promise<v1.CountReply> {
   const isFromPerson = request.defaults === "";

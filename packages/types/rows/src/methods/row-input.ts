@@ -69,6 +69,7 @@ function parseForms(kinds: Json): ReadonlyMap<string, Form> {
   );
 }
 
+/** Makes an id for a row that has none. `newRowId` uses only the first 13 of the random bytes. */
 export function freshId(): string {
   return newRowId(systemClock.now(), systemRandom.bytes(16));
 }

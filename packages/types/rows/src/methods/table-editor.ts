@@ -7,7 +7,8 @@
  * decide, such as "string", "set", or "text" for a rich text.
  *
  * Unless the request has `new`, it also refuses tables, fields and kinds that no row has, because those are probably
- * mistyped.
+ * mistyped. Each of these checks gets `mayCreate: true`, which allows nothing: it only makes the error advise the
+ * option `new`.
  */
 import { LatticeError } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
@@ -22,12 +23,15 @@ import { contentsOf, elementOf, type GivenFields } from "../write/contents.ts";
 import type { RowDraft } from "../write/row-draft.ts";
 import { assertField, assertKind, assertTable } from "./known-names.ts";
 
-/** How a value is stored: as it is, as a set, or as a rich text, which consists of letters ("text") or of blocks. */
+/**
+ * How a value is stored: as it is, as a set, or as a rich text. That is either one run of letters ("text"), or a list
+ * of blocks such as paragraphs ("blocks").
+ */
 export const FORMS = ["value", "set", "text", "blocks"] as const;
 
 export type Form = (typeof FORMS)[number];
 
-/** The number of rows for each kind that a field has. */
+/** The kinds that a field has, each with its number of rows. Only the kinds matter here. */
 type Kinds = ReadonlyMap<string, number>;
 
 interface WithForms {
@@ -51,6 +55,7 @@ export class TableEditor {
 
   /** `edit` cannot wait, so this loads Yjs first if any of the rows may need it. */
   static async open(read: StateReader, target: Target, rows: readonly WithForms[]): Promise<TableEditor> {
+    // Here and below, `mayCreate` does not skip the check. It only changes the words of the error.
     if (!target.new) assertTable(read, target.table, { mayCreate: true });
     const needsYjs = hasTexts(read) || rows.some(({ forms }) => [...forms.values()].some(isRichText));
     return new TableEditor(read, target, needsYjs ? await loadEditing() : undefined);
@@ -70,10 +75,12 @@ export class TableEditor {
       const form = given.forms.get(field);
 
       // Other rows may have rich texts in this field. A row that has a plain value there still keeps that form, unless
-      // the request gives another.
-      const hasNoValue = draft.content(field) === REMOVED;
+      // the request gives another. As a rich text, the value would vanish from queries. A set has no such exception,
+      // because queries still see it as an array. The content is `REMOVED` if the field has no value, even if it never
+      // had one.
+      const rowHasNoValue = draft.content(field) === REMOVED;
       const takesSet = form === undefined ? kinds.has("set") : form === "set";
-      const takesRichText = form === undefined ? kinds.has("text") && hasNoValue : isRichText(form);
+      const takesRichText = form === undefined ? kinds.has("text") && rowHasNoValue : isRichText(form);
 
       if (takesSet && Array.isArray(value)) {
         this.#assertKind(field, "set", kinds);
@@ -143,6 +150,7 @@ export class TableEditor {
    */
   #sampleDocument(table: string, field: string): string | undefined {
     for (const name of documentsOf(this.#read, table, field)) {
+      // A document's name has the table, id and generation of the row that owns it.
       const owner = generationOf(name);
       const row = new StoredRow(this.#read, owner);
       if (row.exists && row.generation === owner.generation) return name;
@@ -166,8 +174,8 @@ function replaceElements(draft: RowDraft, field: string, values: readonly Json[]
 }
 
 /**
- * A plain value would take the place of a set or a rich text, which the app expects. A field of mixed kinds takes
- * anything.
+ * A plain value would take the place of a set or a rich text, which the app expects. If the request gives no form and
+ * the field has mixed kinds, the table does not show what the app expects, so anything passes.
  */
 function assertTakesPlainValue(field: string, form: Form | undefined, kinds: Kinds): void {
   if (form === undefined && kinds.size > 1) return;

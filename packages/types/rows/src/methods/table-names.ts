@@ -3,7 +3,7 @@
  *
  * A table's *write rule* restricts who may write its rows. It is stored after the name and the character U+001F, which
  * nobody can type. People write "@" instead. But any writer can create a table without a rule whose name has that "@".
- * It must not pass for the protected one, or an admin might write into it. So it gets a further ending:
+ * It must not pass for the protected one, or an admin might write into it. So people see it with the suffix "@writers":
  *
  *   stored               typed
  *   posts                posts
