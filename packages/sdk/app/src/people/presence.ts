@@ -114,8 +114,8 @@ export class Presence {
     // This starts as true, so that the state is also sent if the first list of a new stream lacks it.
     let wasListed = true;
     for await (const { clients } of this.#options.client.followPresence({ client: this.#id }, { signal })) {
-      // When another tab takes over the node, the new node knows nothing of the state. So this client sends it again
-      // when it vanishes from the list. It does so once, and not for each further list that lacks it.
+      // In a browser, one tab runs the node. When another takes over, the new node knows nothing of the state. So this
+      // client sends its state again when it vanishes from the list, but not for each further list that lacks it.
       const isListed = clients.some(({ client }) => client === this.#id);
       if (wasListed && !isListed && this.#ownJson !== NO_STATE) this.#send();
       wasListed = isListed;
@@ -126,8 +126,8 @@ export class Presence {
   /** Undefined for this client itself, and for a state that fails the schema. */
   #presentOf({ author, client, state }: rowsV1.Present): Present<unknown> | undefined {
     const member = this.#options.people.get(author);
-    // Clients choose their own ids, so another member could use the same one. That is also why the `id` below has the
-    // key.
+    // Clients choose their own ids, so another member could use this client's id. For the same reason, the `id` below
+    // includes the key of the device.
     if (member.isMe && client === this.#id) return undefined;
     const verdict = validate(this.#options.schema ?? ANYTHING, parseOrUndefined(state));
     if (verdict.problem !== undefined || verdict.value === undefined) return undefined;

@@ -57,7 +57,8 @@ export function openingHandle(opening: Promise<Handle>, store: SavedStore, saved
     );
 
   return standInFor(() => opening, {
-    // The saved values may be outdated: the team may have a new name, or its tables may have moved to a child store.
+    // The saved id and name may be outdated: the team may have a new name, or its tables may now be in a child store.
+    // So these are getters, which prefer the real handle.
     get id() {
       return (opened ?? store).id;
     },
@@ -71,7 +72,7 @@ export function openingHandle(opening: Promise<Handle>, store: SavedStore, saved
     // These two are objects with methods, and not methods, so each needs a stand-in of its own.
     client: standInFor(async () => (await opening).client),
     operations: standInFor(async () => (await opening).operations),
-    // `at` returns a client for the past, and does so synchronously.
+    // `at` must return a client for the past synchronously, so until the store is open it returns a further stand-in.
     at: (time: Date | number) => opened?.at(time) ?? standInFor(async () => (await opening).at(time)),
     watchMembers: startingWith(saved.members, "watchMembers"),
     watchHoldings: startingWith(saved.holdings, "watchHoldings"),

@@ -31,7 +31,7 @@ export interface SavedPreview {
   readonly position?: string;
   /**
    * The extent of each query that can continue from `position`. A release whose queries select or sort differently must
-   * rename this field.
+   * rename this field, so that no release continues from rows that it would not have selected.
    */
   readonly extents?: Readonly<Record<string, Extent>>;
 }
@@ -49,7 +49,9 @@ interface Extent {
 
 /** The entry of a storage that has the preview. It never throws, because an app works without a preview. */
 export interface PreviewPlace {
-  /** Undefined unless there is a preview of the team with this name or id, or without one, of the last team. */
+  /**
+   * Returns the preview if it is of the team with this name or id. Without `store`, it returns that of the last team.
+   */
   read(store: string | undefined): Promise<SavedPreview | undefined>;
   /** Without a text, it removes the entry. */
   write(text?: string): void;
@@ -162,7 +164,8 @@ function encodeSlices(slices: readonly RowSlice[]): Required<Pick<SavedPreview, 
     freeLength -= length;
     queries[key] = encoded;
 
-    // A slice that lacks some matching rows covers the order up to its last row. Without any row, it cannot continue.
+    // If rows are left out, the last saved row marks how far the slice is complete. Without any row there is no such
+    // mark, so the query gets no extent and loads again.
     const hasMore = slice.hasMore || rows.length < slice.rows.length;
     if (rows.length > 0 || !hasMore) extents[key] = { hasMore, defaults: slice.query.defaults };
   }

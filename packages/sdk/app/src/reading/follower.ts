@@ -90,6 +90,7 @@ export class Follower {
     return this.#error;
   }
 
+  /** Returns the error that a slice's query shows. A refusal concerns only the slices that need a newer node. */
   errorOf(slice: RowSlice): LatticeError | undefined {
     return this.#error ?? (this.#refusal && slice.needsNewNode ? this.#refusal : undefined);
   }
@@ -254,6 +255,8 @@ export class Follower {
       for (const slice of postponed) slice.reset();
       postponed = [];
 
+      // The order matters: `#applyStep` skips some slices while `#refusal` is set, and it compares the position of
+      // saved rows with the old `#position`.
       if (!isFallback) this.#refusal = undefined;
       this.#applyStep(step, context.schemas);
       this.#position = toHex(event.position);
@@ -278,8 +281,8 @@ export class Follower {
   }
 
   /**
-   * Leaves out the slices that an old node cannot serve. A request passes `isNodeOld` itself, because a `related` one
-   * must ask for all slices even after a refusal, in case a newer tab has taken over.
+   * Returns the slices that the node can serve. `#follow` passes `isNodeOld` itself, because a `related` stream must
+   * ask for all slices even after a refusal, in case a newer tab has taken over.
    */
   #servableSlices(isNodeOld: boolean = this.#refusal !== undefined): RowSlice[] {
     return this.slices.filter((slice) => !(isNodeOld && slice.needsNewNode));
@@ -305,8 +308,9 @@ export class Follower {
   }
 
   /**
-   * Loads the results first, because the changes are later than those. `schemas` has the tables whose changes are in
-   * the step. A saved slice of a table that was added since the request has missed its changes, and so cannot continue.
+   * Loads the results first, because the changes are later than those. Saved rows that can continue count as a result
+   * too. `schemas` has the tables whose changes are in the step. A saved slice of a table that was added since the
+   * request has missed its changes, and so cannot continue.
    */
   #applyStep({ resultBySlice, changes }: Step, schemas: StreamContext["schemas"]): void {
     for (const slice of this.#servableSlices())
@@ -333,13 +337,13 @@ export class Follower {
     }
 
     const slices = this.#servableSlices();
-    // A query shows the app's own writes on top of its slice, until a waiter removes them there. A slice without its
-    // first rows does not have those writes yet, and its query would lose them. So the waiters wait for all slices.
+    // A query shows an own write on top of its slice, until the waiter for that write hides it. A slice without its
+    // first rows does not have the write yet, so its query would lose it. Waiters therefore wait for all slices.
     const areAllLoaded = slices.every(({ isLoaded }) => isLoaded);
     const doneWaiters = areAllLoaded ? this.#waiters.splice(0, coveredWaiterCount) : [];
 
-    // These are the reasons for the calls of `refresh` that did nothing while the stream was `loading`. A slice also
-    // still needs a load if this stream has left it out.
+    // `refresh` does nothing while the stream is `loading`, so this checks for each need that may have come up
+    // meanwhile. A slice also still needs a load if this stream has left it out.
     const isUnused = this.#slicesBySchema.size === 0;
     if (isUnused || this.#waiters.length > 0 || slices.some(({ needsLoad }) => needsLoad)) this.refresh();
     this.#notify(undefined, doneWaiters);

@@ -120,7 +120,8 @@ export class RowSlice {
 
   /** Drops the rows. Until the next load, the slice has only the `saved` ones, if any. */
   reset(saved?: SavedSlice): void {
-    // `load` puts the rows in place. It also clears `saved` and makes the slice `current`, so it must come first.
+    // `load` puts the rows in place. It also clears `saved` and makes the slice `current`, so it must come first. Saved
+    // rows get no edge yet: `saved.hasMore` counts only if the follower continues from them, and passes it to `load`.
     this.load(saved?.rows ?? [], false);
     this.#saved = saved;
     this.#state = "empty";
@@ -180,8 +181,8 @@ export class RowSlice {
   }
 
   /**
-   * Inserts a row into a sorted list, such as a copy with own writes, if it belongs in this slice. Returns
-   * whether it does.
+   * Inserts a row into `rows` if it belongs in this slice, and returns whether it does. `rows` is the slice's own list,
+   * or a copy in which a query shows the writes that the node has not reported yet.
    */
   place(row: StoredRow, rows: StoredRow[]): boolean {
     if (!this.covers(row)) return false;

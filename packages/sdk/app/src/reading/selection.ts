@@ -1,6 +1,6 @@
 /**
  * Checks the query that an app passes to a table, and turns it into a *selection*: its conditions, order and limit, as
- * nodes take them. Those know a field only by its *stored* name, which stays the same if the app renames it.
+ * nodes take them. Nodes know a field only by its *stored* name, which stays the same if the app renames the field.
  *
  * The checks are strict because all live queries of a team share one stream. A query that the node refused
  * would stop all others. So a bad query must throw here, at the call that has made it.
@@ -88,9 +88,9 @@ export function checkOptionNames(what: string, options: object, names: readonly 
 }
 
 /**
- * Whether a node of release 0.4 would refuse the query, or include the rows that a deleted parent hides, which happens
- * if the table has `relations`. In a browser, the node may run in a tab that still has that release. The operator
- * `words` inside `$or` needs no test of its own.
+ * Whether a node of release 0.4 would refuse the query, or answer it wrongly. In a browser, the node may run in a tab
+ * that still has that release. It lacks `$or`, `$author` and `words`. It also ignores a table's `relations`, through
+ * which a deleted parent hides rows. `words` is sought only at the top level, because any `$or` counts already.
  */
 export function needsNewNode({ relations }: TableSchema, { where }: Selection): boolean {
   return (

@@ -50,11 +50,13 @@ export class StoredRow {
   readonly ownTimes: OwnTimes | undefined;
 
   constructor(schema: TableSchema, message: rowsV1.Row, ownTimes?: OwnTimes) {
+    // An empty text, which is the default of the message, means no fields.
     const fields = JSON.parse(message.fields || "{}") as Record<string, Json>;
     this.message = message;
     this.fields = fields;
     this.read = (name) => {
       if (name === "id") return message.id;
+      // This needs the table and the id, because under the write rule `author` the id of a row names its author.
       if (name === "$author") return authorOf({ table: schema.storedName, id: message.id }, message.author);
       if (name === "$created") return message.createdMs;
       if (name === "$updated") return message.updatedMs;

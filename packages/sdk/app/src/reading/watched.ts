@@ -11,7 +11,8 @@
  *                             └────── a value ──────┘    └─ a value: restart ──┘
  *
  * An `outdated` stream is restarted only after its first value, or frequent writes could keep it from ever sending one.
- * That value is still shown, unless a prediction is. Each state goes back to `stopped` when the value is released.
+ * That value is shown too, unless `refresh` was given a *prediction* of the new value, which then stays. Each state
+ * goes back to `stopped` when the value is released.
  */
 import { LatticeError } from "@lattice/model";
 import { RetryingStream } from "@lattice/model/internal/retrying-stream";

@@ -1,10 +1,10 @@
 /**
  * The live queries of one table: which of them are loaded, and for how long.
  *
- * A query's *selection* is its conditions, order and limit, which the node evaluates. Its *slice* has the
- * first rows of that selection, and the team's `Follower` keeps it current. Queries with equal selections
- * share a slice, even if their `filter` functions differ. A slice begins to load when a query is first read,
- * so a component need not mount first. It is dropped when it has had no watcher for `LINGER_MS`.
+ * A query's *selection* is its conditions, order and limit, which the node evaluates. Its *slice* has the first rows of
+ * that selection, and the team's `Follower` keeps it current. Queries with equal selections share a slice, even if
+ * their `filter` functions differ. A slice begins to load when a query is made, or with a `filter` when it is first
+ * used, so a component need not mount first. It is dropped when it has had no watcher for `LINGER_MS`.
  *
  * The class also owns what the table's queries share: the row objects, the list of *invalid* rows, which fail the app's
  * schema, and the *overlay*, which shows this device's writes before the node has reported them.
@@ -98,7 +98,7 @@ export class LiveQueries {
     const { follower, listeners, people } = this.#services;
     // The slice always counts as watched, because the caller waits for it. The follower may postpone unwatched ones.
     const slice = new RowSlice(this.#schema, selection, () => true);
-    // The follower may fill the new slice from the others, so those must be current first.
+    // `follower.add` may fill the new slice from other slices without asking the node, so those must be current first.
     await new Promise<void>((resolve) => follower.whenCurrent(resolve));
     slice.resolve(people);
     follower.add(slice);

@@ -1,6 +1,6 @@
 /**
- * Computes the snapshots of one live query. It takes the query's *slice* (the first rows that the node has sent), lays
- * the app's writes over it that the node has not reported yet, and leaves out the rows that fail the schema or the
+ * Computes the snapshots of one live query. It starts with the query's *slice*: the first rows that the node has sent.
+ * It adds the app's writes that the node has not reported yet, and leaves out the rows that fail the schema or the
  * query's `filter`. Until the slice is loaded, it may have a *preview* in `saved`: the rows that a page saved when it
  * was last open.
  *
@@ -83,7 +83,7 @@ export class QueryReader {
     return this.#last;
   }
 
-  /** The slice needs no check of its own: another slice, or another state of it, gives another `merged`. */
+  /** The slice needs no check of its own: another slice, a load or a changed row gives another `merged`. */
   #isUnchanged(merged: Merged, error: LatticeError | undefined): boolean {
     const inputs = this.#inputs;
     return (

@@ -116,7 +116,8 @@ export class RowObjects {
     const schema = this.#schema;
     const { writer } = this.#services;
     this.#defineGetter("$set", ({ stored }) => {
-      // Apps call `$set` for each keystroke, so it uses `type`, which throttles such writes.
+      // Apps call `$set` for each keystroke, so it uses `type`, which throttles such writes. If the page closes first,
+      // its next start writes the typing, but only to fields that still have their value from `stored.fields`.
       return (patch: unknown) => writer.type(updateOf(schema, stored, patch), stored.fields);
     });
     this.#defineGetter("$check", ({ stored }) => {

@@ -47,8 +47,9 @@ function seenWriteIds(schema: TableSchema, { message }: StoredRow, patch: object
     return name !== undefined && Object.hasOwn(patch, name);
   };
   const seen = [
-    // `fields` has those in which the row shows the write's value. A write that shows only in other fields does not
-    // count: own typing may have covered its value in a patched one before the user saw it.
+    // A write's `fields` are those in which the row shows its value. A write that shows only in unpatched fields is not
+    // listed. It may have set a patched field too, where the user's own typing has covered its value. The user has not
+    // seen that value, so it must stay as a conflict.
     ...message.writes.filter(({ fields }) => fields.some(isPatched)),
     ...message.conflicts.flatMap(({ field, versions }) => (isPatched(field) ? versions : [])),
   ];

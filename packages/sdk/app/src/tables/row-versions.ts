@@ -76,8 +76,7 @@ export class RowVersions {
   ): { readonly value: unknown } | undefined {
     const schema = this.#schema;
     const field = schema.field(name);
-    // A version has no JSON if it has set a file, or has removed the field. The default of the field then
-    // counts.
+    // A version has no JSON if it has set a file, or has removed the field. A removed field counts as its default.
     const hasJson = version.value !== "";
     const json = hasJson
       ? (JSON.parse(version.value) as Json)

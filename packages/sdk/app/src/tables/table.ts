@@ -2,9 +2,9 @@
  * One table of a team, as an app uses it: the public interface, and `tableOf`, which builds it when a team
  * opens.
  *
- * The functions here only check their input and pass it on. Writes go to the team's `Writer`, queries to the
- * table's `LiveQueries`, and totals and the trash to live values that the node computes. A read that happens
- * once first flushes the writer, so that it includes the app's earlier writes.
+ * The functions here only check their input and pass it on. Writes go to the team's `Writer`, queries to the table's
+ * `LiveQueries`, and totals and the trash to live values that the node computes. `list`, `get` and `count` flush the
+ * writer before they read, so that they include the app's earlier writes.
  */
 import { LatticeError } from "@lattice/model";
 import { authorIn, authorsId, newRowId, rowsV1, type RowsClient } from "@lattice/rows/client";
@@ -50,8 +50,8 @@ export interface Table<Own extends Fields = Fields> {
   /** The kind of each field, for code that works with any table. */
   readonly fields: { readonly [Name in keyof Own]: FieldSchema["kind"] };
   /**
-   * Returns the id that a row of a person needs, by default of this one: under the rule `author`, `name` with a prefix,
-   * and otherwise `name`.
+   * Returns the id for a row that belongs to `person`, by default this device's person. Under the write rule `author`,
+   * that is `name` with a prefix that names the person. Otherwise it is just `name`.
    */
   readonly ownId: (name: string, person?: { readonly id: string }) => string;
   /**

@@ -1,10 +1,10 @@
 /**
  * `table.totals`: live counts and sums, which the node computes so that the app loads no rows.
  *
- * The node groups the rows by the value of one field, and streams the totals in *steps*, each of which may
- * span several events. The first step has all groups, and each later one only those that have changed. This
- * file merges the steps into one map. A group's total stays the same object while its numbers do, because
- * frameworks compare by identity.
+ * The node groups the rows by the value of one field, and streams the totals in *steps*, each of which may span several
+ * events. The first step has all groups, and each later one only those that have changed. This file merges the steps
+ * into one map. The total of such a group stays the same object while its numbers do, because frameworks compare by
+ * identity.
  */
 import { checkOptions } from "@lattice/model";
 import type { RowsClient, rowsV1 } from "@lattice/rows/client";
@@ -87,6 +87,7 @@ export function totalsOf(
         const isRepetition = event.isFirst && areSameGroups(next, last);
         if (!isRepetition) last = next;
         next = undefined;
+        // A repetition is shown too, because that clears an error, and ends any wait for the restarted stream.
         show(shownValueOf(last, by, people));
       }
       // Only a store that closes ends the stream without a gap.
