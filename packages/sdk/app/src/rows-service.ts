@@ -2,8 +2,8 @@
  * Describes the store type of tables, `core:rows`, to a device. Each call that opens, creates or joins a team passes it
  * as `type`.
  *
- * Every node of an app has the code of that type, so this has only what a caller needs, and keeps that code out of the
- * page.
+ * This is only a description, and not the type itself. Every node of an app has the code of that type already, so the
+ * script that calls the node need not import it.
  */
 import type { StoreService } from "@lattice/handle";
 import { ROWS_TYPE, RowsClient } from "@lattice/rows/client";

@@ -27,6 +27,7 @@ export async function tablesStoreOf(
   if (hasChild) return await root.child(TABLES_CHILD, options);
   if (window === undefined) return root;
 
+  // The type of a client's options does not allow an undefined `signal`.
   const { tables: tablesInRoot } = await root.client.tables({}, signal && { signal });
   if (tablesInRoot.length > 0) return root;
 

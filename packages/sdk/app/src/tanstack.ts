@@ -95,13 +95,15 @@ export async function persist({
 
 /** Keeps all rows of the query in the collection. */
 function eagerSync(table: Table, query: Query<Fields>): Sync["sync"] {
+  // This runs before the sync starts, so an invalid query throws in `collectionOptions`.
   const live = table.query(query);
   return (target) => {
     const feed = new CollectionFeed(target);
     let isFirst = true;
     const update = (): void => {
       const { value, isReady, error } = live.getSnapshot();
-      // The rows of a page's preview are not ready, and are not passed on. An error counts only before the first rows.
+      // A query that is not ready may have the rows that a page saved before its reload. They may be outdated, and are
+      // not passed on. `markError` is meant for a first sync that fails, so after a later error the rows just stay.
       if (!isReady) {
         if (error !== undefined) target.markError(error);
         return;
@@ -117,9 +119,9 @@ function eagerSync(table: Table, query: Query<Fields>): Sync["sync"] {
 }
 
 /**
- * Starts one live query for each *subset* that TanStack DB asks for. It ignores the order and the limit of a
- * subset, and loads all rows that meet its conditions. TanStack DB sorts texts by locale and a node does not,
- * so their first rows could differ.
+ * Starts one live query for each *subset* that TanStack DB asks for. The collection is ready at once, because it loads
+ * nothing before that. This ignores the order and the limit of a subset, and loads all rows that meet its conditions:
+ * TanStack DB sorts texts by locale and a node does not, so their first rows could differ.
  */
 function onDemandSync(table: Table, query: Query<Fields>): Sync["sync"] {
   if (query.limit !== undefined)

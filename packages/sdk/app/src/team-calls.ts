@@ -84,7 +84,7 @@ export function teamOf(
     invites: () => store.invites(),
     uninvite: ((invite, options) => {
       const id = typeof invite === "string" ? invite : invite.id;
-      // `invites.map(team.uninvite)` passes an index as the options.
+      // `invites.map(team.uninvite)` passes an index as the options, which the handle would refuse.
       return store.uninvite(id, typeof options === "number" ? {} : options);
     }) as Team["uninvite"],
     setPhrase: (phrase, options) => store.setPhrase(phrase, options),
@@ -93,6 +93,7 @@ export function teamOf(
     handOver: (member, options) => store.handOver(keyOf(member), options),
     async readmit(member, options) {
       const key = typeof member === "string" ? member : await readmitKeyOf(store, member);
+      // The handle has no method for this call, so it goes through `operations`.
       const { warnings } = await store.operations.readmit({ ...options, member: key });
       return warnings;
     },
@@ -121,6 +122,7 @@ export function teamOf(
     async confirmed(options) {
       // `flush` never rejects. `save` does if a rich text's edits are refused, since no member could then confirm them.
       await Promise.all([parts.flush(), parts.texts.save()]);
+      // The root store answers for its children too, such as that of the tables. The same holds for `synced`.
       await store.confirmed(options);
     },
     async synced(options) {
@@ -137,7 +139,8 @@ export function teamOf(
       // `store` names the team that the user means to give up. The call may refuse, so the team closes only after it.
       await device.signOut({ ...options, store: store.id });
       await parts.close();
-      // Without an argument, `write` removes the rows that the page has saved for a reload.
+      // Without an argument, `write` removes the rows that the page has saved for a reload. It comes last, because an
+      // open team could save them again.
       previews?.write();
     },
     close: () => parts.close(),
@@ -197,6 +200,7 @@ function tablesByName(tables: readonly Table[]): Readonly<Record<string, Table>>
         const hint = didYouMean(name, names) || `; it has ${names.join(", ")}`;
         throw invalid(`the app has no table "${name}"${hint}`);
       };
+      // All tables have the same members, so any one gives their names.
       const methods = Object.keys(tables[0] ?? {});
       return { ...Object.fromEntries(methods.map((method) => [method, refuse])), name };
     },

@@ -82,7 +82,7 @@ export class TeamParts implements TeamStores {
   readonly members: Watched<MemberInfo[]>;
   /** Which writes each other member and keeper has confirmed. */
   readonly holdings: Watched<Holding[]>;
-  /** The node's status. Apps get `teamStatus`. */
+  /** The node's status of the root store, which covers its children too. Apps get `teamStatus`. */
   readonly status: Watched<StoreStatus>;
 
   readonly follower: Follower;
@@ -172,7 +172,8 @@ export class TeamParts implements TeamStores {
 
   /**
    * Calls one method of all `ownStores`, and waits for them. `save` waits until their writes are on disk, and `flush`
-   * also until their live values show them. Neither rejects.
+   * also until their live values show them. Neither rejects. It is an arrow function because `saveEdits` destructures
+   * it.
    */
   readonly inOwnStores = (method: "save" | "flush" | "close"): Promise<unknown> =>
     Promise.all(Array.from(this.ownStores.values(), (each) => each[method]()));
@@ -210,6 +211,7 @@ export class TeamParts implements TeamStores {
     this.#closing.abort(closedError());
     this.#reportHeldEdits();
     this.follower.close(closedError());
+    // The two handles may be the same one, which can be closed twice.
     await Promise.all([this.inOwnStores("close"), this.tablesStore.close(), this.store.close()]);
   }
 
@@ -260,8 +262,8 @@ export class TeamParts implements TeamStores {
       // A query shows a new row before the node has it. A text of that row can be opened only after that write.
       whenWritten: () => this.writer.flush(),
       onUnsaved: ({ table, id }) => {
-        // While a text has unsaved edits, its row must not show that other members hold it. Showing an empty change has
-        // that effect. It is never sent.
+        // While a text has unsaved edits, its row must not show that other members hold it. A row with a shown change
+        // has no holders, so this shows an empty update. That update is never sent.
         const hide = this.#show(rowsV1.Change.create({ table, id }));
         return this.noteUnsaved(hide);
       },
@@ -280,17 +282,18 @@ export class TeamParts implements TeamStores {
     if (preview === undefined) return undefined;
     if (this.#firstStepMs === undefined) return savedSlice(preview, slice);
 
-    // An equal position shows that the saved rows were current at the node's first answer. From then on, the position
-    // moves only when a table with a slice changes, so another table can lose a row unnoticed. Its saved rows therefore
-    // count only for a short time.
+    // This query starts after the node's first answer. An equal position shows that its saved rows were current at that
+    // answer. From then on, the position moves only when a table with a slice changes, so a table without one can lose
+    // a row unnoticed. The saved rows therefore count only for a short time.
     const isUsable =
       preview.position === this.follower.position && performance.now() - this.#firstStepMs < LATE_PREVIEW_MS;
     return isUsable ? savedSlice(preview, slice) : undefined;
   }
 
   /**
-   * A condition on `$author` names a person, but the node knows devices. So a new device can change what a query
-   * selects.
+   * A condition on `$author` names a person, but the node knows devices. So a new device can change what a total
+   * counts, or what a query selects. `resolve` updates the devices in a slice's conditions, so it must run for each
+   * slice.
    */
   #noteMembers(infos: readonly MemberInfo[]): void {
     const haveDevicesChanged = this.people.update(infos);
@@ -308,6 +311,7 @@ export class TeamParts implements TeamStores {
     // The account's status listens here, so that it stops calling this team saved before the node reports the write.
     // The loop runs over a copy, because that listener restarts its stream, which removes it and adds it again.
     for (const listener of Array.from(afterWrites)) listener(this.store.id);
+    // The write is no longer unsaved, but `listeners` hear of that only at the follower's next step.
     this.#reportHeldEdits();
     this.follower.whenCurrent(whenCurrent);
   }

@@ -42,7 +42,8 @@ export function teamStatusOf(
 ): TeamStatus {
   const { value: status, isReady } = nodeStatus.read();
   const { isCurrent } = nodeStatus;
-  // After a write, the node's status is outdated for a moment. It may not count that write, which nobody has confirmed.
+  // After a write, the node's status is outdated for a moment, and may not count that write. Nobody has confirmed it
+  // yet, so at least one write counts as unconfirmed. Before the first status, nothing is assumed.
   const unconfirmedCountMin = isReady && !isCurrent ? 1 : 0;
   const unconfirmedCount = Math.max(status.unconfirmedCount, unconfirmedCountMin) + unsavedCount;
 

@@ -19,8 +19,8 @@ interface ProgressOptions {
 }
 
 /**
- * Runs `work`, which may report its stages too. The stage `done` comes once, when `work` has succeeded. The node should
- * still run then, because it is asked for the final count.
+ * Runs `work`, which may report its stages too. The stage `done` comes once, when `work` has succeeded. The node is
+ * then asked for the final count, so the caller should keep it running beyond the end of `work`.
  */
 export async function withProgress<T>(
   { device, invite, onProgress }: ProgressOptions,
@@ -61,7 +61,8 @@ export async function withProgress<T>(
     // A late answer must not be reported after `done`, or after the failure.
     if (hasWorkEnded) return;
 
-    // A `step` is a download of known size. A recovery reports no stages, so its first writes show that it is syncing.
+    // A `step` is a download of known size. A join reports `syncing` by itself. A recovery, which has no invite,
+    // reports no stages, so its first writes show that it is syncing.
     const isSyncing = "step" in found || (!invite && found.writeCount > 0);
     report({ ...found, stage: isSyncing ? "syncing" : last.stage });
   };

@@ -75,6 +75,7 @@ export function between(above: string | undefined, below: string | undefined): s
   return start + randomEnd();
 }
 
+/** A row that moves to the end gets a rank like a new row, if that sorts after `last`. */
 function rankAtEnd(last: string): string {
   const next = nextRank();
   if (next > last) return next;
@@ -94,8 +95,8 @@ function prefixBetween(above: string, below: string | undefined): string {
     const high = upperBound === undefined ? BASE : digitAt(upperBound, prefix.length);
     const hasFreeDigit = high - low > 1;
     if (hasFreeDigit) {
-      // At an end of the list, the smallest step leaves the most room for further moves there, which keeps ranks short.
-      // Between two rows, the middle does.
+      // At the start or the end of the list, the digit next to the neighbour's leaves the most room for further moves
+      // there, which keeps ranks short. Between two rows, the middle does.
       if (above === START_OF_LIST) return prefix + textOf(high - 1);
       if (below === undefined) return prefix + textOf(low + 1);
       return prefix + textOf(Math.floor((low + high) / 2));

@@ -63,6 +63,7 @@ export class TableSchema {
   /** It takes all tables of the app, because refs name other tables, and two tables must not share a stored name. */
   constructor(name: string, tables: Tables) {
     const definition = tables[name]!;
+    // Only the name in the data reaches nodes, so only that must be valid.
     checkTableName(nameInData(name, definition));
     // An app without types can pass anything as a table, even undefined.
     if (!isPlainObject((definition as Partial<TableDefinition> | undefined)?.fields))
@@ -124,11 +125,13 @@ export class TableSchema {
 
   #addField(name: string, definition: Field, tables: Tables): void {
     const path = `${this.name}.${name}`;
+    // Unlike a table's, the app's name for a field is checked too: it must not clash with `id` or `$created` in a row.
     checkFieldName(name);
     // Rows and patches are objects, so one that lacks a field such as `constructor` would still seem to have it.
     if (name in Object.prototype) throw invalid(`${path}: every object has that name; use another`);
     const field = fieldSchemaOf(path, definition, tables);
-    // Nodes refuse this too: an edit that breaks the rule has no effect, and could hide the author's next letters.
+    // Nodes refuse this too. An edit that breaks the rule has no effect, but Yjs keeps its letters as deleted ones. So
+    // a member who may not write the row could blank the letters that its author types next.
     if (field.kind === "text" && this.rule !== undefined)
       throw invalid(`${path}: a table with a write rule cannot have a rich text; use a plain text`);
 

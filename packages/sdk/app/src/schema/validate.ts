@@ -1,7 +1,8 @@
 /**
  * The one place from which this package gets its checks of values. An app describes its fields and its presence with
- * any library that implements Standard Schema, such as Zod. The code that runs those schemas is shared with JSON store
- * types.
+ * any library that implements Standard Schema, such as Zod. `validate` runs such a schema, and `validateToStore` also
+ * checks that the result survives being stored as JSON. Both are in `@lattice/store`, because JSON store types use them
+ * too.
  */
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 

@@ -24,6 +24,7 @@ interface Subset {
 
 export class CollectionFeed {
   readonly #target: Target;
+  /** Unlike a map by key, this also works if a key is added twice: each `remove` then ends one subset. */
   readonly #subsets = new Set<Subset>();
   #shownById = new Map<string, Row>();
   /**
@@ -51,7 +52,8 @@ export class CollectionFeed {
     if (subset === undefined) return;
     subset.stop();
     this.#subsets.delete(subset);
-    // The update waits, because TanStack DB may unload a subset in the middle of a commit.
+    // The update waits, because TanStack DB may unload a subset in the middle of a commit. If the collection is cleaned
+    // up meanwhile, it ignores the update.
     queueMicrotask(() => this.#update());
   }
 

@@ -14,8 +14,9 @@ export interface AppTypes {
   /** The app's device, wrapped so that its node knows the types. */
   readonly device: Device;
   /**
-   * Adds the JSON stores to a team before it returns, because a page that shows saved rows does not wait for the
-   * promise. On an admin's device, that resolves when the stores are created or have failed.
+   * Adds the JSON stores to a team. It does so synchronously, because a page that shows the rows from before its reload
+   * does not wait for the promise. On an admin's device, the promise resolves when the stores are created or have
+   * failed.
    */
   readonly addStores: (parts: TeamParts) => Promise<void>;
 }

@@ -71,7 +71,8 @@ export class OwnStore {
     const value = this.#value;
     // The stream reports a write a little late. This restarts it, and `isCurrent` is false until its first value.
     value.refresh();
-    // A value that nobody watches is not ready, and one with an error may never become current.
+    // A value that is not ready shows nothing outdated, and never gets ready if nobody watches it. One with an error
+    // may never become current.
     const isDone = (): boolean =>
       value.isCurrent || !value.read().isReady || value.read().error !== undefined;
     if (isDone()) return;
@@ -135,8 +136,9 @@ export class OwnStore {
         yield this.#last.value;
       }
     } catch (error) {
-      // A store that no admin has created counts as empty, so that the app does not wait for it. `Watched` starts this
-      // stream again after the error, and so finds the store once it exists.
+      // A store that no admin has created counts as empty, so that the app does not wait for it. The error is still
+      // thrown, so that `Watched` retries and finds the store once it exists. `unavailable` counts as temporary, so the
+      // app does not see it.
       const isMissing = LatticeError.from(error).details["child"] === "missing";
       if (isMissing) yield empty;
       throw error;

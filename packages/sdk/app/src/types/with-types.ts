@@ -11,8 +11,8 @@ import { shareOf, withCalls } from "../account/device-calls.ts";
 
 export function withTypes(device: Device, types: readonly StoreType[]): Device {
   /**
-   * Taking a share registers its type, so it can be closed at once. `share` still keeps the node running, so that close
-   * stops nothing and need not be awaited.
+   * Taking a further share registers its type, so that share can be closed at once. The close need not be awaited: it
+   * stops nothing, because the given `share` keeps the node running.
    */
   const registerTypes = (share: Share): Share => {
     for (const type of types) void share.another(type).close();
@@ -31,6 +31,7 @@ export function withTypes(device: Device, types: readonly StoreType[]): Device {
     open: afterRegistering("open"),
     join: afterRegistering("join"),
     create: afterRegistering("create"),
+    // A sign-out checks that others hold all of this device's stores, and it cannot check one that is closed.
     signOut: afterRegistering("signOut"),
     // This call uses no store.
     newPhrase: (options) => device.newPhrase(options),

@@ -14,7 +14,10 @@ export class Batch {
   readonly hiders: (() => void)[] = [];
   /** Resolves, when the write is on disk, with the changes that would undo it. */
   readonly reply = Promise.withResolvers<rowsV1.Change[]>();
-  /** Set only for typing: the JSON of the values that the typed fields had before this batch. */
+  /**
+   * Set only for typing: the JSON of the values that the typed fields had before this batch. If the page closes before
+   * the write, its next start writes each field only if it still has that value.
+   */
   replacedFields: string | undefined;
   /** Each promise that the app has got rejects by itself, so `markHandled` must know them all. */
   readonly #promisesOfApp: Promise<unknown>[] = [];

@@ -65,6 +65,7 @@ function changedMessage(row: StoredRow | undefined, { change, author, timeMs }: 
     files: [...before.files.filter(({ field }) => isUntouched(field)), ...change.files],
     writes: [...earlierWrites, ownWrite].filter((write) => write.fields.length > 0),
     conflicts: before.conflicts.filter(({ field }) => isUntouched(field)),
+    // The app's clock may be behind that of the row's last writer.
     updatedMs: Math.max(before.updatedMs, timeMs),
     // A row's tips are its latest writes, and a device that has them holds the row. Without tips, none counts as
     // holding this state.

@@ -55,7 +55,7 @@ export function withFields(schema: TableSchema, change: rowsV1.Change, input: un
     } else if (field.kind === "file" && isWritten) {
       writer.setFile(given);
     } else if (given !== undefined) {
-      // Only a rich text gets here: a file that is not written is not in the input.
+      // The field is a rich text. It cannot be a file, because a file that is given counts as written.
       writer.refuse("a rich text is edited through its document: use open() of the field");
     }
   }

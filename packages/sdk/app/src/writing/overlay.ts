@@ -6,7 +6,7 @@
  * `over` returns a copy in which each changed row is replaced, moved, added or left out.
  *
  * A change stays until the slices are known to contain it. For a moment it can therefore lie over a row that has it
- * already, which is harmless, because each change gives the same row when it is repeated.
+ * already. That is harmless, because a change gives the same values when it is repeated.
  */
 import type { RowSlice } from "../reading/row-slice.ts";
 import type { StoredRow } from "../reading/stored-row.ts";
