@@ -3,12 +3,13 @@
  * Core; no I/O.
  *
  * The op may come from any member, so nothing in it is trusted. All nodes must give the same verdict and the same
- * reason, so both depend only on the op, and never on the state. That is also why a refusal does not repeat the
- * detailed problem of a name: it quotes the name, which older and newer JavaScript engines might do differently.
+ * reason, so both depend only on the op, and never on the state. That is also why a refusal does not use the text of
+ * `tableProblem`, `idProblem` or `fieldProblem`: that text may quote the name, which JavaScript engines might do
+ * differently.
  *
  * Each `refusalOf…` returns the reason for a refusal, or undefined if its part of the op is valid. A *cell* is a field
- * or one element of a set, and only an insertion has a *birth*. The updates of rich texts are checked by `lattice:yjs`,
- * when they are applied.
+ * or one element of a set. A *birth* is the part of a row's write that only an insertion has. The updates of rich texts
+ * are checked by `lattice:yjs`, when they are applied.
  */
 import { refusalOfWrite } from "@lattice/kvstore/internal";
 import type { IntentionId } from "@lattice/model";
@@ -41,15 +42,15 @@ export function isElement(json: string): boolean {
 }
 
 /**
- * A table's write rule follows its name after a control character. Only an op with `hasRules`, which needs schema 2,
- * may name such a table. In any other op the whole name is checked, and so is invalid, as it is for a node that knows
- * only schema 1.
+ * A *write rule* says who may write a table's rows. It follows the table's name after a control character. Only an op
+ * with `hasRules`, which needs schema 2, may name such a table. In any other op the name is not split, so the control
+ * character makes it invalid. A node that knows only schema 1 gives the same verdict.
  */
 function refusalOfTable({ table, texts }: RowWrite, hasRules: boolean): string | undefined {
   const { name, rule } = hasRules ? splitName(table) : { name: table, rule: undefined };
   if (tableProblem(name) !== undefined) return "the name of a table is invalid";
-  // A write that breaks a rule is cut, and Yjs keeps the letters of a cut edit as deleted ones. So a member who may not
-  // write the row could still blank the letters that its author types next.
+  // A rule cannot protect a rich text. A write that breaks the rule is cut, but its letters keep their Yjs ids, as
+  // deleted letters. So any member could take the ids that the row's author will use next, and so blank those letters.
   return rule !== undefined && texts.length > 0 ? "a table with a rule has no rich texts" : undefined;
 }
 
@@ -66,7 +67,7 @@ function refusalOfRow(id: IntentionId, row: RowWrite): string | undefined {
   if (repeatsCell || hasDuplicates(texts, fieldOf)) return "it writes a field twice";
 
   // The row, its birth and each cell list the earlier writes that they replace, which must be older than this op's
-  // `id`. If there is no birth, the row only fills its place in the array.
+  // `id`. Without a birth, `row` is simply checked twice.
   return (
     firstRefusal(cells, refusalOfCell) ??
     firstRefusal([row, birth ?? row, ...cells], ({ supersedes }) => refusalOfWrite({ id, supersedes }))

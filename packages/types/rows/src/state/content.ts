@@ -73,8 +73,8 @@ export function valueOf(content: string): Json {
 }
 
 /**
- * The generation counts the insertions over a deleted row of the same id. Copies, imports and restores also give a time
- * of creation, because the row is older than their write.
+ * A *birth* is the cell that an insertion writes. Its generation counts the insertions over a deleted row of the same
+ * id. Copies, imports and restores also give a time of creation, because the row is older than their write.
  */
 export function birthContent({ generation, createdMs }: Birth): string {
   return createdMs === undefined ? String(generation) : `${generation} ${createdMs}`;

@@ -84,8 +84,8 @@ function indexRows(tx: StateTx, after: Uint8Array | undefined): Uint8Array | und
   const writer = new IndexWriter(tx);
   const { rows, rest } = scanBatch(tx, after === undefined ? {} : { gt: after });
   for (const [table, rowsOfTable] of Map.groupBy(rows, (row) => row.table)) {
-    // Rich texts are counted too, but the shortcut of `addByShape` does not see them.
-    // So a table with any reads each row whole.
+    // Rich texts are counted too, but the shortcut of `addByShape` does not see them. So if the table has any rich
+    // text, each of its rows is read whole.
     if (hasTextsIn(tx, table)) for (const row of rowsOfTable) writer.replace(entriesOf(tx, row.whole));
     else addByShape(tx, writer, rowsOfTable);
   }
@@ -95,8 +95,10 @@ function indexRows(tx: StateTx, after: Uint8Array | undefined): Uint8Array | und
 
 /**
  * For speed, decodes only the first row of each *shape*, which is the names of a row's fields and the kinds of their
- * values. The others have the same entries, unless they have files, whose entries name the row. The shape of a row is
- * undefined if it is not cheap to know. That key is never put into the map, so such a row is always decoded.
+ * values. The other rows of that shape have the same index entries, so they are only counted.
+ *
+ * Two kinds of rows are always decoded, and never put into the map: those with files, whose entries name the row, and
+ * those whose shape is undefined because it is not cheap to know.
  */
 function addByShape(tx: StateTx, writer: IndexWriter, rows: readonly ScannedRow[]): void {
   const shapes = new Map<string | undefined, { readonly entries: Entries; repeatCount: number }>();

@@ -45,8 +45,8 @@ export function entriesOf(read: StateReader, row: StoredRow): Entries {
 
   const { table } = row;
   counts.push(countKey(table, "id", "string"));
-  // Keys sort by UTF-8 and queries by UTF-16, which differs for *wide* letters such as emoji. This count tells a query
-  // whether it can list the table in the order of its keys.
+  // Keys sort by UTF-8 and queries by UTF-16, which differs for *wide* letters such as emoji. A query can take the
+  // order of the keys for the order of the ids only if this count is zero.
   if (WIDE_LETTER.test(row.id)) counts.push(countKey(table, WIDE_IDS, "string"));
 
   for (const [field, { content, register }] of row.fields) {
@@ -69,8 +69,8 @@ export function entriesOf(read: StateReader, row: StoredRow): Entries {
 }
 
 /**
- * Changes the indexes for several rows.
- * They mostly share their counts, so it adds those up, and `finish` writes each once.
+ * Changes the indexes for several rows. Rows mostly change the same counts, so it adds the changes up in memory, and
+ * `finish` writes each count once. The entries of files are written at once.
  */
 export class IndexWriter {
   readonly #tx: StateTx;
@@ -110,7 +110,7 @@ export class IndexWriter {
     for (const [name, change] of this.#countChanges) {
       if (change === 0) continue;
       const key = utf8(name);
-      // No bytes read as zero.
+      // `readSeqBe` reads an empty array as zero.
       const count = readSeqBe(table.get(key) ?? NO_BYTES) + change;
       if (count === 0) table.delete(key);
       else table.put(key, u64be(count));

@@ -78,8 +78,8 @@ export class NewRows {
 
 /**
  * Whether a write inserts a row, replaces no earlier write, and has only values that all fit into the record. Only an
- * insertion has a `birth`. `supersedes` lists the writes that are replaced,
- * which a register notes even if it does not have them.
+ * insertion has a `birth`. `supersedes` lists the writes that are replaced. A register notes those even if it does not
+ * have them, which this path does not do.
  */
 function isSimpleInsertion({ isDeleted, supersedes, birth, cells, texts }: RowWrite): boolean {
   if (isDeleted || birth === undefined || texts.length > 0) return false;

@@ -14,10 +14,11 @@
  * Numbers are big-endian. Cells are in the order of their names, and writes in that of their first use. So nodes with
  * the same registers store the same bytes, which they must, because they compare hashes of their states.
  *
- * A record lists only the first 64 cells of its row, and no elements of sets. The others have entries of their own, as
- * has a *loose* cell, which is listed, but whose value is too large.
+ * A record lists only the first 64 cells of its row, and no elements of sets. The other cells have entries of their
+ * own. A *loose* cell has one too: the record lists its name, but its value is too large for the record.
  *
- * Scans run the functions after `decodeRecord` for each row. So those work on offsets, and create no objects for cells.
+ * A scan calls `findCell` and the other readers at the end of this file for each row. For speed, they work on offsets,
+ * and create no objects for cells.
  */
 import type { Head, Row } from "@lattice/kvstore/internal";
 import {
@@ -227,8 +228,8 @@ export function hasLosers(record: Uint8Array): boolean {
 }
 
 /**
- * Readers get only the first 1.5 MiB of a row, and the indexes count only that part. A record within this size is far
- * below that, so its shape describes all that is counted.
+ * Readers get only the first 1.5 MiB of a row, and the indexes count only that part. The row of a record up to this
+ * size is far below that limit, so all its cells are counted. A larger record gets no shape.
  */
 const SHAPED_BYTES_MAX = 128 << 10;
 /** The kind of a value, such as "number", for each first byte of its JSON. */
@@ -277,8 +278,8 @@ export const ABSENT = -1;
  */
 export const UNKNOWN = -2;
 /**
- * A value outside the record can have 256 KiB. If more such values than this come before a cell, it may be beyond the
- * first 1.5 MiB, which is all that readers get of a row. A scan must not see it then either.
+ * Readers get only the first 1.5 MiB of a row, and a scan must not see more. A value outside the record can have
+ * 256 KiB. So a cell is certainly within that limit only if at most this many such values come before it.
  */
 const OUTSIDE_COUNT_MAX = 4;
 
@@ -287,8 +288,8 @@ export function findCell(record: Uint8Array, name: Uint8Array): number {
   let outsideCount = 0;
   for (let at = firstCellAt(record); at < record.length;) {
     const flagsAt = flagsAtOf(record, at);
-    // `HAS_LOSERS` alone means that the winner is a removal.
-    // The cell then shows the value of a loser, if one has a value.
+    // `HAS_LOSERS` alone means that the winner is a removal. The cell then shows the value of a loser, if one has a
+    // value, and losers are outside the record.
     const isValueOutside = record[flagsAt] === IS_LOOSE || record[flagsAt] === HAS_LOSERS;
     if (isNamed(record, at, name)) return isValueOutside ? UNKNOWN : flagsAt;
     if (isValueOutside) outsideCount += 1;

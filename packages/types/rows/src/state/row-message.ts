@@ -61,7 +61,8 @@ export function rowMessage(read: StateReader, row: StoredRow): Sized<Row> {
     if (conflict.message.versions.length > 1) conflicts.push(conflict.message);
   }
 
-  // Each set becomes an array, except the internal one in which a delete notes what it has seen.
+  // Each set becomes an array, which `value` sorts. `SEEN_FIELD` is left out, because it is internal: a delete notes in
+  // it which child rows it has seen.
   for (const field of row.sets.keys())
     if (field !== SEEN_FIELD)
       jsonMembers.push(`${JSON.stringify(field)}:${JSON.stringify(row.value(field))}`);
@@ -111,8 +112,8 @@ export function conflictOf(
 }
 
 /**
- * Leaves out deletions, which store no sequence number.
- * A row that exists has one only if a concurrent edit has won over it.
+ * Leaves out deletions, which store no sequence number. A row that exists can have a deletion among its heads, if a
+ * concurrent edit has won over it.
  */
 function tipsOf(read: StateReader, row: StoredRow): Tip[] {
   return existenceHeads(read, row)
@@ -121,10 +122,10 @@ function tipsOf(read: StateReader, row: StoredRow): Tip[] {
 }
 
 /**
- * Returns the latest concurrent writes to a row that was written. Every write also sets the row's register of
- * existence: to its own sequence number, or to no value if it deletes the row. So these are the heads of that register:
- * its latest write, the *winner*, and perhaps *losers*. Only losers need a further read, and a writer could create any
- * number of them.
+ * Returns the latest concurrent writes to a row that was written. Every write sets the row's register of existence: to
+ * its own sequence number, or to no value if it deletes the row. So this returns the heads of that register: its latest
+ * write, the *winner*, and any *losers*. Only losers need a further read. That read has a limit, because a writer can
+ * create any number of them.
  */
 export function existenceHeads(read: StateReader, row: StoredRow): readonly Head[] {
   const { winner, loserCount } = row.existence!;

@@ -53,6 +53,7 @@ export function scanBatch(read: StateReader, range: StateRange): Batch {
   return batch;
 }
 
+/** The key of no other cell ends like this: a field's name follows an "f", and an element is JSON. */
 function isExistenceKey(key: Uint8Array): boolean {
   return key.at(-2) === 0 && key.at(-1) === EXISTENCE_NAME[0];
 }
@@ -60,14 +61,14 @@ function isExistenceKey(key: Uint8Array): boolean {
 /** The part of a range that follows a key, in the range's direction. */
 function rangeAfter(range: StateRange, key: Uint8Array): StateRange {
   if (range.reverse === true) return { ...range, lt: key };
-  // A range may have only one lower bound.
+  // A range may have only one bound at each end, so `gte` must go. Above, `lte` needs no such care: no caller sets it.
   const { gte: _gte, ...others } = range;
   return { ...others, gt: key };
 }
 
 /**
- * Yields all rows of all tables, also deleted ones. Each is read again just before it is yielded, and not taken from
- * the batch, so the caller may pause.
+ * Yields all rows of all tables, also deleted ones. The caller may pause between rows, and the batch may then be
+ * outdated. So each row is read again just before it is yielded.
  */
 export function* allRows(read: StateReader): Iterable<StoredRow> {
   let range: StateRange | undefined = {};
@@ -144,8 +145,8 @@ export class ScannedRow implements RowName {
 
   /**
    * A text that is equal for rows with the same fields and kinds of values, or undefined if that is not cheap to know.
-   * A rebuild of the indexes counts such rows as one group. Some ids outside ASCII have a further count of their own,
-   * so a row with such a key has no shape.
+   * A rebuild of the indexes counts such rows as one group. But the indexes also count the ids with certain letters
+   * outside ASCII, which a shape does not show. So a row has no shape if its key is not ASCII.
    */
   get shape(): string | undefined {
     const key = this.#key;
@@ -167,8 +168,8 @@ export class ScannedRow implements RowName {
 
     const offset = this.#find(this.#batch.cellNameOf(name));
     if (offset === UNKNOWN) return this.whole.value(name);
-    // The elements of a set are outside the record, and a set hides a value of the same name. The two tests spare most
-    // fields reading the whole row.
+    // A set hides a value of the same name, and its elements are outside the record. So the whole row is read if the
+    // field may be a set. The two tests rule that out for most fields.
     if (hasElements(this.#record!) && this.#batch.mayBeSet(this, name)) return this.whole.value(name);
 
     const content = offset === ABSENT ? REMOVED : contentAt(this.#record!, offset);

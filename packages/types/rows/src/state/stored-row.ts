@@ -102,8 +102,9 @@ export class StoredRow implements RowName {
     this.#addListedCells(registers, prefix, cells);
     if (this.isCropped) return;
 
-    // For speed, a record that is not full saves the range over further cells. In layout 1, that range starts at the
-    // prefix, and finds all cells. It also shows whether elements follow, which only a record could say otherwise.
+    // A record that is not full lists all cells, and says whether the row has elements. In the other two cases, a range
+    // finds the remaining cells: those after a full record, or all cells in layout 1. That range also shows whether
+    // elements follow.
     const listsAllCells = record !== undefined && cells.length < RECORD_CELL_COUNT_MAX;
     let mayHaveElements = hasElements;
     if (!listsAllCells) {
@@ -187,6 +188,7 @@ export class StoredRow implements RowName {
    */
   value(name: string): Json | undefined {
     if (name === "id") return this.id;
+    // The author is the device that has inserted the row, unless the table's write rule puts a person into the id.
     if (name === "$author") return authorOf(this, this.origin.author);
     if (name === "$created") return this.createdMs;
     if (name === "$updated") return this.updatedMs;
@@ -201,8 +203,8 @@ export class StoredRow implements RowName {
   }
 
   /**
-   * A cell's `row` is its stored register.
-   * The record lacks that if the value is large, and the cell then has its own entry.
+   * Adds the cells that the record lists. A cell's `row` is kvstore's word for its stored register. It is undefined if
+   * the value is too large for the record, and the cell then has its own entry.
    */
   #addListedCells(registers: RegisterReader, prefix: Uint8Array, cells: readonly RecordCell[]): void {
     for (const { name, row } of cells) {
@@ -242,8 +244,8 @@ export class StoredRow implements RowName {
   }
 
   /**
-   * The index `ELEMENTS` has the same keys as the cells, but without the removed ones. Each ends with
-   * `field 0 element`.
+   * Reads the index `ELEMENTS`, which has the keys of the elements without the removed ones. Each key ends with `field
+   * 0 element`, and `fieldAt` is the offset of that part.
    */
   #addElements(read: StateReader, fieldAt: number): void {
     for (const [key] of read.table(ELEMENTS).range(rangeUnder(rowKey(this)))) {

@@ -15,8 +15,8 @@ export async function loadEditing(): Promise<typeof Editing> {
 }
 
 /**
- * For code that is synchronous, or must not let another write come first by an `await`. Undefined before `loadEditing`
- * has resolved.
+ * Returns the code without waiting, or undefined if `loadEditing` has not yet resolved. Synchronous callers need this.
+ * So does the command that pushes an edit: any `await`, even for loaded code, would let a later command write first.
  */
 export function loadedEditing(): typeof Editing | undefined {
   return loaded;

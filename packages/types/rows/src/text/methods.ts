@@ -48,8 +48,8 @@ export async function pushText(context: Context, request: PushTextRequest): Prom
   if (fields.length === TEXT_COUNT_MAX && !fields.includes(request.field))
     throw new LatticeError("too-large", `${draft.label} may have at most ${TEXT_COUNT_MAX} rich texts`);
 
-  // A push can submit several ops. Each is also a write to the row, and needs a new draft, so that it replaces the one
-  // before and is not concurrent with it. A draft with a text always has a write.
+  // A push can submit several ops, and each is also a write to the row. Each gets a new draft, which sees the op before
+  // it, so that it replaces that op and is not concurrent with it. A draft with a text always has a write.
   const submit = (op: DocumentOp) => {
     const next = new RowDraft(read, request);
     next.addText(textWriteOf(op));
@@ -70,8 +70,9 @@ export function setCursor({ read, presence }: QueryContext<RowsOp>, request: Set
 }
 
 /**
- * An editor may come before the row, and then waits with an empty text. It stays through a deletion, which may be
- * undone. If the row turns out to have another document, there are two cases:
+ * An editor may open the text of a row that does not exist, and then waits with an empty text. The stream also outlives
+ * a deletion of the row, because that may be undone. If the row then exists with another document than the watched one,
+ * there are two cases:
  *
  *   - The editor has only waited, for example on a deleted row that is then restored. The stream starts again
  *     with that document.
@@ -147,14 +148,18 @@ function checkedDraft(read: StateReader, text: TextField): RowDraft {
   return new RowDraft(read, text);
 }
 
-/** Both types share the state and the presence. The log has no ops of `lattice:yjs`, so this context finds none. */
+/**
+ * Makes the context that `lattice:yjs` expects. Both types share the state and the presence. `op` looks up an op in the
+ * log, and finds none here, because the log has no ops of `lattice:yjs`.
+ */
 function documentContext({ read, presence, cached }: QueryContext<RowsOp>): QueryContext<DocumentOp> {
   return { read, presence, op: () => undefined, cached: (cache) => cached(cacheForRows(cache)) };
 }
 
 /**
- * A `Cache` only describes a value, and a store finds its own value by the identity of that object. A new translation
- * would never find it, so each is made once and shared by all stores.
+ * Has the result of `cacheForRows` for each cache. A `Cache` only describes how to build and update a value, and each
+ * store keeps its own value under the identity of that object. A new object for each call would never find the value
+ * again. So each is made once, and all stores share it.
  */
 const translatedCaches = new WeakMap<object, Cache<RowsOp, unknown>>();
 

@@ -76,8 +76,8 @@ function textOfDocument({ share }: Y.Doc): string {
 }
 
 /**
- * Walks Yjs's own list of items, because updates do not say which type a root has,
- * and any member can put anything into it.
+ * Walks Yjs's internal list of items instead of using its public methods. Updates do not say which type a root has, and
+ * any member can put any kind of content into it.
  */
 function textOf(type: Pick<Y.AbstractType<unknown>, "_start">): string {
   let text = "";
@@ -100,8 +100,8 @@ function textOf(type: Pick<Y.AbstractType<unknown>, "_start">): string {
 
 function replaceLetters(shared: Y.Text, text: string): void {
   const oldText = shared.toJSON();
-  // An embed, such as an image, has a position but no letter.
-  // Offsets in the plain text would then be wrong, so nothing is kept.
+  // An embed, such as an image, has a position but no letter, so offsets in the plain text would be wrong. A text with
+  // embeds is therefore replaced as a whole.
   const hasEmbeds = oldText.length !== shared.length;
   // Comparing code points keeps the edit from splitting an emoji. Yjs counts code units, so the kept parts are joined
   // again to measure them.
@@ -119,8 +119,8 @@ function replaceLetters(shared: Y.Text, text: string): void {
 function replaceBlocks(fragment: Y.XmlFragment, text: string): void {
   // An empty text has no blocks, and not one empty paragraph.
   const lines = text === "" ? [] : text.split("\n");
-  // A block such as a list has several lines. Any member can put something else than an element here. That gets
-  // undefined, which equals no line, so it is replaced.
+  // A block such as a list has several lines. Any member can also put a node here that is not an element. It gets the
+  // line `undefined`, which equals no real line, so it is replaced.
   const linesByBlock = fragment
     .toArray()
     .map((block) => (block instanceof Y.XmlElement ? textOf(block).split("\n") : [undefined]));

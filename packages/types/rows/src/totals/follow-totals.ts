@@ -28,7 +28,8 @@ export async function* followTotals(
 ): AsyncIterable<TotalsEvent> {
   const { relations } = request;
   const selection = selectionOf(request);
-  // `by` names the field to group by, and `sum` the one to add up. Each is empty if it is not given.
+  // `by` names the field to group by, and `sum` the one to add up. Each is empty if it is not given. Built-in names
+  // such as `id` and `$author` are allowed here, but `checkFieldName` would refuse them.
   for (const name of [request.by, request.sum])
     if (name !== "" && !BUILT_IN_FIELDS.includes(name)) checkFieldName(name);
 
@@ -42,14 +43,14 @@ export async function* followTotals(
     // writes have touched, must start at the same point. So no `await` may come between the two.
     const changes = context.changes(AbortSignal.any([signal, subscription.signal]));
     const tracker = new ChangeTracker(context);
-    // These are the hidden rows that the tally reflects.
-    // If a write comes during the `await`, `recount` finds the difference.
+    // These are the hidden rows that the tally reflects. A write during the `await` can make them outdated, but the
+    // first `recount` finds the difference.
     let knownHidden = await withHidden(context, relations, (hidden) => hidden);
 
     /**
      * Counts the rows again that have changed since the last call. Resolves to false if there is a gap. The work is in
      * the callback of `withHidden`, so that no write comes between finding the hidden rows and reading the changed
-     * ones. `change` only saves the tracker reading the log.
+     * ones. `change` is for speed: without it, the tracker finds the touched rows in the log.
      */
     const recount = (change?: Change<string>): Promise<boolean> =>
       withHidden(context, relations, (hidden) => {

@@ -1,11 +1,11 @@
 /**
- * Recognizes a deleted row that an erasure has emptied, so that a restore does not bring it back without values.
- * Core; no I/O.
+ * Recognizes a deleted row that an erasure has emptied, so that a restore does not bring it back without values. Before
+ * its checkpoint, an erasure writes ops that remove the values of all deleted rows. Core; no I/O.
  *
- * No flag marks such a row. But an erasure removes the values with a further deletion that replaces no earlier write,
- * and so stays concurrent with the real one. A row therefore counts as erased if all of this holds:
+ * No flag marks such a row. But each of those ops is a further deletion that replaces no earlier write to the row, and
+ * so stays concurrent with the real deletion. A row therefore counts as erased if all of this holds:
  *
- *   1. It has no values. That alone is not enough, because a row with only a rich text never had any.
+ *   1. It has no values. That alone is not enough: rich texts are stored apart, so a row with only those never had any.
  *   2. It has several concurrent deletions.
  *   3. One of them replaces no write, or is gone from the log because a checkpoint covers it.
  *
@@ -31,10 +31,11 @@ export function isErased(context: Context, draft: RowDraft): boolean {
   const hasSeveralDeletions = (stored.existence?.loserCount ?? 0) > 0;
   if (!hasSeveralDeletions || hasValues(stored)) return false;
 
+  // A deletion that is gone from the log cannot be examined, so it counts as that of an erasure.
   return existenceHeads(context.read, stored).some(({ id }) => !isKnownRealDeletion(context, stored, id));
 }
 
-/** Whether the log still has the write, and that replaces an earlier write to the row. */
+/** Whether a deletion is still in the log and replaces an earlier write to the row, unlike that of an erasure. */
 function isKnownRealDeletion({ op }: Context, name: RowName, id: IntentionId): boolean {
   const rows = op(id)?.payload.rows ?? [];
   return rows.some((row) => rowKey(row) === rowKey(name) && row.supersedes.length > 0);

@@ -1,7 +1,7 @@
 /**
  * Removes deleted data from the state, right before an admin's node erases a store's history. An erasure keeps the
- * whole state, and that still has the values of deleted rows, removed elements of sets,
- * and deleted words of rich texts.
+ * whole state, and that still has the values of deleted rows, removed elements of sets, and deleted words of rich
+ * texts.
  *
  * The removals are ordinary writes, so they must not change whether a row exists. Each is a *neutral write*: a deletion
  * of its row that replaces no earlier write. It is therefore concurrent with the row's latest writes, and a deletion
@@ -67,15 +67,16 @@ export async function prepareErasure(context: Context): Promise<void> {
     const step = planStep(context.read, after);
     if (step.rows.length > 0) await context.submit(opOf(step.rows));
     after = step.lastKey;
+    // A pause lets the node answer others. `pause` is absent if the caller cannot be interrupted.
     await context.pause?.();
   }
-  // The test saves a store without rich texts loading Yjs.
+  // Without this test, a store that has no rich texts would load Yjs.
   if (hasTexts(context.read)) await compactTexts(context);
 }
 
 /**
- * Plans the removals in the entries after a key. An empty key starts at the first entry. Leaving out that bound and
- * copying `lastKey` are both only defensive.
+ * Plans the removals in the entries after a key. An empty key starts at the first entry. Two details are only
+ * defensive: the range gets no `gt` for an empty key, and `lastKey` is a copy.
  */
 function planStep(read: StateReader, after: Uint8Array): Step {
   const rows: RowWrite[] = [];
@@ -93,8 +94,8 @@ function planStep(read: StateReader, after: Uint8Array): Step {
     const row = rowNameOf(decodeUtf8(entryKey));
     const rowExists = readRegister(readCells(read), cellKey(row, EXISTENCE))?.shown.value !== undefined;
     for (const [key, stored] of cellsIn(entryKey, value)) {
-      // The next step reads this entry again, and finds the cells that are left. If it is the step's first entry, the
-      // same `after` is returned, because undefined would end the work.
+      // The write is full. The next step reads this entry again, and finds the cells that are left. If this is the
+      // step's first entry, there is no `lastKey` yet, and undefined would end the work. So `after` takes its place.
       if (bytes > STEP_WRITE_BYTES) return { rows, lastKey: lastKey ?? after };
       const cell = removalOf(read, { rowExists, key, register: toRegister(readCells(read), key, stored) });
       if (cell === undefined) continue;
@@ -129,8 +130,8 @@ function removalOf(
   const hasValue = register.shown.value !== undefined;
   // A deleted row keeps the set `SEEN_FIELD`, because without that it would stop hiding its child rows.
   const isValueOfDeletedRow = hasValue && !rowExists && cell !== ELEMENT + SEEN_FIELD;
-  // The key of a removed element still has its text. A snapshot of the store drops that key only if a single removal is
-  // left. *Losers* are further concurrent removals here, so a new one must replace them all.
+  // The key of a removed element still has its text. A snapshot of the store drops that key only if its register has a
+  // single removal. *Losers* are further concurrent removals here, so one new removal must replace them all.
   const isElementRemovedTwice = !hasValue && element !== NO_ELEMENT && register.loserCount > 0;
   if (!isValueOfDeletedRow && !isElementRemovedTwice) return undefined;
 
@@ -153,8 +154,8 @@ async function compactTexts(context: Context): Promise<void> {
     const isShown = row.exists && row.generation === owner.generation;
     const ops = isShown ? withoutDeletedText(read, name) : withoutAnyText(read, name);
 
-    // A large snapshot takes several ops. All are submitted before the first `await`, because a snapshot replaces every
-    // update that its ops have seen, and must not see one that it lacks.
+    // A large snapshot takes several ops, and replaces every update that those ops have seen. An update that arrived
+    // between two of them would be lost. So all are submitted before the first `await`.
     await Promise.all(
       ops.map(async (op) => context.submit(opOf([{ ...neutralWrite(owner), texts: [textWriteOf(op)] }]))),
     );

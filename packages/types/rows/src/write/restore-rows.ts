@@ -63,9 +63,9 @@ async function restoreSome(
 ): Promise<{ items: RestoredItem[]; doneCount: number }> {
   const { context, dryRun } = task;
 
-  // History keeps only the reference to a file, so its content may be gone. `holdFile` gets it onto this node, also in
-  // a dry run, which must report the same. It is absent on a node that keeps no files, and the file then counts as
-  // missing. The filter saves planning the other rows twice.
+  // History keeps only the reference to a file, so its content may be gone. `holdFile` gets the content onto this node.
+  // A dry run calls it too, because it must report the same as a real run. `holdFile` is absent on a node that keeps no
+  // files, and the file then counts as missing. The filter is for speed: rows without files are planned only once.
   const lackingFile = new Set<RowName>();
   for (const name of names.filter((each) => hasFiles(task.past, each))) {
     for (const file of plan(name, task).draft.newFiles()) {
@@ -127,8 +127,8 @@ function actionOf(earlier: StoredRow, now: StoredRow): RestoredItem["action"] {
 
 /**
  * Makes the row exist. Another row may have taken the id since, which shows in its time of creation. Only an insertion
- * sets that time, so such a row must be replaced.
- * `restore` does nothing if the row exists, and `delete` nothing if it does not.
+ * sets that time, so such a row is deleted and inserted again. Neither `restore` nor `delete` needs a test first: each
+ * does nothing if the row is already in that state.
  */
 function restoreExistence(draft: RowDraft, earlier: StoredRow): void {
   const { stored } = draft;
@@ -153,8 +153,8 @@ function restoreFields(draft: RowDraft, earlier: StoredRow, { past, context }: T
     const earlierField = earlier.fields.get(field);
     // A set hides a value of the same name, so that value is not restored.
     const content = earlierElements === undefined ? (earlierField?.content ?? REMOVED) : REMOVED;
-    // The versions are those of the stored row. The draft can differ from it, if it has replaced the row, and a set can
-    // hide them. So the draft must also show the value, and have no set.
+    // `versionsIn` reads the stored field, which is not always what the draft shows: the draft may have replaced the
+    // row, or a set may hide the field. The second and third clauses exclude those two cases.
     const hasSameConflict =
       earlierField?.register.conflicted === true &&
       draft.content(field) === content &&
@@ -210,8 +210,8 @@ function nextRowsOf(
     .map(({ name }) => name);
   if (end === undefined) return { names, rest: undefined };
 
-  // A row can have several keys, and the two states may store it under different ones.
-  // So the next step starts after all of them.
+  // A row can have several keys, and each state may have it under a different one. So the next step starts after all
+  // keys of the last row, and does not find that row again.
   const lastRow = rowNameOf(decodeUtf8(end));
   return { names, rest: { gte: rangeUnder(rowKey(lastRow)).lt } };
 }

@@ -11,8 +11,8 @@
  *                               ▲                   │
  *                               └─restore, insert───┘
  *
- * A deleted row keeps its fields, so `restore` brings them back, while `insert` removes them. In the set `SEEN_FIELD`
- * it also keeps *marks*, which say which of its child rows the delete has seen, and therefore hides.
+ * A deleted row keeps its fields, so `restore` brings them back, while `insert` removes them. It also keeps *marks*, as
+ * elements of the set `SEEN_FIELD`. They say which of its child rows the delete has seen, and readers hide those rows.
  */
 import { HEAD_COUNT_MAX, readHeads, readRegister, type Register } from "@lattice/kvstore/internal";
 import { LatticeError, sizeText } from "@lattice/model";
@@ -148,8 +148,9 @@ export class RowDraft {
   /** Does nothing if the row does not exist. */
   delete(): void {
     if (!this.#exists) return;
-    // An earlier delete that lost against a concurrent edit has left its marks, which must not count for this one. But
-    // the redo of a delete has just written that delete's marks again, with `renew`, so those stay.
+    // A row that exists can have marks, from an earlier delete that lost against a concurrent edit. They must not count
+    // for this delete, so they are removed. The exception is the redo of a delete: it has just written its own marks
+    // again, with `renew`, and those stay.
     for (const mark of this.stored.sets.get(SEEN_FIELD) ?? []) {
       const isRenewed = this.#renewed.has(cellName({ field: SEEN_FIELD, element: mark }));
       if (!isRenewed) this.remove(SEEN_FIELD, mark);
@@ -196,14 +197,18 @@ export class RowDraft {
     this.#renewed.add(cellName({ field, element }));
   }
 
-  /** Removes an element from a set. An array that has the element first becomes a set, and any other value stays. */
+  /**
+   * Removes an element from a set. If the field is an array that has the element, it becomes a set first. Any other
+   * value of the field stays as it is.
+   */
   remove(field: string, element: string): void {
     if (this.#arrayElements(field).includes(element)) this.#turnIntoSet(field);
     this.#setElement(field, element, REMOVED);
   }
 
   addText(text: TextWrite): void {
-    // A write that breaks a rule has no effect, and such an edit could hide the letters that its author types next.
+    // All nodes refuse such an op, because a rule cannot protect a rich text: even a forbidden edit could hide the
+    // letters that the row's author types next. Throwing here gives the caller a clear error.
     if (hasRule(this.stored))
       throw new LatticeError(
         "invalid-argument",

@@ -42,9 +42,9 @@ export async function submitDrafts(
     let isPlanOutdated = false;
     const needed = drafts.flatMap((draft) => draft.newFiles().map((file) => ({ draft, file })));
     for (const { draft, file } of needed) {
-      // A request gives both the hash and the size, and `holdFile` is asked about each such pair once.
+      // A request can give the same hash with different sizes, and each pair needs its own check. So the key has both.
       const key = bytesKey(file.hash) + file.size;
-      // `holdFile` is absent on a node that keeps no files.
+      // `holdFile` is absent on a node that keeps no files. Such a node writes the reference without checking it.
       if (context.holdFile === undefined || heldFiles.has(key)) continue;
       const isHeld = await context.holdFile(file);
       if (!isHeld) throw missingFileError(draft, file);

@@ -30,6 +30,7 @@ const OVERHEAD_BYTES = 16;
 export function undoOf(drafts: readonly RowDraft[], context: Context): Change[] {
   const undo: Change[] = [];
   let bytes = 0;
+  // The last row comes first, as is usual for an undo. The result of `Write` does not depend on the order of rows.
   for (const draft of drafts.toReversed()) {
     if (draft.staysAbsent) continue;
     // A row that was never written has no earlier values, so deleting it is enough.
@@ -50,8 +51,9 @@ export function undoOf(drafts: readonly RowDraft[], context: Context): Change[] 
 }
 
 /**
- * The fields of a row can change only while it exists. So a restore comes before the update, and a delete after it. The
- * undo of an insertion over a deleted row has that update too, which gives the deleted row its old fields back.
+ * The fields of a row can change only while it exists. So a restore comes before the update, and a delete after it. An
+ * insertion over a deleted row has removed that row's fields. Its undo therefore has an update too, which gives them
+ * back before the row is deleted again.
  */
 function undoOfRow(draft: RowDraft, cellChanges: readonly CellChange[], context: Context): Change[] {
   const { stored } = draft;
@@ -107,7 +109,7 @@ function reverted(changes: readonly CellChange[]): Partial<Change> {
     ...valuesAndFiles(ofFields, "before"),
     unset: ofFields.filter(({ before }) => before === REMOVED).map(({ field }) => field),
     sets: [...sets.values()],
-    // A field that the write has removed is left out, which means that it is expected to be absent.
+    // A field that the write has removed is left out of `expected`, which means that it is expected to be absent.
     expected: valuesAndFiles(ofFields, "after"),
   };
 }

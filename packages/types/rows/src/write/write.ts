@@ -4,13 +4,12 @@
  * that undo the write.
  *
  * A change with `expected` is *conditional*, as those of an undo or a redo are. It skips whatever others have changed
- * since, instead of failing. A change with `seen` replaces only the versions that its user has seen, so that others
- * stay as a conflict.
+ * since, instead of failing. `seen` lists the ids of writes that the caller knows. An edit with `seen` replaces only
+ * those versions of a field and this device's own, so that the others stay as a conflict.
  *
  * `relations` name the fields that refer to a parent row. Deleting a parent does not write its child rows. Instead, it
- * puts *marks* into the parent's set `SEEN_FIELD`. Each covers one device's writes up to some point, and readers hide
- * the rows below the parent whose latest writes are covered. They also hide those that the delete's own write has
- * changed.
+ * puts *marks* into the parent's set `SEEN_FIELD`. Each mark covers one device's writes up to some point. Readers hide
+ * a row below the parent if the marks cover its latest writes, or if the same write as the delete has changed it.
  */
 import { bytesKey, equalBytes, LatticeError, toHex } from "@lattice/model";
 import {
@@ -37,7 +36,10 @@ import { RowDraft, type Scope } from "./row-draft.ts";
 import { submitDrafts, type Context } from "./submit.ts";
 import { undoOf, writesOfOthers } from "./undo.ts";
 
-/** A caller in the same process may leave out a list. Those of earlier releases do so with `relations`. */
+/**
+ * The request is partial because a caller in the same process may leave out a list. Callers of earlier releases leave
+ * out `relations`.
+ */
 export async function write(
   context: Context,
   { changes = [], relations = [] }: Partial<WriteRequest>,
@@ -102,15 +104,16 @@ class Transaction {
   }
 
   /**
-   * Inserts, deletes or restores the row. Returns whether the change's fields are then applied, as `beginUpdate` and
-   * `#restore` do too.
+   * Inserts, deletes or restores the row. Returns whether the caller must then apply the change's fields. The results
+   * of `beginUpdate` and `#restore` mean the same.
    */
   #changeExistence(draft: RowDraft, change: Change): boolean {
     switch (change.kind) {
       case Change_Kind.UPDATE:
         return beginUpdate(draft, change);
       case Change_Kind.INSERT:
-        // A conditional insertion is only for a row that was never written, so it never reverses somebody's delete.
+        // With a conditional insertion, an app repeats one that may not have been saved. It applies only to a row that
+        // was never written, so it never reverses somebody's delete.
         if (isConditional(change) && (draft.exists || draft.isDeleted)) return false;
         insertWithDefaults(draft, change);
         return true;
@@ -131,7 +134,8 @@ class Transaction {
   }
 
   #delete(draft: RowDraft, change: Change): void {
-    // A conditional delete leaves the row alone if others have written to it since. Any other delete always passes.
+    // A conditional delete leaves the row alone if it has a write of another device that `seen` does not list. For any
+    // other delete, `idsOfOthers` is empty, so it always passes.
     const seenIds = new Set(change.seen?.ids.map(bytesKey));
     const idsOfOthers = isConditional(change) ? writesOfOthers(draft.stored, this.#context) : [];
     if (idsOfOthers.every((id) => seenIds.has(bytesKey(id)))) draft.delete();
@@ -170,7 +174,7 @@ class Transaction {
 
   /**
    * An undo or a redo must hide no work of others, so it covers only this device's tips. A mark also covers all earlier
-   * writes of its device, so the tips end before the first row that somebody else has written too.
+   * writes of its device. So if somebody else has also written a row, its tip and all later ones are left out.
    */
   #onlyOwnWork(tips: readonly RowTip[]): RowTip[] {
     const context = this.#context;
@@ -225,8 +229,9 @@ class Transaction {
       draft.set(field, content, seenScope ?? expectedScope);
     };
 
-    // In this order, one change can turn a value into a set, or a set into a value. `unset` may name a field twice, and
-    // `contents` has those removals too, which the last loop skips.
+    // This order lets one change turn a value into a set, or a set into a value. Removals come first, because removing
+    // a field also empties its set. Values come last, because a conditional one is set only once the set is empty.
+    // `unset` may name a field twice. `contents` has the removals too, so the last loop skips them.
     for (const field of new Set(unset)) setField(field, REMOVED);
     for (const set of sets) editSet(draft, set, kind);
     for (const [field, content] of contents) if (content !== REMOVED) setField(field, content);
