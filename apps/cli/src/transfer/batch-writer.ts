@@ -78,7 +78,8 @@ export class BatchWriter {
       this.#listener.written?.(rows.at(-1)!.line);
     } catch (cause) {
       const error = LatticeError.from(cause);
-      // The store lacks the table. That is the fault of no line, and repeating the command would not help.
+      // This error says that the store lacks the table. No line is at fault and repeating the command would not help,
+      // so it gets neither a line number nor the advice below.
       if (error.details["unknown"] === "table") throw error;
       if (!isCausedByRow(error))
         throw new LatticeError(

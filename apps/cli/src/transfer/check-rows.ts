@@ -33,7 +33,8 @@ export async function checkRows(
   const linesWithSameKey = await keys.example(source.rows("checking"));
   if (linesWithSameKey === undefined) return;
   const place = `as in lines ${linesWithSameKey.join(" and ")}`;
-  // A repeated key is an error only if its column was guessed, or holds the ids of a table. Then `uniqueKey` names it.
+  // A repeated key is an error only if `uniqueKey` names its column. It does so if the column holds the ids of a table,
+  // or if it was guessed, because a repeat then suggests that the guess is wrong.
   if (source.uniqueKey === undefined)
     return report.warn(`keys repeat, ${place}; the last line of each key counts`);
   throw new LatticeError(

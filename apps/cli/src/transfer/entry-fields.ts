@@ -106,9 +106,9 @@ function otherFields(fields: Fields, key: string): Uint8Array {
 function bytesOf(fields: Fields, name: string): Uint8Array | string {
   // The user chooses the name, which may be that of an inherited property, such as `constructor`.
   const plain = Object.hasOwn(fields, name) ? fields[name] : undefined;
-  // A null counts as a missing field.
+  // A null in the base64 field counts as missing. In the plain field it is a value, and is stored as its JSON.
   const encoded = fields[`${name}_base64`] ?? undefined;
-  // A CSV export has both columns, and the unused one is empty. Only without a plain field does empty base64 count.
+  // A CSV export has both columns, and the unused one is empty. So empty base64 counts only if there is no plain field.
   const usesBase64 = encoded !== undefined && (encoded !== "" || plain === undefined);
   if (usesBase64) {
     if ((plain ?? "") !== "") return `both "${name}" and "${name}_base64" are set`;

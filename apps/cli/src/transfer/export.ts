@@ -142,7 +142,10 @@ function formatOf({ session }: Context, args: CommandArguments): Format {
   return format;
 }
 
-/** Exports `root` in full, or else the selected store, for which `--since` may name an earlier export to build on. */
+/**
+ * `account backup` passes each `root`, and always exports it in full. Without `root`, this exports the selected store,
+ * and `--since` may name an earlier export to build on.
+ */
 async function* signedParts(
   context: Context,
   args: CommandArguments,

@@ -104,7 +104,10 @@ function standardInput({ session }: Context): AsyncIterable<Uint8Array> {
   return streams.input;
 }
 
-/** Anything but a regular file is copied like a pipe. For a directory, that fails with EISDIR. */
+/**
+ * Anything but a regular file is copied like a pipe, and its stream then closes `handle`. For a directory, the copy
+ * fails with EISDIR.
+ */
 async function openSeekable(path: string): Promise<FileHandle> {
   const handle = await open(path);
   return (await handle.stat()).isFile() ? handle : spool(handle.createReadStream());
@@ -113,6 +116,7 @@ async function openSeekable(path: string): Promise<FileHandle> {
 /** Copies a stream to a temporary file, and returns that file open. */
 async function spool(chunks: AsyncIterable<Uint8Array>): Promise<FileHandle> {
   const path = join(tmpdir(), `lattice-import-${randomUUID()}`);
+  // Only errors of the temporary file go through `fail`. `InputFile.open` reports the others as errors of reading.
   const fail = (error: unknown): never => {
     throw writeError(path, error, "set TMPDIR to another place");
   };

@@ -14,7 +14,7 @@ import { RECORD_LENGTH_MAX, type TextFile } from "./text-file.ts";
 
 /**
  * Bounds the memory for parsing a line. An element is an inner object, or a text in a list. Each takes at least three
- * characters, so the largest value of a store, 512 KiB, cannot have more.
+ * characters, so even the largest value that a store accepts, 512 KiB, has fewer elements than this.
  */
 const ELEMENT_COUNT_MAX = 180_000;
 
@@ -81,7 +81,7 @@ async function* keyedLines(
     if (key === undefined) return { line, problem: 'no field "key" or "id"; name the field with --key' };
     const given = fields[`${key}_base64`] ?? fields[key];
     if (given === undefined) return { line, problem: `"${key}" is missing` };
-    // Raw JSON is a number here.
+    // `jsonLines` gives each number as raw JSON, so `isRawJSON` tests for a number.
     if (typeof given !== "string" && !isRawJSON(given))
       return { line, problem: `the key ("${key}") must be text or a number` };
     return { line, fields, key };

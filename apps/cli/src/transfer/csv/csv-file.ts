@@ -60,7 +60,10 @@ export class CsvFile {
   readonly ambiguous = new Set<string>();
   /** A line with fewer cells is invalid. */
   readonly #cellCountMin: number;
-  /** The columns that may hold numbers. In the others, `--missing` would empty ids and texts. */
+  /**
+   * The columns that may hold numbers; `findDecimalCommas` sets them. `--missing` applies only to these, because in the
+   * others it would empty ids and texts.
+   */
   #numberColumns: ReadonlySet<number> = new Set();
   /** For some columns, by index: a function that rewrites a number as JSON writes it. */
   readonly #converters = new Map<number, (cell: string) => string>();
@@ -70,8 +73,8 @@ export class CsvFile {
     this.#file = file;
     this.layout = layout;
     this.#choices = choices;
-    // A line may leave out the optional columns at its end. But one without any delimiter is invalid, unless the file
-    // has only one column.
+    // A line may leave out the optional columns at its end. But it needs at least two cells, unless the file has only
+    // one column.
     const neededCount = 1 + names.findLastIndex((name) => !OPTIONAL_COLUMN.test(name));
     this.#cellCountMin = Math.max(Math.min(2, names.length), neededCount);
     if (hasTitle)
@@ -170,6 +173,7 @@ export class CsvFile {
     // With backslashes, the line may have been split at the wrong places. Other stray quotes only stay in their cell,
     // so they get a caveat.
     if (strayQuotes === "after-backslash") return { line, problem: BACKSLASHES };
+    // `problemOf` only looks for characters that could not be decoded, so the cells can be joined without a delimiter.
     const problem = this.#file.problemOf(cells.join("")) ?? this.#columnProblemOf(record);
     if (problem !== undefined) return { line, problem };
 
@@ -204,7 +208,8 @@ export class CsvFile {
 
 function ambiguityNote(name: string, { example, line, hasCommas }: CommaColumn): string {
   const ungrouped = withoutThousands(example);
-  // The note offers `--decimal point` only if that makes sense of the example: for `12.000` or `1,234`, but not `1,5`.
+  // The note offers `--decimal point` only if the column has no commas, as with `12.000`, or if the example shows that
+  // its commas can group thousands, as `1,234` does. That flag cannot read a number such as `1,5`.
   const fitsPoint = !hasCommas || (example.includes(",") && ungrouped !== example);
   const orPoint = fitsPoint ? `, and --decimal point as ${ungrouped}` : "";
   return `column "${name}" stays as written, because "${example}" in line ${line} is ambiguous; --decimal comma reads it as ${withDecimalPoint(example)}${orPoint}`;

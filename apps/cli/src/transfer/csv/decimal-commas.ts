@@ -11,8 +11,8 @@ import type { CsvRecord } from "./records.ts";
 const COMMA_NUMBER = /^[-+\u2212]?(\d+|[1-9]\d{0,2}([.' \u00a0\u202f]\d{3})+)(,\d+)?(e[-+]?\d+)?$/i;
 /**
  * A number that has groups of thousands, and may have a decimal point: `1,234.50`. Unlike `COMMA_NUMBER`, it takes no
- * exponent and no plus sign. An import also finds the numbers among a column's texts with it, and a phone number such
- * as `+49 170 123` does not count as one.
+ * exponent and no plus sign. An import also uses it, through `withoutThousands`, to notice numbers among a column's
+ * texts. A phone number such as `+49 170 123` does not count as one there.
  */
 const GROUPED_NUMBER = /^[-\u2212]?[1-9]\d{0,2}([,' \u00a0\u202f]\d{3})+(\.\d+)?$/;
 /**

@@ -2,9 +2,9 @@
  * Keeps spreadsheets from running the cells of a key-value store's CSV export as formulas. Any writer can
  * write a value such as `=1+1`, and a formula can leak data from the computer that opens the file.
  *
- * Such a cell gets an apostrophe in front, and its exact bytes go into the base64 column beside it
- * (`key_base64` or `value_base64`). That column shows an import which apostrophes were added, so those in
- * other files stay.
+ * Such a cell gets an apostrophe in front, and its exact bytes go into the base64 column beside it (`key_base64` or
+ * `value_base64`). An import removes an apostrophe only if that column shows that an export has added it. So the
+ * apostrophes in other files stay.
  */
 
 type Cells = Readonly<Record<string, string>>;

@@ -54,8 +54,9 @@ export function assertClearHeader(
   const above = records.filter((record) => record.line < line);
   const below = records.filter((record) => record.line > line && record.cells.length > 1);
 
-  // A row above the header that is just as wide may be the real header. It is only a title if an empty line comes
-  // before the header, and the header has the label that `--key` names (by default, "value").
+  // A row above the header that is just as wide may be the real header. It counts as a title only if the header clearly
+  // starts a table: it follows an empty line, and has the label that `--key` names or, without that flag, the label
+  // "value". The labels "id" and "key" are not enough, because they may be ordinary keys.
   const rival = above.find((record) => extentOf(record) >= extentOf(header));
   const startsTable = isAfterGap(header, above.at(-1)) && hasLabel(header, choice.key ?? "value");
   if (rival !== undefined && !startsTable)
@@ -106,7 +107,10 @@ function looksLikeHeader(header: CsvRecord, below: readonly CsvRecord[]): boolea
   return hasLabel(header, "value") || labels.some(hasFigures);
 }
 
-/** The sample is parsed without trimming, so the second cell of `id, "name"` still has its space and its quotes. */
+/**
+ * The sample is parsed without trimming, so the second cell of `id, "name"` still has its space and its quotes. This
+ * removes both. White space within a label, such as a line break, becomes one space.
+ */
 export function labelsOf({ cells }: CsvRecord): string[] {
   return cells.map((cell) =>
     cell

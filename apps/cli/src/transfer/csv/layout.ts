@@ -65,7 +65,8 @@ export async function findLayout(sample: string, choice: LayoutChoice): Promise<
     if (reading !== undefined) readings.push(reading);
   }
 
-  // Keys and values need two columns, but a table may have only one.
+  // Keys and values need two columns, but a table may have only one. Such a file shows no delimiter, so it gets CSV's
+  // usual comma.
   const single = choice.isTable ? await singleColumn(sample, readings, known ?? ",") : undefined;
   if (single !== undefined) return single;
   return layoutOf(bestReading(readings, choice), choice);
@@ -74,8 +75,8 @@ export async function findLayout(sample: string, choice: LayoutChoice): Promise<
 function layoutOf({ delimiter, records, header }: Reading, choice: LayoutChoice): Layout {
   const trim = isPadded(header);
   if (choice.headerLine === NO_HEADER) {
-    // The widest row gives the number of columns, but a key and a value need two. `records` lacks a line with `sep=`,
-    // so the data starts at the first of them.
+    // The widest row gives the number of columns, but a key and a value need two. The data starts at the first record,
+    // which is not always line 1: `records` leaves out a line with `sep=`.
     const names = Array.from({ length: Math.max(2, ...records.map(extentOf)) }, (_, at) => String(at + 1));
     return { delimiter, trim, names, firstLine: records[0]!.line, header: undefined, hasTitle: false };
   }
@@ -159,8 +160,9 @@ function bestReading(readings: readonly Reading[], choice: LayoutChoice): Readin
 }
 
 /**
- * Whether a header lies inside a quoted cell of another reading, in a row below that reading's own header. A cell of
- * several lines may contain a table of its own.
+ * Whether a header lies inside a quoted cell of several lines, as another reading sees the file. Such a cell may
+ * contain a table of its own, whose header is not that of the file. Only the rows below the other reading's header
+ * count. The test is by lines, and a header in the last line of such a row counts as outside it.
  */
 function isWithinCell({ line }: CsvRecord, { records, header }: Reading): boolean {
   return records.some((row) => header.line < row.line && row.line <= line && line < row.lastLine);
