@@ -254,6 +254,7 @@ export class OwnAccount {
   async privateStore(type: string): Promise<Entry> {
     const { factory, features } = this.ports;
     const parent = this.activeRootOrThrow();
+    // Private tables keep their history for as long as the data of a team does.
     const wanted = { parent, name: dataChildName(type), type, windowMs: TEAM_WINDOW_MS };
     const entry = await factory.ensureChild(wanted);
     // The factory does not say whether the child is new, so the features get this event either way.
@@ -319,7 +320,8 @@ export class OwnAccount {
 
     // The recovery key signs the genesis, and then admits this device. So it outranks all devices.
     const recovery = newRecoveryKey(phraseKey, random, accountSeed(phrase));
-    // Keepers can read the founding ops, so the names follow later, encrypted.
+    // Keepers can read the founding ops, so the names follow later, encrypted. The root starts at the level that has
+    // tickets, because further devices join an account with those.
     const founder = { ...people.newcomer, name: "", personName: "", phraseKey, level: TICKET_LEVEL };
     const admit = (root: Store): Promise<unknown> =>
       keyActor(root, recovery.signer, clock).write(foundingSteps(genesis.hash, recovery, founder));
@@ -367,6 +369,7 @@ export class OwnAccount {
     await this.#remove(this.entry);
     await setAccountHex(inventory, undefined);
     await setUnsavedPhrase(inventory, undefined);
+    // The teams that this node is still joining were meant for this account, and must not be listed in the next one.
     await clearEntering(inventory);
   }
 

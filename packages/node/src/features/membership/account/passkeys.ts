@@ -105,9 +105,10 @@ export class Passkeys {
     throw new LatticeError("not-found", coded("passkey-unknown", {}, text));
   }
 
-  /** The request may also have a link in place of an address. Its first peer other than this node is then asked. */
+  /** Looks up the keeper that the request names. If it has a link instead, the first other peer in that is taken. */
   async #findKeeper(request: KeeperRequest): Promise<Named> {
     const own = this.#own;
+    // No copy of the account is passed, because a device that signs in has none.
     const members = await sourcesOfAccount(own, undefined, request);
     return otherMembers({ members }, own.ports.self)[0];
   }
@@ -134,7 +135,8 @@ export class Passkeys {
     const { self, clock, reach } = this.#own.ports;
     const { genesisHash } = passkey;
     const contact = { genesisHash, inviter: keeper.peer, addresses: keeper.addresses };
-    // No phrase has this tag. So a keeper without the box refuses, as it would a recovery with an unknown phrase.
+    // The request must show an invite or the tag of a phrase. It shows the genesis hash as a tag, which fits no phrase.
+    // So a keeper without the box refuses, as it would a recovery with an unknown phrase.
     const credentials = {
       secret: new Uint8Array(0),
       recoveryTag: genesisHash,

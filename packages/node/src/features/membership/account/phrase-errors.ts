@@ -1,6 +1,6 @@
 /**
- * The problems with a recovery phrase that several operations of an account report. An *account* lists a person's teams
- * and devices, and the phrase brings it back. The codes let apps react to a problem without reading its text.
+ * The problems with a recovery phrase that several operations of an account report. `coded` gives each a code, so that
+ * apps can react to it without reading its text.
  */
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
 

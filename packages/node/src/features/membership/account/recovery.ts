@@ -66,8 +66,8 @@ async function runRecovery(
   await custody.catchUp(own.rootOrThrow(), choices.signal ?? new AbortController().signal);
   const failures = await joiner.enterAll({ ...choices, phrase, onLoss });
 
-  // Each recovery adds a device, and a person can have only so many. So long silent ones are removed before that limit
-  // is reached. The account must lose them too, so nothing is removed if this node may not write to it.
+  // Each recovery adds a device, and a person can have only so many. So `makeRoom` removes devices that have long been
+  // silent. They must leave the account too, so none is removed if this node may not write to it.
   const roots = own.writableRoot ? [own.writableRoot, ...own.teams()] : [];
   const removals = await retirements.makeRoom(roots, { ...choices, phrase });
   joiner.noteRecoveryWarnings([...lossByText.values(), ...removals]);

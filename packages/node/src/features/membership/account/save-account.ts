@@ -45,8 +45,8 @@ export async function saveAccount(tasks: AccountTasks, move: Move, request: Save
   }
   if (force) await ensureDespiteOtherPhrase(own, phrase);
   else await ensureAccount(tasks, phrase);
-  // The stores are listed like new teams, so this syncs the account and takes its phrase key. The phrase is checked
-  // already.
+  // The stores are listed like new teams. So this syncs the account, and makes sure that the node has its phrase key,
+  // which `listAllRoots` needs. No phrase is passed, because the lines above have checked it.
   await prepareForNewTeam(tasks, undefined);
 
   const listingWarnings = await listAllRoots(own);

@@ -49,8 +49,8 @@ export class Move {
     return this.#turns.take("move", async () => {
       const own = this.#own;
       const newAccountHex = toHex(own.genesisOf(request.phrase).hash);
-      // An unused account has nothing to take along, so `enter` simply replaces it. A repeated move has switched
-      // already.
+      // An unused account has nothing to take along, so `enter` simply replaces it. If the settings name the new
+      // account already, this call repeats a move, and only finishes it.
       const mustSwitch = !own.isUnused && accountHexIn(own.ports.inventory) !== newAccountHex;
       const earlyWarnings = mustSwitch ? await prepareMove(this.#tasks, request) : [];
       try {
@@ -94,11 +94,13 @@ export class Move {
     if (move === undefined) return [];
     // The new account must not have ended, because the transfer writes to it, and then deletes the old copy.
     own.activeRootOrThrow();
-    // The transfer gives the node's phrase key to the teams. `#begin` has set that key, so this is only defensive.
+    // The transfer gives the node's phrase key to the teams, so that must be the new one. A crash in `#begin` can leave
+    // the old one, and `goBack` does not undo such a move if the device was a member of the new account already.
     await people.usePhrase(keysOfPhrase(phrase).publicKey);
 
-    // If the old account is gone, an earlier attempt has transferred and deleted it. If it is there but not open, its
-    // transfer is still due, so the move must not end.
+    // An old account that is there but not open has yet to be transferred, so the move must not end. If it is gone, an
+    // earlier attempt has transferred and deleted it. `former` is this entry's store, read earlier for no special
+    // reason.
     const { formerEntry } = own;
     if (formerEntry !== undefined && former === undefined) {
       const text = reason`the old account is not open: ${formerEntry.problem}`;
@@ -109,6 +111,7 @@ export class Move {
 
     await setPendingMove(inventory, undefined);
     this.#tasks.noteChange();
+    // The process may end next, so the background work runs now, and the keepers get the account and the teams.
     await this.#tasks.settle(...own.teams());
     return warnings;
   }
@@ -124,6 +127,7 @@ export class Move {
     await own.inTurn(async () => {
       const stage = stageOf(own, move);
       if (stage === "entered") return;
+      // The settings name the new account here, so this discards what the failed attempt has fetched of that one.
       if (stage === "entering") await own.discard();
       // The saved move is deleted last, so that the next start repeats these steps after a crash.
       await people.usePhrase(move.phraseKey);

@@ -31,10 +31,11 @@ export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): 
   const [isAccountSynced] = await Promise.all(
     [account, ...own.teams()].map((root) => own.ports.custody.catchUp(root, signal)),
   );
-  // The two background tasks list the teams that this device has just entered, and fetch those that it lacks. The
-  // phrase then enters the rest. A team that still fails only gets a warning below.
+  // These two background tasks run now: `writes` lists the teams that this device has just entered, and `fetches` gets
+  // those that it lacks. `runAfresh` also resets the pause between retries, because a fetch may work after the sync.
   await tasks.writes.run();
   await tasks.fetches.runAfresh();
+  // The phrase enters the teams that are still missing. One that fails only gets a warning below.
   if (oldPhrase !== undefined) await joiner.enterAll({ phrase: oldPhrase, signal }, missingTeams(own));
 
   const isCurrent = isAccountSynced || needsNoSync(own, account);

@@ -92,6 +92,7 @@ export function hasOnlyTables(own: OwnAccount, account: Store): boolean {
   const tables = tablesOf(own, account);
   // A state that is incomplete hides some writes from the copy.
   const isCopied = (store: Store): boolean => store === tables && store.state?.isComplete === true;
+  // The subtree includes the account's root, whose notes are system ops and so do not count as data.
   return catalog
     .subtree(catalog.entryOf(account)!)
     .every(({ store }) => store !== undefined && (isCopied(store) || hasNoData(store)));

@@ -36,6 +36,7 @@ export async function transferAccount(
     // A team that only a removed device has added may be a thief's.
     if (listed.isGone || isAddedByRemovedDevice(listed)) continue;
     const root = own.storeOf(listed.genesisHash);
+    // A team of which this device has no copy, or is not a member, stays in the former account.
     if (root && own.isActive(root)) warnings.push(...(await transferTeam(own, root, phrase)));
   }
 
@@ -73,6 +74,7 @@ async function transferTeam(own: OwnAccount, root: Store, newPhrase: string): Pr
   const [target] = actorsOf(root, newPhrase, own.ports);
   if (target === undefined) await own.ports.people.cover(root);
   else if (!isOwnPerson(root, target.key)) warnings = await joinPerson(own, root, { target, newPhrase });
+  // This node admits the new account's other devices to the team in the background.
   await listTeam(own, root, own.devices);
   return warnings;
 }

@@ -79,7 +79,8 @@ export function devicesAddedBy({ system }: Store, device: PubKey, kept: readonly
     const { member, consent } = systemOp.op.admit;
     const id = bytesKey(member);
     if (consent?.kind === KeyKind.INVITE) inviteIds.add(id);
-    // A recovery key is not a device. The search does not follow it, so it also leaves out the devices that it admits.
+    // A recovery key is skipped because it is not a device. As a side effect, the search misses the devices that such a
+    // key has admitted.
     if (consent?.kind === KeyKind.RECOVERY || keptIds.has(id)) continue;
     // `member` is a view of a stored row, so the result gets a copy.
     if (descendants.has(bytesKey(author))) descendants.set(id, member.slice() as PubKey);

@@ -87,8 +87,9 @@ interface Target {
 }
 
 function isRevocationDue(own: OwnAccount, root: Store, { device, plan }: Target): boolean {
-  // A thief can write a teammate's key into the account, but cannot make it a device of this person in the team. Only
-  // the device that the user has named may be in another person here, because a thief can move the stolen key itself.
+  // A thief can write a teammate's key into the account, so the team itself must show that the key has been in this
+  // person. For the device that the user has named, it is enough that the account shows that. A thief has that device's
+  // key, and can put it into another person in the team.
   const isOwn =
     hasBelongedToOwnPerson(root, device) ||
     (device === plan.device && hasBelongedToOwnPerson(own.rootOrThrow(), device));

@@ -23,13 +23,15 @@ export async function revokeDevice(
   const { device, sinceMs, keep = [], isDryRun = false, force = false, signal } = request;
   const phrase = phraseToSignWith(own, root, request);
 
-  // `keepsAdmitted` and `evictsAdmitted` say what happens to the people whose admission the cut undoes. No other person
-  // belongs in an account, so they are never kept there, and go without a question to the user. `evictsAdmitted` also
-  // silences the warnings about the cut. So it is not set without need, nor for a dry run, which should show them.
+  // `keepsAdmitted` and `evictsAdmitted` say what happens to the people whose admission the cut undoes. In a team, the
+  // user chooses. An account has only one person, so strangers are never kept there, and go without a question.
   const isAccount = root === own.root;
+  // `evictsAdmitted` also silences the warnings about the cut. So it is set only if there are strangers, and not for a
+  // dry run, which should show the warnings.
   const evictsStrangers = isAccount && !isDryRun && strangersIn(root).length > 0;
   return await new RoleChanges(own.ports).remove(root, {
     member: device,
+    // Without this field, the removal would take the member's whole person.
     device: { keep },
     sinceMs,
     phrase,

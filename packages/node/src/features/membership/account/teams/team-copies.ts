@@ -1,7 +1,6 @@
 /**
- * Says which of the teams that an account lists are on this device. An *account* is a store that all devices of one
- * person share. A team is *missing* if another device has created or joined it, and this one has not fetched it yet, or
- * cannot.
+ * Says which of the teams that an account lists are on this device. A team is *missing* if another device has created
+ * or joined it, and this one has not fetched it yet, or cannot.
  */
 import type { Store } from "@lattice/kernel";
 import type { ListedTeam } from "../account-notes.ts";

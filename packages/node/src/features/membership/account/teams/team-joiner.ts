@@ -158,6 +158,7 @@ export class TeamJoiner {
     );
     await Promise.all(attempts);
     choices.signal?.throwIfAborted();
+    // The attempts end in any order, so the failures are sorted by name.
     return failures.sort((a, b) => (a.team < b.team ? -1 : 1));
   }
 
@@ -170,8 +171,9 @@ export class TeamJoiner {
 
     const root = isIn ? copy : await this.#joinWithAnyPhrase(team, choices);
     await own.ports.custody.catchUp(root, choices.signal ?? new AbortController().signal);
-    // The person is in the team after all, so it goes back on the list. For that, a listing must name the devices that
-    // its author will admit. This one names only this node, and so causes no admission.
+    // The person is in the team after all, so it goes back on the list. A listing names the devices that its author
+    // will admit, and one that names none would only renew the link. So this one names this node, which needs no
+    // admission.
     if (team.isGone && own.writableRoot && own.isActive(root)) await listTeam(own, root, [own.ports.self]);
   }
 
@@ -210,6 +212,7 @@ export class TeamJoiner {
         // prevents that: a recovery does it afterwards, in all teams together.
         const { entry } = await lastStepOf(startJoin(token, { ...choices, sparesDevices: true }, ports));
         this.#failures.delete(bytesKey(team.genesisHash));
+        // A join brings only the root, and a team's data is in a child.
         await ports.adoption.adoptChildren(entry!.store!);
         return entry!.store!;
       } catch (error) {

@@ -1,7 +1,8 @@
 /**
  * What one device remembers across restarts about the teams of its account: those that it is entering, those that its
  * person is out of, and the invites with which it has asked to come back. Unlike the account's notes, these settings
- * are not shared with other devices. A setting is stored as an empty text if it has no value.
+ * are not shared with other devices. A setting is stored as an empty text if it has no value. Each team is named by its
+ * genesis hash.
  */
 import { equalBytes, fromHex, toHex, type Hash } from "@lattice/model";
 import type { Inventory } from "../../../../stores/inventory.ts";
@@ -17,8 +18,8 @@ type Absence =
   | "asked-back";
 
 /**
- * The teams that this node has begun to create or join. It lists each in the account once it is a member, also after a
- * crash.
+ * The teams that this device has begun to create or join. A background task lists each in the account once the device
+ * is a member, also after a crash.
  */
 export function enteringTeams(inventory: Inventory): Hash[] {
   // Unlike `split`, this finds nothing in an empty text.
@@ -56,12 +57,13 @@ export async function setAbsence(
 
 /**
  * The invite with which this device has asked to come back. Only an admin can readmit a former member, so the device
- * shows the invite again until one answers.
+ * repeats its request with this invite until one answers.
  */
 export function keptInvite(inventory: Inventory, team: Hash): string | undefined {
   return inventory.setting(inviteSetting(team)) || undefined;
 }
 
+/** The caller must set the absence first, because changing that drops the invite. */
 export async function setKeptInvite(
   inventory: Inventory,
   team: Hash,
