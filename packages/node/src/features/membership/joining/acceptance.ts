@@ -74,8 +74,9 @@ async function byLink({ token: link, isNew }: By<"link">, asker: Asker): Promise
   const { dialler, book } = asker.reach;
   const contact = await followLink(link, { ...asker, dialler, isNew });
 
-  // The link has proved to work, so its addresses are remembered. The scope "machine" accepts even private and loopback
-  // ones, as this node itself vouches for them.
+  // The link has proved to work, so its addresses are remembered for the members that have none yet. The scope normally
+  // limits private and loopback addresses, so that no peer can make this node probe its own network. A link comes from
+  // the user or their account, so "machine" accepts all.
   for (const { peer, addresses } of link.members)
     book.learn(peer, addresses, { reporter: asker.self, scope: "machine" });
   // `isNew` says that another device of the person has only just admitted this node, so it has no earlier writes.

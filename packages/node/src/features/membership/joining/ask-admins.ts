@@ -129,7 +129,7 @@ function dialContacts(
   const helpers = contacts.helpers?.filter(({ peer }) => !equalBytes(peer, self)) ?? [];
   const admins = helpers.filter(({ admits }) => admits);
   const others = helpers.filter(({ admits }) => !admits);
-  // All helpers are offered as relays. Their order only decides which is tried first.
+  // All helpers are offered as relays, and are tried in this order. The join works with any order.
   const relays = [...others, ...admins];
   const dial = async (member: Named): Promise<Channel> =>
     await dialler.openInvited(member, JOIN_PROTOCOL, {
@@ -154,7 +154,8 @@ function dialContacts(
     }
   };
 
-  // The inviter has given its own addresses, so their host names may lead anywhere, even to this machine.
+  // Host names that a token only passes on must not lead to this machine, or a member could make the newcomer probe it.
+  // The inviter has put in its own addresses, and the user has chosen its token, so "machine" lifts that limit.
   const { inviter, addresses } = contacts;
   dials.set(inviter, dial({ peer: inviter, addresses, nameScope: "machine" }));
   // An inviter without an address is most likely a page, which only its keeper can stand in for. It gets no head start.

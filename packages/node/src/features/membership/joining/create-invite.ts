@@ -76,8 +76,9 @@ export async function createInvite(store: Store, invite: NewInvite, ports: Invit
   }));
   const allAddresses = [contacts, ...helpers].flatMap(({ addresses }) => addresses);
   const scopes = allAddresses.map(scopeOf);
-  // A scope says from where an address is reachable, and `SCOPES` begins with the widest. The caller can then tell the
-  // user if the token works only nearby.
+  // A scope says from where an address is reachable: "public", "private" or "machine", which is the order of `SCOPES`.
+  // The caller tells the user if the token works only nearby. `isLocal` means in the local network, so it is false for
+  // a token that works only on this machine.
   const scope = SCOPES.find((each) => scopes.includes(each));
   const isForPages = allAddresses.some(isForBrowsers);
   return { token, secretHash, expiresMs, isLocal: scope === "private", isForPages, scope, helpers };

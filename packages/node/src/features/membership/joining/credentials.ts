@@ -5,6 +5,9 @@
  * In a store with people, the newcomer *enrols*: it signs its own admission, with the key of its invite or with the
  * recovery key that its phrase opens. The member first sends an *offer*, which names the person, the role and the place
  * in the log. The member may lie, so each `enrol` here checks the offer. It returns undefined for a forged one.
+ *
+ * An invite is a plain secret below level 3. From level 3 on, its secret is the seed of a key (`isKey`). From level 4
+ * on, that key is a ticket, which has a number of `uses`.
  */
 import type { Offered } from "@lattice/kernel";
 import { advice, coded, equalBytes, LatticeError, reason, type Hash, type PubKey } from "@lattice/model";
@@ -26,8 +29,8 @@ import { enrolByInvite, enrolByRecoveryKey, enrolByTicket, type Offer } from "./
 const NOTHING = new Uint8Array(0);
 
 /**
- * Why a recovery refuses a member or a copy that lacks one of the `heads` of its link. Those are the ids of the latest
- * changes of the members that the link's maker knew.
+ * Why a recovery refuses a member, or this node's own copy, if it lacks one of the link's `heads`. Those are the ids of
+ * the latest admissions and removals that the link's maker knew.
  */
 export const LACKS_HEADS = coded(
   "member-behind",
@@ -39,6 +42,7 @@ const OUTDATED = "it runs an older Lattice, and must be updated before it can le
 /** Returns a function, because the newcomer asks several members, and shows admins more than others. */
 export function inviteCredentials(token: InviteToken, newcomer: Newcomer): CredentialsFor {
   const { secret, genesisHash } = token;
+  // This is the newcomer's own key. The proof is valid only for it.
   const member = newcomer.signer.publicKey;
   return ({ isAdmin }) => {
     // With the secret, a member could admit anybody. So only admins see it, and only if it is not the seed of a key.
@@ -47,8 +51,9 @@ export function inviteCredentials(token: InviteToken, newcomer: Newcomer): Crede
 
     const { phraseKey } = newcomer;
     return {
+      // The type requires this field, but `requestJoin` neither sends nor uses it if there is a proof. So `NOTHING`
+      // would do as well.
       secret,
-      // If there is a proof, the request carries it, and `secret` is not sent.
       proof: { secretHash: inviteId(token), proof: proveInvite(secret, { genesisHash, member }) },
       enrol: async (offer) => enrolWithInvite(token, offer, newcomer),
       // The *tag* is a hash of the public key of the newcomer's phrase. By it, the member recognizes a former member on
@@ -60,15 +65,14 @@ export function inviteCredentials(token: InviteToken, newcomer: Newcomer): Crede
 
 function enrolWithInvite(token: InviteToken, offer: Offer, newcomer: Newcomer): Offered[] | undefined {
   const invite = inviteSigner(token.secret);
-  // A ticket is the kind of invite that stores have from level 4 on. A member that does not mark its offer knows no
-  // tickets. `unavailable` makes the newcomer ask the next member.
+  // A member that does not mark its offer knows no tickets. `unavailable` makes the newcomer ask the next member.
   const isTicket = token.uses !== undefined;
   if (isTicket && offer.isTicket !== true)
     throw new LatticeError("unavailable", coded("member-outdated", {}, OUTDATED));
 
-  // Every holder of the invite can sign its consent to another person, so the offer must name the person in the token.
-  // Tokens of older releases name none, and only the consent can be checked. An empty person says that the newcomer
-  // founds one, and the offer must then name the invite's own key.
+  // Anybody with the invite could make its key agree to belong to any person, so the offer must name the person in the
+  // token. Tokens of older releases name none, so the default skips that comparison. An empty person says that the
+  // newcomer founds one, and the offer must then name the invite's own key.
   const { person = offer.person, genesisHash, role } = token;
   const isGenuine =
     equalBytes(offer.person, person.length > 0 ? person : invite.publicKey) &&
@@ -96,10 +100,12 @@ export function phraseCredentials(
     heads,
     enrol: async (offer) => {
       if (offer.lacksHeads === true) throw new LatticeError("unavailable", LACKS_HEADS);
-      // The phrase does not open a box that is forged, or that belongs to a key which has only copied the tag.
+      // The phrase does not open a forged box, nor that of somebody else's recovery key with a copy of the tag.
       const recovery = openBox(keys, offer.sealed, genesisHash);
       const isGenuine =
         recovery && hasConsented(recovery.publicKey, { ...offer, genesisHash, kind: KeyKind.RECOVERY });
+      // `lacksHeads` is only the member's word. So the admission also cites the `heads`, and then counts only in a log
+      // that has them.
       return isGenuine ? enrolByRecoveryKey(recovery, { ...offer, heads }, newcomer) : undefined;
     },
   });

@@ -46,7 +46,8 @@ export class FetchProgress {
       // Each peer says how many writes it has, including covered ones. The number is 0 once its session has caught up.
       const announced = connector.sessions(store).map(({ announcedCount }) => announcedCount);
       writeCount += count;
-      // While the state is computed from the log, a write is done only when it is applied.
+      // While the state is computed from the log, a write is done only when it is applied. `projectedCount` is a
+      // position in the log, so unlike `count`, it leaves out the covered writes already.
       writes.done += store.gate.find("rebuilding")?.projectedCount ?? count - coveredCount;
       writes.total += Math.max(count, ...announced) - coveredCount;
     }

@@ -57,6 +57,7 @@ export async function followLink(
     // If the member cannot be dialled directly, any other one in the link may relay the connection.
     const relays = members.filter((other) => other !== member);
     for (;;) {
+      // No invite is shown. `openInvited` is the dial that takes its addresses and relays from a token.
       const channel = await dialler.openInvited(member, SYNC_PROTOCOL, { relays, signal: over });
       const verdict = await probeMembership(channel, link.genesisHash, over);
       if (verdict === "accepted") return member;
@@ -93,8 +94,8 @@ export async function followLink(
 
 /** The members that a link names, except this node. Throws `failed-precondition` if there is none. */
 export function otherMembers(link: Pick<StoreLink, "members">, self: PubKey): [Named, ...Named[]] {
-  // The first member has made the link and given its own addresses, so their host names may resolve to any address,
-  // even one of this machine. The other addresses are only passed on, and keep the dialler's stricter default.
+  // By default, a host name must not lead to this machine, or a member could make this node probe it. The first member
+  // has made the link and put in its own addresses, so "machine" lifts that limit. The others' are only passed on.
   const [first, ...others] = link.members
     .map((member, at): Named => (at === 0 ? { ...member, nameScope: "machine" } : member))
     .filter(({ peer }) => !equalBytes(peer, self));

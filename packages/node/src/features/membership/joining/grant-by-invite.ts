@@ -75,6 +75,7 @@ export async function grantByInvite(
     // If the invite is a key, the peer is a member already, and only an admin could raise its role.
     if (inviteKey === undefined) await redeem(attempt, request.proof, name);
   }
+  // If neither branch applies, this node was asked as an admin but cannot grant the role, and writes nothing.
   return undefined;
 }
 

@@ -36,7 +36,9 @@ export async function grantJoin(
   limiter.assertAllowed(peer);
   if (store === undefined) refuseUnknown(request, ports);
 
-  // A request with a claim also has a tag that fits no phrase. So a wrong claim is refused like an unknown phrase.
+  // A request with a claim also has a tag that fits no phrase. So a wrong claim is refused below, like an unknown
+  // phrase. The answer has room for one box, which is the oldest that fits. `peers` is empty, here and in an offer,
+  // because only a member gets the members' addresses.
   const passkeyBox = request.passkeyClaim && claimedBoxes(store, request.passkeyClaim)[0];
   if (passkeyBox) return { genesis: genesisOf(store), peers: [], passkeyBox };
 
@@ -67,7 +69,7 @@ function admitOrOffer(attempt: JoinAttempt): Promise<sync.Enrol | undefined> {
   // Anybody can copy a tag, so several keys may have it. The newcomer skips those that its phrase does not open.
   const recovery = recoveryKeysWith(store.system, recoveryTag)[recoverySkip];
   // The phrase of a person who has left or was removed is not a wrong guess. Its holder is told to ask for a
-  // readmission.
+  // readmission. This finds nothing if a present key has the tag.
   if (formerPhraseWith(store.system, recoveryTag)) throw refusal("formerPhrase");
   if (recovery === undefined) refuseUnknown(request, attempt);
   return grantByPhrase(attempt, recovery);

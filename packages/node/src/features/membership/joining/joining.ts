@@ -186,6 +186,8 @@ async function ask(join: Join): Promise<In<"accepted" | "alone">> {
   try {
     return { kind: "accepted", acceptance: await seekAcceptance(join) };
   } catch (error) {
+    // Only a phrase can admit this node in its own copy. A `recovery-by-invite` does not try that: it runs only after a
+    // member has answered that this node is new to the store.
     if (method.kind !== "recovery") throw error;
     const entry = catalog.byGenesis(method.token.genesisHash);
     // The second code says that the link names nobody but this node.
@@ -241,9 +243,9 @@ async function* firstSync(state: In<"syncing">, join: Join): AsyncGenerator<Join
   const syncing = syncWithPeer(store, contact, join).then((outcome) =>
     outcome.kind === "synced" || isFormerKeeper() ? undefined : outcome.error,
   );
-  // In an encrypted store, a newcomer's key for the writes is at the end of the log. Without it, the state would read
-  // all writes once in vain. So `reproject` starts the state again, and lets it apply only system ops until the sync
-  // has ended.
+  // In an encrypted store, the op that gives a newcomer its key is at the end of the log. Until it arrives, the state
+  // would read every write in vain. So `reproject` starts the state again, and lets it apply only system ops until the
+  // sync has ended.
   if (takeKeys && !store.roster.wasAdmitted(join.self)) await store.reproject({ after: syncing });
 
   const error = yield* withProgress(syncing, copy, join);

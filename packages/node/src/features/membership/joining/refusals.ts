@@ -22,7 +22,10 @@ const INVALID = "invite-invalid";
 const DENIED = "permission-denied";
 const NEW_IDENTITY = "join with a new identity, in an empty data directory";
 
-/** Each text has the form "what is wrong: what to do", or only the first part. */
+/**
+ * `code` is the general error code that travels with the text. It reaches callers and older releases as it is, so it
+ * stays even if another would fit as well. Each text has the form "what is wrong: what to do", or only the first part.
+ */
 const REFUSALS = {
   withdrawn: { code: INVALID, problem: INVALID, text: INVITE_WITHDRAWN },
   demoted: {

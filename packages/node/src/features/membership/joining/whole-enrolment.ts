@@ -148,6 +148,7 @@ function shapeFor(system: SystemState, { key, person }: Enrolling): RegExp {
 
 function letterOf(root: Store, { intention, op }: Step, enrolling: Enrolling): string {
   const { key } = enrolling;
+  // The name is the newcomer's own choice, so it is not checked.
   if (op.oneofKind === "setMemberName") return "n";
   if (op.oneofKind === "stepDown") {
     const { member, role, nonce } = op.stepDown;
@@ -171,7 +172,7 @@ function letterOfAdmission(
   const { member, consent, role, box, secretHash } = admit;
   if (consent === undefined || !equalBytes(consent.person, person) || role !== system.roleNow(key))
     return INVALID;
-  // `isByOwn` says that a key admits another to its own person, for which it need not be an admin.
+  // `isByOwn` skips only the check that the signer is an admin, which an invite or a recovery key need not be.
   const hasFault = faultOfAdmit(admit, role, { isByOwn: true }) !== "";
   if (hasFault || !verifyConsent(member, genesisHash, consent)) return INVALID;
 

@@ -187,7 +187,8 @@ export class StoreFactory {
       assertAccepted(parent, submitted);
     }
 
-    // The store's type is known, so the store is open when this resolves.
+    // The store has no `inviter`, because this node has not joined it through a peer. Its type is known, so it is open
+    // when this resolves.
     const entry = await stores.begin(genesis, { inviter: undefined }).catch((error: unknown) => {
       if (!isListedNow) throw error;
       // The parent lists the child already, so the error must say that a retry would create a second one.
@@ -203,6 +204,7 @@ export class StoreFactory {
     if (parent === undefined) {
       if (encryption !== undefined) await encryption.found(store);
       if (name !== "") await store.submitSystem({ oneofKind: "setName", setName: { name } });
+      // This writes the node's own name as a member. Children share the members of their root, and so need none.
       await this.#options.name.publish(store);
     } else {
       // A child must have the level of its root. `followRoots` raises all stores, but skips those that may still lack
@@ -227,6 +229,7 @@ export class StoreFactory {
     // A member may lack the newest layout of the type.
     const schema = parent && upgrades.needsFirstLayout(parent, type) ? FIRST_LAYOUT_SCHEMA : undefined;
     const fields = { type, hlc, random, parent: parent?.genesisHash, windowMs, schema };
+    // With a `founding`, the caller has made the genesis, and the values above are not used.
     if (founding !== undefined) return founding;
 
     const { phraseKey, ...founder } = people.newcomer;
@@ -288,6 +291,7 @@ function childAddOf({ body, signature }: Offered, alias: string): weaver.SystemO
   return { oneofKind: "childAdd", childAdd: { genesisBody: body, genesisSignature: signature!, alias } };
 }
 
+/** `hasLevelOps` is a cached shortcut: a root without ops newer than release 0.1 has no statuses. */
 function isDestroyed(root: Store | undefined, child: Hash): boolean {
   return (
     root?.system.hasLevelOps() === true && root.system.statusOf(child)?.status === weaver.Status.DESTROYED

@@ -52,6 +52,7 @@ export class AdminWatch implements NodeFeature {
   findings(root: Store): Reason[] {
     if (!this.#isTeam(root)) return [];
     if (!root.roster.can(root.author, "admin")) return this.#absentAdminsWarning(root);
+    // `devicelessPeople` names those whose last device has just left, and who could still return with a phrase.
     return [...this.#onlyAdminWarning(root), ...devicelessPeople(root, this.#ports.clock.now())];
   }
 
@@ -122,8 +123,8 @@ export class AdminWatch implements NodeFeature {
     for (const admin of adminsAmong(root, root.system.memberKeys()))
       for (const store of stores) {
         activeMs = Math.max(activeMs, holdings.activeMs(store, admin));
-        // This is only a shortcut. Such a recent sign rules out a warning, so the other admins and stores need not be
-        // read.
+        // Such a recent sign rules out a warning. So the other admins and stores need not be read, and `onSessionSame`
+        // need not save a new time after each sign.
         if (clock.now() - activeMs < DAY_MS) return undefined;
       }
 
@@ -132,8 +133,9 @@ export class AdminWatch implements NodeFeature {
     );
     const savedMs = inventory.setting(settingOf(root));
     if (savedMs !== undefined) writeTimes.push(Number(savedMs));
-    const unconfirmed = writeTimes.filter((ms) => ms > activeMs);
-    return unconfirmed.length === 0 ? undefined : unconfirmed.reduce((first, ms) => Math.min(first, ms));
+    // This also drops a saved time once an admin has given a later sign, so the setting is never cleared.
+    const laterTimes = writeTimes.filter((ms) => ms > activeMs);
+    return laterTimes.length === 0 ? undefined : laterTimes.reduce((first, ms) => Math.min(first, ms));
   }
 }
 
