@@ -35,11 +35,11 @@ export function directoryBackend(
       backUp: () => keeper.backUp(),
       // `openKeeper` calls this when all steps of the start have succeeded.
       noteStarted() {
-        // When a hung backup works again, a *sweep* copies the teams that it has missed. That is the keeper's hourly
-        // maintenance, and never rejects.
+        // When a hung backup works again, a *sweep* copies the teams that it has missed. A sweep is the keeper's hourly
+        // maintenance. It never rejects, so nobody needs to wait for it.
         backup?.noteStarted({ onRecovery: () => void keeper.sweep() });
-        // This closer shortens the wait for a hung backup, so it must run before `keeper.close`. It only has to be
-        // added after that one: the exact place does not matter.
+        // This closer shortens the wait of `keeper.close` for a hung backup, so it must run first, and therefore be
+        // added later. It could also be added directly after that closer.
         opened.add(() => backup?.noteStopping());
       },
     };

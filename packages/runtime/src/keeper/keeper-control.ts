@@ -42,8 +42,8 @@ export async function serveControl(directory: string, operations: KeeperOperatio
 
   // A keeper that has crashed leaves its socket behind. The lock proves that no other keeper uses it.
   rmSync(path, { force: true });
-  // A node uses `claimSocket`, which binds in a new private folder, and so needs a free block of the disk. An operator
-  // needs these commands most when the disk is full. So this binds in place, and makes the socket private afterwards.
+  // `createSocket` binds in place, and makes the socket private afterwards. Binding in a new private folder, as a node
+  // does, would need a free block of the disk, and an operator needs these commands most when the disk is full.
   await system.createSocket(path, listen).catch((error: unknown) => {
     close();
     throw error;
@@ -58,7 +58,8 @@ async function answerCall(incoming: IncomingMessage, operations: KeeperOperation
   try {
     const name = incoming.url!.slice("/".length);
     const args = (await json(incoming)) as unknown[];
-    // Inherited names, such as `constructor`, must not be callable.
+    // An unknown name comes from a command of a newer release. `hasOwn` also keeps inherited names, such as
+    // `constructor`, from being called.
     if (!Object.hasOwn(operations, name))
       throw new LatticeError("unimplemented", "the keeper is older than this command: restart it");
     const result = await (operations[name as OperationName] as (...given: unknown[]) => unknown)(...args);
@@ -130,6 +131,7 @@ function explainNoAnswer(directory: string, cause: unknown): LatticeError {
   return new LatticeError("unavailable", `no keeper runs in ${directory}: start it first`, { cause });
 }
 
+/** Throws if the path is too long for a socket. */
 function socketPathIn(directory: string): string {
   return checkedSocketPath(join(directory, CONTROL_SOCKET));
 }

@@ -21,7 +21,8 @@ export const KEYS_FILE = "keys.json";
 
 /**
  * Creates the directory if necessary, and locks it. Unless the caller calls `keep`, releasing the lock removes the two
- * key files and the address if they were created meanwhile. That cleans up after a failed start.
+ * key files and the address if they were created meanwhile. That cleans up after a failed start. `KEYS_FILE` is not
+ * removed: a start writes it into the keeper's directory only as one of its last steps.
  */
 export function lockKeeperDirectory(directory: string): ClaimedDirectory {
   // A node has `meta.db` at the top of its directory. A keeper has one only within each team.
@@ -42,7 +43,7 @@ export function writeAddress(directory: string, address: KeeperAddress): Promise
 
 /**
  * Writes the file again unless it has this address. Returns one line for the operator if it had to, and otherwise none.
- * Verifying a running keeper calls this, because only that knows its address.
+ * Only the verification of a running keeper calls this, because a stopped one does not know its address.
  */
 export async function repairAddress(directory: string, address: KeeperAddress): Promise<string[]> {
   const path = join(directory, ADDRESS_FILE);

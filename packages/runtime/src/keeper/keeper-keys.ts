@@ -31,6 +31,7 @@ type SealedKeys = Readonly<Record<string, string | undefined>>;
  */
 export function loadKeys(directory: string, warnings: Reason[]): KeeperKeys {
   warnings.push(...repairKeys(directory));
+  // `loadIdentitySeed` reads any private key, and creates a new one if the file is missing.
   const seed = loadIdentitySeed(join(directory, KEEPER_IDENTITY_FILE));
   const tokenSeed = loadIdentitySeed(join(directory, TOKEN_KEY_FILE));
 
@@ -100,7 +101,7 @@ export async function sealKeys(directory: string, { seed, tokenSeed }: KeeperKey
  * another keeper, whose teams this one would replace.
  */
 export async function backUpKeys(directory: string, keys: KeeperKeys): Promise<void> {
-  // `loadKeys` would create an identity in a directory that has none.
+  // This check comes first, because `loadKeys` would create an identity in a directory that has none.
   const hasIdentity = existsSync(join(directory, KEEPER_IDENTITY_FILE));
   if (hasIdentity && !equalBytes(loadKeys(directory, []).seed, keys.seed))
     throw new LatticeError(
@@ -126,8 +127,9 @@ function readSealedKeys(directory: string): SealedKeys | undefined {
 }
 
 /**
- * Tells a new key from a damaged copy of `seed`. A new one differs in nearly all bytes, and those have many values.
- * Damage leaves much of a key as it was, fills it with few values, or changes its length.
+ * Whether `found` is a new random key, and not a damaged copy of `seed`. A new key differs in nearly all bytes, and
+ * those have many distinct values. Damage leaves much of a key as it was, fills it with few values such as zeros, or
+ * changes its length.
  */
 function isAnotherKey(found: Uint8Array, seed: Uint8Array): boolean {
   const differingValues = new Set(found.filter((byte, at) => byte !== seed[at]));

@@ -35,7 +35,7 @@ export interface KeeperOperations {
   deleteAccount(account: string): Promise<string[]>;
   /**
    * Deletes one team. The start of its id is enough. Only a token that is made afterwards can add that team again.
-   * Resolves with the full id.
+   * Resolves with a list that has the full id, in the form of `deleteAccount`.
    */
   deleteTeam(account: string, id: string): Promise<string[]>;
   /** Voids one token, or all that an account has so far. Their teams stay. Resolves with the name of the account. */
@@ -61,7 +61,7 @@ export function operationsOf(
     },
     async setLimits(account, limits) {
       checkOptions("setLimits", limits, { quotaBytes: "number?", teamCountMax: "number?" });
-      // Only the check is needed: a limit that is not given must not get its default.
+      // The result is dropped because it has defaults, and a limit that is not given must stay as it is.
       checkedLimits(limits);
       await operator.setLimits(account, limits);
     },
@@ -81,7 +81,8 @@ export function operationsOf(
       const teamProblems = await keeper.verify();
       return [...addressLines.map(problemOfKeeper), ...ownProblems, ...teamProblems];
     },
-    // This asks the backend and not the keeper, because one with a database must refuse with its own advice.
+    // This asks the backend and not the keeper, because a backend with a database makes no backups, and must refuse
+    // with its own advice.
     backUp: () => backend.backUp(),
   };
 }

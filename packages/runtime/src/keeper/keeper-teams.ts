@@ -21,11 +21,14 @@ export interface KeptTeam {
   readonly activeMs: number;
   readonly isOpen: boolean;
   /**
-   * Since when the keeper no longer needs it: it has removed the keeper or was destroyed, or it is a guest for which no
-   * team pays. It is dropped 30 days later.
+   * When the team stopped needing the keeper: it has removed the keeper or was destroyed, or it is a guest for which no
+   * team pays. The keeper drops it 30 days later.
    */
   readonly releasedMs: number | undefined;
-  /** Set if it is a *guest*: the account of a person, which the keeper holds for one of this customer's teams. */
+  /**
+   * Set if it is a *guest*: a person's private account store, which the keeper holds like a team because that person is
+   * in one of this customer's teams.
+   */
   readonly isGuest?: true;
 }
 
@@ -36,7 +39,7 @@ export interface KeptTeam {
 export function keeperTeams(dataDirectory: string): { teams: KeptTeam[]; warnings: string[] } {
   // This throws if no keeper has run there, so that a wrong path does not look like a keeper without teams.
   readAddress(dataDirectory);
-  // A keeper with a database has its teams there, so its directory would look empty too.
+  // A keeper with a database has its teams in that database, so its directory would look empty too.
   assertNotOfFleet(dataDirectory);
 
   const warnings: string[] = [];

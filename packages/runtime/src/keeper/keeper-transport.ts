@@ -17,7 +17,7 @@ import {
 import type { NetworkOptions } from "../network/open-transport.ts";
 import { WITHOUT_QUIC } from "../network/port-warnings.ts";
 
-/** Each member that is online has one connection. */
+/** Each member that is online has one connection, so this also limits how many of them the process serves at once. */
 const CONNECTIONS_COUNT_MAX = 5_000;
 /** This port lets the system choose a free one. */
 const ANY_PORT = 0;
@@ -50,7 +50,7 @@ export async function openKeeperTransport(
   const { announce = [], browsers = true, trustProxy, onRefusal, warnings } = options;
   const hosts: NonNullable<NetworkOptions["listen"]> = options.listen ?? ALL_INTERFACES;
   const addresses = hosts.map((address) => ({ ...address, port: address.port ?? KEEPER_PORT }));
-  // `true` means the defaults. With `false`, these values are not passed on.
+  // `browsers: true` means the defaults. With `false`, the transport does not get these values.
   const { port: pagePort = KEEPER_PORT + 1, carriers } = typeof browsers === "boolean" ? {} : browsers;
   const pagePorts = pagePortsFrom(pagePort);
   const onWarning = (warning: Reason): void => {
@@ -66,7 +66,8 @@ export async function openKeeperTransport(
     seed,
     listen: addresses,
     announce,
-    // Behind a proxy, the keeper's own addresses are internal, and must not get into tokens and invites.
+    // This takes effect only if all of `announce` are `wss://` URLs, which means a proxy. The keeper's own addresses
+    // are then internal, and must not get into tokens and invites.
     hidesBehindProxy: true,
     trustProxy,
     onRefusal,
@@ -91,7 +92,8 @@ function findTakenPort(wanted: readonly ListenAddress[], { traversal }: Transpor
   const ports = new Set(wanted.map(({ port }) => port));
   // An address whose port cannot be read counts as wanted.
   const isWanted = (address: string): boolean => ports.has(parseEndpoint(address)?.port ?? wanted[0]!.port);
-  // If one address may have any port, no port is unexpected. This kind of transport always has a `traversal`.
+  // If one address may have any port, no port is unexpected. `traversal` has the addresses on which the transport
+  // listens, and is optional only for other kinds of transports.
   if (ports.has(ANY_PORT) || traversal!.listening.every(isWanted)) return undefined;
   return reason`cannot listen on port ${[...ports].join(" or ")}, which is taken or reserved: free it, or ${advice("other-port", "choose another port")}`;
 }

@@ -3,7 +3,8 @@
  *
  * `openKeeper` locks the data directory, loads the keys, opens the transport, and starts the *backend* that holds the
  * teams: that directory, or a database and a bucket that several processes share. It then serves the metrics and the
- * operator's commands. If any step fails, it closes all that it has opened, and removes the keys that it has made.
+ * operator's commands. If any step fails, it closes all that it has opened, and removes the keys that it has made,
+ * unless a database may know them already.
  */
 import { resolve } from "node:path";
 import { makeToken, type KeeperAddress, type KeeperFigures, type KeeperOptions } from "@lattice/keeper";
@@ -113,7 +114,7 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
   try {
     return await start(options, allowList, opened);
   } catch (error) {
-    // The first error is the one that explains the failure.
+    // An error of the closing is dropped, because it would hide the one that explains the failure.
     await opened.close().catch(() => undefined);
     if (!(error instanceof LatticeError)) throw error;
     // The advice in the error gets the words of the calling program, such as the flags of the command.
@@ -131,13 +132,14 @@ async function start(
   const lock = lockKeeperDirectory(directory);
   opened.add(() => lock.release());
   const warnings: Reason[] = [];
+  // Releasing the lock removes the keys that this start has made, unless `keep` was called.
   const startup: BackendOptions = { directory, opened, warnings, keepDirectory: () => lock.keep() };
 
   const { backend, keys, address, load } = await serveTeams(options, allowList, startup);
   const metrics = options.metrics && (await serveKeeperMetrics(backend, { ...options.metrics, load }));
   opened.add(() => metrics?.close());
-  // These files are saved only now, so that a failed start changes no address in new tokens, and leaves no copy of keys
-  // that it removes.
+  // These files are saved only after the steps that are likely to fail. Otherwise a failed start would change the
+  // address in new tokens, and leave a copy of the keys that it removes.
   await saveAddressAndKeys(address, keys, startup);
   const operations = operationsOf(backend, { address, directory });
   await serveOperator(operations, startup);
@@ -230,8 +232,8 @@ async function checkBackend(
 }
 
 /**
- * Saves the address for those who make tokens, and a sealed copy of the keys. A keeper must start on a full disk too,
- * because its members can still read there.
+ * Saves the address for those who make tokens, and a sealed copy of the keys. A full disk is only a warning, because a
+ * keeper that cannot write still lets its members read.
  */
 async function saveAddressAndKeys(
   address: KeeperAddress,

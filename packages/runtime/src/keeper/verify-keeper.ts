@@ -50,6 +50,7 @@ async function verifyFiles(directory: string): Promise<TeamProblem[]> {
   const problems = await verifyOwnFiles(directory);
 
   const teamsFolder = join(directory, "teams");
+  // `withFiles` checks the files that members have uploaded too, and not only the databases.
   for (const { path, text } of await findDamage(teamsFolder, { withFiles: true })) {
     // A team's folder has its id as its name.
     const [team] = relative(teamsFolder, path).split(sep);
@@ -72,7 +73,8 @@ async function verifyFiles(directory: string): Promise<TeamProblem[]> {
 /** A team's record shows two problems that no check of its files can find. */
 function problemNotedIn({ damagedMs, isChecked }: TeamRecord): string | undefined {
   if (damagedMs !== undefined) return "it was damaged, and waits for its members to send what is lost";
-  // Damage in old logs shows only when a keeper opens them and adds their checksums.
+  // `isChecked` is set once a keeper has opened the team's logs and added checksums. Until then, damage cannot be
+  // found.
   if (isChecked !== true)
     return "it is from release 0.3, and has no checksums: start the keeper, and verify again";
   return undefined;

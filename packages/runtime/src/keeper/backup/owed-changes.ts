@@ -16,15 +16,15 @@ export type Change =
    * dated copies from earlier days.
    */
   | readonly [call: "spread", fileName: string]
-  /** Deletes a team from all of them. */
+  /** Deletes a team from the backup and its generations. */
   | readonly [call: "remove", teamId: string];
 
 export class OwedChanges {
   readonly #path: string;
   readonly #changeByKey = new Map<string, Change>();
   /**
-   * The keys of the changes that the file has, as one text. Most changes reach the backup before the next save, which
-   * then finds the list as it was, and writes nothing.
+   * The keys of the changes that the file has, as one text. A save writes only if the list differs from this. A healthy
+   * backup usually takes a change before the next save, so the file is rarely written.
    */
   #savedKeys: string;
   #lastSave: Promise<void> = Promise.resolve();

@@ -2,8 +2,9 @@
  * The backup of a keeper, on a disk or mount that may hang. The keeper must go on serving then. Service.
  *
  * A child process does all work on that disk, and is killed if it makes no progress. This class passes calls to it, and
- * starts the next process after a pause. Calls fail at once unless the backup is `working`, except for urgent changes
- * such as removals. Those are *owed*: they are saved, and follow when the backup works again.
+ * starts the next process after a pause. Unless the backup is `working`, calls fail at once, with two exceptions.
+ * `check` reports no damage. And urgent changes, such as removals, are *owed*: they are saved, and follow when the
+ * backup works again.
  *
  *   opening ──► working   the first process has opened the backup
  *   opening ──► stalled   that process is slow, or has ended
@@ -37,7 +38,7 @@ interface WatchedBackupOptions {
   readonly log: Log | undefined;
 }
 
-/** In the states with an `error`, calls throw that. */
+/** In a state with an `error`, calls throw that error. */
 type BackupState =
   | { readonly name: "opening"; readonly error: LatticeError }
   | { readonly name: "working" }
@@ -87,7 +88,7 @@ export class WatchedBackup implements BackupFolder {
     return backup;
   }
 
-  /** Whether calls fail at once. */
+  /** Whether calls fail at once, as they do during the first opening too. */
   get isStalled(): boolean {
     return this.#state.name !== "working";
   }
@@ -110,21 +111,24 @@ export class WatchedBackup implements BackupFolder {
   async close(): Promise<void> {
     // After a failed start, nobody has called this yet. A second call does no harm.
     this.noteStopping();
-    // If this fails, the backup's lock still ends with the process.
+    // `release` unlocks the backup, and its argument says whether the key files stay. If the call fails, the lock still
+    // ends with the process.
     await this.#process.call("release", this.#hasKeeperStarted).catch(() => undefined);
     this.#process.kill(new LatticeError("closed", "the keeper has stopped: try again"));
     // This waits for a save that is running, and repeats one that has failed.
     await this.#owed.save();
   }
 
+  /** Whether the backup's copy of a team is current: the team has not been open since it was made. */
   async has(id: string): Promise<boolean> {
     return await this.#workingProcess().call("has", id);
   }
 
+  /** Copies a team. With `sharesNothing`, it reuses no file of the earlier copy, because that one is damaged. */
   async copy(id: string, how: { readonly sharesNothing: boolean }): Promise<void> {
     const working = this.#workingProcess();
     // Without a refill, the copy would replace files that only the backup has. `corrupt` makes the keeper repair the
-    // team again. That calls `refill`, which marks the team again if it fails.
+    // team again. The mark can be deleted here, because that repair calls `refill`, which sets it again if it fails.
     const lacksRefill = this.#unrefilledTeams.delete(id);
     if (lacksRefill)
       throw new LatticeError("corrupt", "it was repaired without the backup, and is repaired again");
@@ -136,11 +140,15 @@ export class WatchedBackup implements BackupFolder {
     await this.#workingProcess().call("copyTerms");
   }
 
+  /** Notes in the backup that it has all writes from before this time. */
   async noteComplete(sinceMs: number): Promise<void> {
     await this.#workingProcess().call("noteComplete", sinceMs);
   }
 
-  /** A stalled backup reports no damage instead of failing, so that the team's own files are still repaired. */
+  /**
+   * A stalled backup reports no damage instead of failing, so that the team's own files are still repaired. A check
+   * that is cancelled already is not started either.
+   */
   async check(id: string, signal: AbortSignal): Promise<string[]> {
     if (this.isStalled || signal.aborted) return [];
 
@@ -181,12 +189,14 @@ export class WatchedBackup implements BackupFolder {
     return this.#change(["spread", name]);
   }
 
+  /** When the newest generation was made, or 0 if there is none. */
   async generationMs(): Promise<number> {
     return await this.#workingProcess().call("generationMs");
   }
 
   async addGeneration(nowMs: number): Promise<string> {
     const generation = await this.#workingProcess().call("addGeneration", nowMs);
+    // The disk has done real work, so the pause before a new process starts from its minimum again.
     this.#retryCount = 0;
     return generation;
   }
@@ -208,8 +218,8 @@ export class WatchedBackup implements BackupFolder {
     try {
       if (!this.isStalled) await this.#process.finishesSoon(this.#deliver(change));
     } catch (error) {
-      // If a stall has caused the error, the change is delivered after that. Any other error goes to the caller, and
-      // the change stays owed too.
+      // The change stays owed after any error. A stall is not an error for the caller, because the change follows when
+      // the stall ends.
       if (!this.isStalled) throw error;
     } finally {
       await this.#owed.save();

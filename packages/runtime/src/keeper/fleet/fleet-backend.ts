@@ -39,8 +39,9 @@ export async function fleetBackend(
       `other processes cannot reach ${peer.host}: give the private address of this machine as its peer address`,
     );
 
-  // An import into the old keeper's own directory leaves its teams there, and marks it as that of a fleet. Only teams
-  // with a readable record count here.
+  // Teams in this directory would seem lost, unless they were imported. An import into the old keeper's own directory
+  // leaves them there, and marks the directory as that of a fleet. The callback ignores teams whose record is
+  // unreadable.
   const hasLocalTeams = readRecords(directory, () => undefined).length > 0;
   if (hasLocalTeams && !isOfFleet(directory))
     throw new LatticeError(
@@ -52,6 +53,7 @@ export async function fleetBackend(
   // The bucket has nothing to close.
   opened.add(() => engines.database.close());
   await assertEnginesFit(directory, engines);
+  // Nothing updates the imported copies, so data that a team erases later would stay in them.
   if (hasLocalTeams)
     warnings.push(
       `${join(directory, "teams")} is no longer used, and keeps what teams erase: delete it if its import had no problem`,
@@ -59,10 +61,12 @@ export async function fleetBackend(
 
   return async (options, keys) => {
     const links = await openTlsLinks(keys.seed, peer);
-    // `KeeperProcess` closes the links to the other processes itself. This is for a start that fails before it exists.
+    // The *links* are the connections to the other processes. `KeeperProcess` closes them itself, so this closer is for
+    // a start that fails before that exists.
     opened.add(() => links.close());
 
-    // The next step gives the database these keys, perhaps even if it throws. So a failed start must not remove them.
+    // The next step gives the database the public halves of these keys, perhaps even if it throws. So from here on, a
+    // failed start must not remove the new keys from the directory, as it otherwise does.
     keepDirectory();
     const engineWarnings = await prepareEngines(engines, publicKeysOf(keys), options.clock.now());
     warnings.push(...engineWarnings);

@@ -9,11 +9,11 @@ import type { TeamProblem } from "@lattice/keeper";
 import type { MoveOptions } from "./fleet-options.ts";
 
 export interface MovedKeeper {
-  /** How many teams have arrived whole. A keeper holds a person's account like a team, so that counts too. */
+  /** How many teams have arrived whole. A keeper holds a person's account like a team, so accounts count too. */
   readonly teamCount: number;
   /** The teams that are missing or incomplete, and why. */
   readonly problems: readonly TeamProblem[];
-  /** Whether the source may have later writes. */
+  /** Whether the copy may lack the keeper's latest writes: it was made from a backup, or while processes ran. */
   readonly isBackup: boolean;
 }
 

@@ -39,7 +39,8 @@ export async function importTeams(
   using _sourceLock = locked(source);
   using _ownLock = isInPlace ? undefined : locked(directory);
   await using engines = openEngines(given);
-  // `loadKeys` repairs damaged keys, and adds warnings to its list. A move does not report those.
+  // `loadKeys` repairs damaged keys, and adds warnings to its list. Those are dropped, like the warnings that
+  // `prepareEngines` returns below, because the report of a move only has problems of teams.
   const keys = loadKeys(source, []);
   const publicKeys = publicKeysOf(keys);
   const known = await findKeeper(engines);
@@ -60,13 +61,15 @@ export async function importTeams(
     clock,
     signal,
     isFinal,
+    // The import makes temporary copies of each team's databases here.
     directory: join(directory, "cache"),
   });
   // Despite its name, this copies the keys into any directory. The fleet's first process needs them.
   await backUpKeys(directory, keys);
 
-  // The mark keeps a keeper without engines from starting. So the source itself gets it only after its last import:
-  // after a problem, the old keeper must still start there to repair it.
+  // The mark keeps a keeper without engines from starting. A separate directory has no teams, so it always gets the
+  // mark. The source itself gets it only after a complete import of the keeper, not of a backup: after a problem, the
+  // old keeper must still start there to repair it.
   const isComplete = report.problems.length === 0 && !report.isBackup;
   if (!isInPlace || isComplete) await markAsOfFleet(directory);
   return report;
@@ -93,6 +96,7 @@ export async function exportTeams(
   using _targetLock = locked(target);
   // Processes that run meanwhile take writes that the export lacks.
   const isBackup = known.processCount > 0;
+  // An export makes no temporary files, so `directory` is passed only because the type requires it.
   const report = await exportDirectory(resolve(target), { ...engines, clock, signal, directory, isBackup });
   // The keys come last, so that no keeper starts on a part of the teams.
   await backUpKeys(target, keys);

@@ -14,8 +14,8 @@ import type { Room } from "./room.ts";
 
 const SAMPLE_MS = 5_000;
 /**
- * The thread's load is the mean of this many samples, so that a burst does not count. A lack of room is remembered as
- * long.
+ * The thread's load is the mean of this many samples, so that a burst does not count. A lack of room also counts for
+ * this many samples.
  */
 const SAMPLE_COUNT = 6;
 /** The thread is saturated if it is busy for this share of the time. */
@@ -63,7 +63,10 @@ export class KeeperLoad {
   #tightestLimit: Room["limit"] = "memory";
   #overload: string | undefined;
 
-  /** The options for the keeper. It needs no limit of teams, because it counts each open team as one more store. */
+  /**
+   * The options for the keeper. `Infinity` lifts its default limit of open teams. The limit of stores is enough,
+   * because the keeper counts each open team as one more store.
+   */
   readonly limits: Pick<KeeperOptions, "openTeamsMax" | "openStoresMax"> = {
     openTeamsMax: Infinity,
     openStoresMax: (openCount) => {

@@ -3,8 +3,8 @@
  * process. The keeper asks before it opens a team or a store, and closes idle teams or refuses if there is no room.
  * Pure.
  *
- * In all counts, an open team counts as one store more than it has. The calculation assumes small
- * stores, unless the last measurement shows that the open ones take more.
+ * An open team takes resources of its own, so all counts include one extra store for each team. The calculation assumes
+ * small stores, unless the last measurement shows that the open ones take more.
  */
 import { openStoresMax } from "./descriptors.ts";
 
@@ -47,8 +47,8 @@ const RESIDENT_FACTOR = 2;
 /** V8's limit includes up to this much for young objects, where no team can stay. */
 const YOUNG_BYTES_MAX = 192 << 20;
 /**
- * This is enough for one team with the most stores allowed. A keeper with too little memory still tries to serve that.
- * The minimum applies only to the estimates for memory, and not to the exact limit of descriptors.
+ * This is enough for one team with the most stores allowed. A keeper with too little memory still tries to serve one
+ * such team. The minimum applies only to the estimates for memory, and not to the exact limit of descriptors.
  */
 const STORE_COUNT_MIN = 65;
 
