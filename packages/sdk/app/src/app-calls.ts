@@ -39,8 +39,8 @@ export async function start(
   if (invite === undefined) return await resume(app, options);
 
   return await join(app, invite, options).catch(async (error: unknown) => {
-    // An app that retries has chosen to wait for this invite. The `?.` is for a caller without types that passes null,
-    // which `join` has just refused.
+    // An app that retries has chosen to wait for this invite, so it stays in the address. The `?.` is for a caller
+    // without types that passes null, which `join` has just refused.
     if (!options?.onRetry) await dropInviteIfInTeam(app, options);
     throw error;
   });
@@ -66,7 +66,7 @@ export async function resume(
   const { invite, ...options } = choices;
   if (invite !== undefined) return await usingLink(invite, () => resumeInvited(app, invite, options));
 
-  // A page that has saved its last rows shows those, and does not wait for its node.
+  // A page may have saved its last rows as a *preview*. It then shows those, and does not wait for its node.
   const teamOptions = await app.teamOptions(options);
   const preview = await teamOptions.previews?.read(options.store);
   // Neither the read above nor `previewTeam` looks at the signal.
@@ -74,7 +74,7 @@ export async function resume(
   if (preview !== undefined) return await previewTeam(preview, teamOptions);
 
   try {
-    // This gives the same options as `teamOptions`. The second call has no special reason.
+    // This only repeats the call above, whose result would do as well.
     const opening = await app.teamOptions(options);
     const { store: wanted, signal } = options;
     const store = await opening.device.open(wanted, { type: rowsService, signal, ...app.forAccount });
@@ -84,7 +84,7 @@ export async function resume(
     if (code === "not-found") return undefined;
 
     // `ambiguous` means that several teams fit. An account brings all its teams to a device, so the app may have no
-    // team to name yet. It then gets the first. If it has named one, the error stays.
+    // team to name yet. It then gets the first. The error stays if the app has named a team, or has no accounts.
     const mayChoose = app.forAccount && code === "ambiguous" && !options.store;
     const store = mayChoose ? await firstTeam(teamOptions.device) : undefined;
     if (!store) throw error;
@@ -104,7 +104,8 @@ async function resumeInvited(
     const store = await calls
       .request("findInvited", invite, { signal: options.signal })
       .catch((error: unknown) => {
-        // The node may run in a tab of an older release, which lacks this call. A join then opens the team.
+        // The node may run in a tab of an older release, which lacks this call. The result is then undefined, and the
+        // app goes on to `join`, which opens the team of a member too.
         if (LatticeError.from(error).code !== "unimplemented") throw error;
       });
     return store ? await resume(app, { ...options, store }) : undefined;

@@ -41,18 +41,19 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
   return appOn(schema, {}) as unknown as App<Schema>;
 }
 
-/** `defaultPlace` is the argument of `app.on`. */
+/** `defaultPlace` is the argument of `app.on`. A *place* is a `device`, a `folder` or a `database`. */
 function appOn(schema: AppSchema, defaultPlace: OpenOptions): App {
   checkSchema(schema);
   const { tables, presence, window, keeperToken, types } = schema;
   const schemas = tableSchemasOf(tables);
-  // Without accounts this must be undefined, and not false: a page acts on the mere presence of the option.
+  // Without accounts, the option must be absent, and not false. If it is present at all, a page remembers each team
+  // that it opens as the one to return to.
   const forAccount = schema.account && { isForAccount: true };
 
   const teamOptions = async (given: OpenOptions = {}): Promise<TeamOptions> => {
     checkOptions("an app", given, { folder: "string?", database: "string?", device: "object?" });
-    // A place in the call replaces the whole default, or a default `device` would win over the call's `folder`.
-    // Otherwise the default comes last, so that an option that is undefined does not erase it.
+    // If the call names a place, the default is ignored as a whole, because a default `device` would win over the
+    // call's `folder`. If it names none, the default is spread last, so that an undefined option does not erase it.
     const ownPlace = given.device ?? given.folder ?? given.database;
     const options = ownPlace ? given : { ...given, ...defaultPlace };
 

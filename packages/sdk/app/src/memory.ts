@@ -70,7 +70,8 @@ export async function inMemory<Schema extends AppSchema, const Members extends r
   const all = checkedMembers(members);
   const network = memoryDevices(
     all.map(({ name }) => name),
-    // `rows` is the store type of tables, and `kvstore` that of an account's root.
+    // Stores of these types sync even before a member opens them. `rows` is the type of tables, and `kvstore` that of
+    // an account's root.
     { types: [rows, kvstore] },
   );
   /** The members that have joined so far. Each has the same index in `all` and in `network.devices`. */

@@ -32,7 +32,7 @@ export async function openTeam(store: StoreHandle<RowsClient>, options: TeamOpti
  * `closed`.
  */
 export function previewTeam(preview: SavedPreview, options: TeamOptions): Promise<Team> {
-  // The pause lets the page draw the saved rows before the node starts.
+  // The pause lets the page draw the saved rows before the node starts. `foregroundTimers` is a plain `setTimeout`.
   const opening = pause(foregroundTimers, PREVIEW_HEAD_START_MS)
     .then(() => options.device.open(preview.store.id, { type: rowsService }))
     // The caller has its team by now, so its signal no longer counts.
@@ -41,14 +41,15 @@ export function previewTeam(preview: SavedPreview, options: TeamOptions): Promis
       // Without an argument, this removes the preview, so that the next `resume` asks the node and gets its answer.
       options.previews?.write();
       const { code, message } = LatticeError.from(cause);
-      // Live values retry after every error except `closed`. The real code goes into `details.opening`, where the
-      // provider for React reads whether the team is just gone.
+      // Live values retry after every error except `closed`. The real code goes into `details.opening`, from which the
+      // provider for React learns whether the device simply no longer has the team.
       throw new LatticeError("closed", `the team could not be opened: ${message}`, {
         cause,
         details: { opening: code },
       });
     });
 
+  // A stand-in is a handle that has the saved details of its store at once, and whose calls wait for the real one.
   const standIn = (name: keyof TeamStores): StoreHandle<RowsClient> => {
     const handle = opening.then((stores) => stores[name]);
     return openingHandle(handle, preview[name], preview);
@@ -74,9 +75,11 @@ export async function teamOver(
     // values.
     await Promise.all([liveOf(parts.members).ready(), liveOf(parts.holdings).ready()]);
 
-    // This writes the typing that an earlier page has left when it closed, and will save that of this page. It is
-    // awaited even with a preview, but waits for the node only if such typing exists.
+    // A page that closes leaves its unwritten typing in `localStorage`. This call writes the typing of earlier pages,
+    // and arranges to leave that of this page. It is awaited even with a preview, but waits for the node only if such
+    // typing exists.
     await keepUnsavedTyping({
+      // This key keeps another team or device of the same site from writing the typing.
       owner: `${tablesStore.id}:${parts.people.me().key}`,
       client: tablesStore.client,
       unsaved: () => ({ changes: parts.writer.unsavedTyping, texts: parts.texts.unsavedEdits }),

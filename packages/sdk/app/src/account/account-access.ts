@@ -68,9 +68,9 @@ export function accountAccess(host: AccountHost): AccountAccess {
     argument: Argument<Name>,
     signal?: AbortSignal,
   ): Promise<Reply<Name>> => {
-    // If another tab takes over the node during a call, a read is sent again, but a write is not, because it must not
-    // run twice. All calls here count as writes, except for `awaitLink`: that only waits until another device has used
-    // a link, and must go on waiting.
+    // If another tab takes over the node during a call, that tab runs the call again. But it refuses a write that has
+    // begun already, which must not run twice. All calls here count as writes, even the few short reads. The exception
+    // is `awaitLink`, which waits until another device has used a link, and must go on waiting.
     const isWrite = name !== "awaitLink";
     return await withCalls(await device(), (calls) => calls.request(name, argument, { signal, isWrite }));
   };

@@ -3,14 +3,15 @@
  * account ties a person's devices and teams to one recovery phrase.
  *
  * The node does the work. A call here checks its options, because an app without types can pass anything, and sends a
- * request. Open teams may hold typing that the node lacks, so a call that exports, moves or deletes their data first
- * runs `saveEdits`. A function that only checks and forwards is still `async`, so that a failed check rejects.
+ * request. Open teams may hold typing that the node lacks, so an export, a move, a sign-out and a deletion first run
+ * `saveEdits`. A function that only checks and forwards is still `async`, so that a failed check rejects.
  *
  * A device *moves* if it enters an account although it has another one, and takes its teams along. `bringTeams` asks
  * for that.
  *
- * `request` sends one of the node's named calls, and `operate` an operation with more options. The node may run in
- * another tab, of an older release that refuses `operate`. So that is used only if no named call will do.
+ * `request` sends one of the node's named calls, and `operate` an operation with more options. The node may run in a
+ * tab of an older release, which refuses `operate`. So a call uses `operate` only for what the named calls cannot do: a
+ * move, and a dry run.
  */
 import { usingLink } from "#device";
 import { checkText, linkStart, lossesIn, type AccountDevice, type Problem } from "@lattice/handle";
@@ -113,6 +114,7 @@ async function joinAccount(
   const { signal, onRetry, ...choices } = options;
 
   const joinOnce = async (): ReturnType<WithAccount["joinAccount"]> => {
+    // The other choices, such as `phrase` and `force`, apply only to a move.
     if (!choices.bringTeams) return await request("joinAccount", { link, name: choices.name }, signal);
     await saveEdits(options);
     const moved = await operate("joinAccount", { ...choices, link }, signal);
@@ -143,7 +145,7 @@ async function recover(access: AccountAccess, options: RecoverOptions): Promise<
   };
   const device = await access.device();
   const { onProgress } = options;
-  // `withCalls` keeps the node running until the last report of the progress, which asks it too.
+  // `withProgress` also sends requests to the node, so `withCalls` keeps that running until the last report.
   return await withCalls(device, () => withProgress({ device, onProgress }, askNode));
 }
 
@@ -167,12 +169,14 @@ async function removeDevice(
   const runDry = () => operate("removeFromAccount", { ...removal, dryRun: true }, signal);
   if (dryRun) {
     const { warnings, teams, failures } = await runDry();
-    // A dry run lists what each team would lose, and the teams in which the removal would fail.
+    // A dry run lists what each team would lose, and the teams in which the removal would fail. Data that only the
+    // removed device holds is a loss only with `force`: otherwise the removal fetches it first, or fails.
     return [...warnings, ...teams.flatMap((team) => lossesIn(team.removal!, force)), ...failures];
   }
 
-  // A node in a tab of an older release would ignore `keepAdmitted` in the request below, and remove those people. Such
-  // a node refuses a dry run, so this throws first. Its result is not needed.
+  // `keepAdmitted` spares the people whom the device has admitted since its loss. A node in a tab of an older release
+  // would ignore it in the request below, and remove those people. Such a node refuses a dry run, so this throws first.
+  // Its result is not needed.
   if (keepAdmitted) await runDry();
   return await request("removeFromAccount", removal, signal);
 }
@@ -183,7 +187,7 @@ async function signOut(access: AccountAccess, options?: Parameters<Account["sign
   // The device checks the options. It refuses to delete the person's only key to a team, except for the team that
   // `store` names, which by default is its only one. An account's user means to keep all teams, so this names none.
   await device.signOut({ ...options, store: NO_STORE });
-  // This removes the rows that the page has saved for a reload.
+  // Without an argument, `write` removes the rows that the page has saved for a reload.
   previews?.write();
 }
 
@@ -193,10 +197,11 @@ async function deleteAccount(
 ): Promise<Problem[]> {
   checkOptions("delete", options, LEAVE_OPTIONS);
   const { phrase, withoutPhrase, force = false, signal } = options;
-  // A rich text that cannot be saved does not stop the deletion.
+  // With `force`, a rich text that cannot be saved does not stop the deletion.
   await saveEdits({ force: true });
 
-  // `withCalls` keeps the node running across the steps. `isWrite` keeps the deletion from being sent twice.
+  // `withCalls` keeps the node running across the steps. `isWrite` keeps the deletion from running twice if another tab
+  // takes over the node.
   return await withCalls(await access.device(), async (calls) => {
     const deletion = { phrase, withoutPhrase, force };
     const problems = await calls.request("deleteAccount", deletion, { signal, isWrite: true });

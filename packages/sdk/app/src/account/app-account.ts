@@ -3,10 +3,10 @@
  * in `account-calls.ts`, and this file adds the live values.
  *
  * Those come from the node's status of the account, whose `isSaved` says whether a keeper has everything. Apps use it
- * to decide whether a sign-out is safe, so it must never be true too long. It is corrected here in two cases that the
- * node cannot report in time: an open team still holds typing that it writes with a delay (`heldEdits`), or has only
- * just written (`afterWrites`). Both are shared by the whole program, because open teams and the account do not know
- * each other.
+ * to decide whether a sign-out is safe, so it must turn false as soon as there is a new edit. It is corrected here in
+ * two cases that the node cannot report in time: an open team still holds typing that it writes with a delay
+ * (`heldEdits`), or it has only just written (it then calls the listeners in `afterWrites`). Both are shared by the
+ * whole program, because open teams and the account do not know each other.
  */
 import type { AccountStatus } from "@lattice/handle";
 import { liveOf } from "@lattice/store/live";
@@ -37,7 +37,8 @@ export function appAccount(host: AccountHost): WithAccount {
 
 function watchedStatus(host: AccountHost): Watched<AccountStatus> {
   const { device } = accountAccess(host);
-  // With this function of the app, the watch also gets new tokens for the teams that a keeper has lost.
+  // A keeper that was restored from a backup may have lost teams, and needs a new token to take each back. If the app
+  // has this function, the watch uses it to get those tokens.
   const { keeperToken } = host.schema;
   // `Watched` needs a signal for its end, but an app is never closed.
   const { signal: neverAborted } = new AbortController();
@@ -78,7 +79,10 @@ function watchedStatus(host: AccountHost): Watched<AccountStatus> {
   return status;
 }
 
-/** Marks some teams as not saved, and with them the whole account. An id may also be that of the private tables. */
+/**
+ * Marks some teams as not saved, and with them the whole account. An id may also be that of the private tables, which
+ * are not in `teams`. Then only the account is marked.
+ */
 function withUnsaved(status: AccountStatus, teamIds: readonly string[]): AccountStatus {
   // Without such teams, the node's own verdict holds.
   if (teamIds.length === 0) return status;

@@ -16,8 +16,8 @@ export async function copyTeam(
   options: CopyOptions,
 ): Promise<StoreHandle<RowsClient>> {
   checkOptions("copy", options, { name: "string" });
-  // A token that is undefined by mistake must not lead to a team without a keeper. With the address `keeper`, the node
-  // asks that keeper in any case.
+  // `token: undefined` is refused, because such a mistake would silently give a copy without a keeper. If the option
+  // `keeper` has an address, the copy gets that keeper in any case, so the check is not needed.
   if ("token" in options && options.keeper === undefined) checkOptions("copy", options, { token: "string" });
   const { name, token, keeper, phrase, acceptIncomplete, signal } = options;
 
@@ -25,6 +25,7 @@ export async function copyTeam(
   // of a rich text are refused: the user still sees those, and the copy would lack them.
   await Promise.all([parts.flush(), parts.texts.save()]);
 
+  // With `withoutAccount`, only this device gets the copy, and no account lists it.
   const request = { name, token, keeper, phrase, acceptIncomplete, withoutAccount: !isForAccount, signal };
   // A *relation* is a ref that cascades: deleting its parent hides a row. Only the app knows the relations. Without
   // them, the copy would show the hidden rows again, because it has no deleted parents.

@@ -9,8 +9,8 @@ import { LatticeError } from "@lattice/model";
 import { rowsService } from "../rows-service.ts";
 
 /**
- * The caller must close the share. A share names a store type that the node must know, here that of tables. Throws if
- * the app has passed a device from a release without shares.
+ * The caller must close the share. A share names a store type that the node must know, and `rowsService` is the type of
+ * tables. Throws if the app has passed a device from a release without shares.
  */
 export function shareOf(device: Device): Share {
   if (device.share !== undefined) return device.share(rowsService);
@@ -26,7 +26,8 @@ export async function withCalls<T>(
   use: (calls: Calls, share: Share) => Promise<T>,
 ): Promise<T> {
   const share = shareOf(device);
-  // `keeping` closes the share only if `use` fails. Together with the next line, it acts like `try` and `finally`.
+  // `keeping` closes the share only if `use` fails. Together with the next line, it acts like `try` and `finally`,
+  // which would do as well.
   const result = await keeping(share, () => use(share.calls, share));
   await share.close();
   return result;

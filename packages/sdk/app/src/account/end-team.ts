@@ -4,8 +4,8 @@
  * They are calls of the device and not of the store's handle, because they also concern the person's account, which
  * lists their teams. Both first write the team's last edits. If the node refuses, the team stays open.
  *
- * Both requests have `isWrite`. In a browser, another tab can take over the node, and open requests are then sent
- * again. That option keeps them from running twice.
+ * Both requests have `isWrite`. In a browser, another tab can take over the node, and then runs the open requests
+ * again. With that option, it refuses one that has begun already, so that none runs twice.
  */
 import type { Calls, Device, Problem } from "@lattice/handle";
 import { checkOptions } from "@lattice/model";

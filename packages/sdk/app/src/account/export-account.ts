@@ -4,11 +4,13 @@
  * folder `private`.
  *
  *   account.json                      the person, the devices, and each team with its folder and its members
- *   FOLDER/TABLE.jsonl                one row a line; rich texts are plain text, a file is its path, and `$conflicts` has the other values
- *   FOLDER/files/HASH/NAME
- *   FOLDER/STORE.json                 the value of a store with one of the app's JSON types; `leftOut` in account.json names all others
+ *   FOLDER/TABLE.jsonl                one row a line; a rich text is plain text, a file field has the file's path, and
+ *                                     `$conflicts` has the other values of concurrent writes
+ *   FOLDER/files/HASH/NAME            the content of a file
+ *   FOLDER/STORE.json                 the value of a store with one of the app's JSON types
  *
- * The export throws if a team, rows or a file are not available. With `force`, it lists them in `leftOut` instead.
+ * The export throws if a team, rows or a file are not available. With `force`, it lists them in `leftOut` of
+ * `account.json` instead. Stores of other types cannot be exported, and are listed there too.
  */
 import {
   Handle,
@@ -59,7 +61,7 @@ export function exportAccount(device: Device, options: ExportOptions): Promise<B
 
 /** One run of an export. */
 class Export {
-  /** Keeps the node running, and gives a share for each handle that the export opens. */
+  /** The node runs while somebody holds a *share* of it. This one also gives a share to each handle that is opened. */
   readonly #share: Share;
   readonly #options: ExportOptions;
   readonly #zip = new ZipFile();
@@ -90,8 +92,9 @@ class Export {
 
     const teams = await this.#addTeams(status.teams);
     if (status.state === "active") await this.#addPrivateTables(calls, privateFolder);
-    // The account was deleted, or has removed this device. A deletion also destroys the teams without other people, and
-    // the export cannot read those or the private tables. In the third state, `none`, there is no account to export.
+    // `ended` means that the account was deleted, or has removed this device. A deletion also destroys the teams
+    // without other people, and the export cannot read those or the private tables. In the third state, `none`, there
+    // is no account to export.
     if (status.state === "ended") {
       const cause = coded("account-ended", {}, "the account has ended on this device: recover it first");
       this.#leaveOut(
@@ -135,7 +138,8 @@ class Export {
     const folder = this.#zip.reserve(root.name);
     const members = (await root.members({ signal })).map(({ key, name, role }) => ({ key, name, role }));
 
-    // The tables are in the root itself or in a child. Only a child has a new handle to close.
+    // The tables are in the root itself or in a child. Only a child has a new handle to close, so `await using` will
+    // not do.
     const tablesStore = await tablesStoreOf(root, { signal });
     try {
       await this.#addTables(tablesStore, folder);
@@ -203,7 +207,7 @@ class Export {
     const { signal } = this.#options;
     await this.#sync(store, `some rows in ${folder}`);
 
-    // The type of a client's options does not allow `signal: undefined`.
+    // The type of a client's options does not allow `signal: undefined`. The same holds in `#addChildren`.
     const callOptions = signal && { signal };
     const pendingFiles: PendingFile[] = [];
     const { tables } = await store.client.tables({}, callOptions);
@@ -266,7 +270,7 @@ class Export {
       .catch((error: unknown) => this.#leaveOut(path, error));
     if (content === undefined) return;
 
-    // The content of a file goes in as it is. Only the JSON is compressed.
+    // Only the JSON is compressed. Files such as photos are compressed already, and would gain little.
     const entry = this.#zip.add(path, { compress: false });
     // Not all supported browsers can read a stream with `for await`.
     const reader = content.stream().getReader();

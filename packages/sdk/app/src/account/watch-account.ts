@@ -27,8 +27,8 @@ interface WatchOptions {
 export async function* watchAccount(options: WatchOptions): AsyncIterable<AccountStatus> {
   const { device, keeperToken, signal } = options;
   for (let attemptsSinceStatus = 0; !signal.aborted; attemptsSinceStatus++) {
-    // The first attempt after a status starts at once. But a node that stays closed answers immediately, so without a
-    // pause before further attempts, this loop would block the event loop.
+    // The count is 1 at the first attempt after a status, which starts at once. Later ones pause, because a node that
+    // stays closed answers immediately, and this loop would then block the event loop.
     if (attemptsSinceStatus > 1) await pause(foregroundTimers, REOPEN_PAUSE_MS);
 
     const share = shareOf(typeof device === "function" ? await device() : device);

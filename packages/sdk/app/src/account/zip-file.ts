@@ -26,7 +26,7 @@ const UNCOMPRESSED = 0;
  * The stem is a name without its extension. File systems take 255 bytes, of which the extension and a number need some.
  */
 const STEM_BYTES_MAX = 200;
-/** A second limit, in code points. A stem must meet both. */
+/** A second limit, in code points. It is applied first, so that `safeStem` takes few steps even for a huge name. */
 const STEM_LENGTH_MAX = 100;
 
 /** A dot at the start of a name does not begin an extension. */
@@ -77,8 +77,8 @@ export class ZipFile {
         "the export would be over 4 GiB: download the largest files one by one",
       );
 
-    // An entry's size is written after its content. A reader of a stream, such as Java's, then finds the end only of a
-    // deflated entry. So even content that is not compressed has that form.
+    // An entry's size is written after its content. A program that reads the file as a stream, as Java does, then finds
+    // the entry's end only if it is deflated. So even uncompressed content is deflated, at level 0.
     const entry = new ZipDeflate(path, { level: compress ? COMPRESSED : UNCOMPRESSED });
     Object.assign(entry, { os: FROM_UNIX, attrs: ATTRIBUTES });
     this.#zip.add(entry);

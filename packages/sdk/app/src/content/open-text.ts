@@ -61,6 +61,7 @@ export async function openText(place: TextPlace, options: OpenTextOptions): Prom
     return reply;
   };
 
+  // With `mergeMs`, the keystrokes within that time become one write.
   const provider = new LatticeProvider({ ...client, push }, place.field, doc, { mergeMs: TYPING_MS });
   // This listener must come after the provider's own, so that `hasUnsavedEdits` already includes the update.
   doc.on("update", (update, origin) => {
@@ -105,8 +106,8 @@ export async function openText(place: TextPlace, options: OpenTextOptions): Prom
 
 function reportErrors(provider: LatticeProvider, options: Pick<OpenTextOptions, "onError">): void {
   provider.on("error", options.onError);
-  // The provider retries after a lost connection. A closed store never comes back, so it would wait forever. Destroying
-  // it rejects the calls that wait. The app hears of the close only if that loses edits.
+  // The provider retries after a lost connection. But a closed store never comes back, so the provider would wait
+  // forever. Destroying the provider rejects the calls that wait. The app hears of the close only if that loses edits.
   provider.on("connection-error", (error) => {
     if (error.code !== "closed") return;
     if (provider.hasUnsavedEdits) options.onError(error);

@@ -2,8 +2,8 @@
  * The rich texts of one open team. A rich text is a Yjs document in a field of a row, and its edits do not go through
  * the writer of rows.
  *
- * Rows get the value of such a field from `at`. This class also tracks the documents that the app has opened, so that
- * the team can save their edits when it flushes or closes.
+ * Row objects get the value of such a field from the method `at`. This class also tracks the documents that the app has
+ * opened, so that the team can save their edits when it flushes or closes.
  */
 import type { rowsV1 } from "@lattice/rows/client";
 import type { TextPlace } from "@lattice/rows/text";
@@ -44,8 +44,8 @@ export class Texts {
 
   /**
    * Resolves when all edits so far are on disk. Rejects if some are refused. A refused write of a row is taken back,
-   * but refused edits stay in their document, where the user still sees them. So a call that must not lose them uses
-   * this.
+   * but refused edits stay in their document, where the user still sees them. So a call that would lose them, such as
+   * leaving the team, uses this and not `flush`.
    */
   async save(): Promise<void> {
     await Promise.all(this.#unsaved().map(({ provider }) => provider.flush()));
@@ -69,7 +69,8 @@ export class Texts {
 
   async #openAt(place: TextPlace): Promise<TrackedText> {
     const { client, me, whenWritten, onUnsaved, onError } = this.#options;
-    // Yjs loads only now. And a query shows a new row before the node has it, so the text must wait for that write.
+    // The import is dynamic so that an app loads Yjs only when it opens a text. `whenWritten` is needed because a query
+    // shows a new row before the node has it.
     const [{ openText }] = await Promise.all([import("./open-text.ts"), whenWritten()]);
 
     const text = await openText(place, {

@@ -18,7 +18,7 @@ import { invalid } from "../schema/table-schema.ts";
 import type { LiveQueries } from "../tables/live-queries.ts";
 import type { DeletedRow, Orphan } from "./deleted-types.ts";
 
-/** The team passes itself while it is still being built, so these are read only on use. */
+/** The team passes itself while it is still being built, so the constructor must not read these fields. */
 export interface DeletedParts {
   readonly relations: rowsV1.Relation[];
   readonly reads: LiveReads;
@@ -31,8 +31,8 @@ type Client = Pick<Methods<RowsClient>, "trash" | "followOrphans">;
 
 const TRASH_COUNT_DEFAULT = 1000;
 /**
- * The snapshot of an app that can have no orphans. The stream also shows its `value` whenever the node reports none, so
- * that watchers see the same array, and so no change.
+ * The snapshot for an app that can have no orphans. Other apps get its `value` whenever the node reports none. That is
+ * always the same array, so watchers see no change.
  */
 const NO_ORPHANS = { value: [], isReady: true, error: undefined };
 

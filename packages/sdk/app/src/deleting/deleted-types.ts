@@ -16,8 +16,8 @@ export interface DeletedRow<Own extends Fields = Fields> extends Signature {
 }
 
 /**
- * A row that stays visible below a deleted one, because it was added or changed without the deleting device having seen
- * that. The type is a union with one member for each table, so that a test of `table` narrows the type of `row`.
+ * A row that stays visible below a deleted one, because the deleting device had not seen it added or changed. The type
+ * is a union with one member for each table, so that a test of `table` narrows the type of `row`.
  */
 export type Orphan<All extends Tables = Tables> = {
   [Name in keyof All]: {

@@ -4,8 +4,8 @@
  *
  * If a device edits a row before it hears of its delete, the edit wins, and the row returns. But an erasure removes the
  * values of deleted rows, so the row would then have only the edited fields. So without `force`, the call first makes
- * sure that each device that may write has confirmed the deletes, and that this device has all that they wrote before,
- * such as a restore.
+ * sure that each device that may write has confirmed the deletes. It also fetches all that those devices wrote before
+ * they confirmed, such as a restore.
  *
  * Deleting a parent only *hides* the rows that refer to it with a ref that cascades (a *relation*). The call really
  * deletes those, so that the erasure covers them too, and then erases.
@@ -54,8 +54,8 @@ function assertErasable({ people, store, tablesStore }: TeamParts): void {
  * still lacks a delete.
  */
 async function untilDeletesConfirmed(parts: TeamParts, signal: AbortSignal | undefined): Promise<void> {
-  // The empty list counts nobody as having confirmed anything. So this passes only if no other device has a delete to
-  // confirm, and the call then need not wait for receipts.
+  // This first check is a shortcut that needs no receipts. With an empty list of holdings, nobody counts as having
+  // confirmed anything, so it passes only if no other device has a delete to confirm.
   let missing = await namesOfLaggingDevices(parts, [], signal);
   if (missing.length === 0) return;
 
@@ -94,8 +94,9 @@ async function namesOfLaggingDevices(
     throw new LatticeError("unavailable", text, { cause });
   });
 
-  // The keys of `queries` are the app's tables. Each reply has the latest deletion by each device, whatever the limit
-  // is, so this asks for as few rows as possible. A device that has that deletion also has its author's earlier ones.
+  // The keys of `queries` are the app's tables. Only `deletions` is needed, which has the latest deletion by each
+  // device whatever the limit is. So this asks for as few rows as possible. A device that has such a deletion also has
+  // its author's earlier ones.
   const replies = await Promise.all(
     Array.from(queries.keys(), (table) => tablesStore.client.trash({ table, limit: 1 }, { signal })),
   );

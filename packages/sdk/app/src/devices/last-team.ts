@@ -38,7 +38,8 @@ export function withLastTeam(
       try {
         const opened = await device.open(store, options);
         // In an app with accounts, users switch between teams, so opening one counts too. Other apps leave the option
-        // out. Only its presence matters: in those, `team.copy` passes it as false, to have the copy remembered.
+        // out. The test is for its presence and not its value, because `team.copy` passes it even in those apps, as
+        // false, to have the copy remembered.
         return "isForAccount" in options ? remember(opened) : opened;
       } catch (error) {
         // If the caller has named a team and that name is ambiguous, the last team is not the answer.

@@ -1,10 +1,10 @@
 /**
- * Finds the address to which invites and links for other devices lead by default: the page that makes them.
- * Without one, as in Node, they are plain texts that the user must paste.
+ * Finds the URL of the current page. By default, an invite for a person or a new device is a URL that opens the page
+ * which has made it. If there is no such page, as in Node, the invite is a plain text that the user must paste.
  */
 
 /**
- * Returns the bare address, without the query and the fragment. A link adds the invite as its fragment. Undefined
+ * Returns the bare address, without the query and the fragment. The caller adds the invite as a fragment. Undefined
  * outside a page, and in one that others cannot open, such as a `file:` page. The test is for `document`, because a
  * worker has a `location` too, which is that of its script.
  */

@@ -10,6 +10,6 @@
 export interface PlaceOptions {
   /** In Node, the folder for the identity and the stores. It is required there. */
   readonly folder?: string | undefined;
-  /** In a page, the name of the database in IndexedDB. Each name is a member of its own. Default: "lattice". */
+  /** In a page, the name of the database in IndexedDB. Each database is a separate device. Default: "lattice". */
   readonly database?: string | undefined;
 }

@@ -57,8 +57,8 @@ const extensions = { prf: { eval: { first: new Uint8Array(utf8("lattice/passkey/
 const NO_PASSKEY_ERRORS = ["NotAllowedError", "AbortError", "OperationError"];
 
 /**
- * Creates a passkey that the password manager lists as `name`. It reads it back, because only that shows what a sign-in
- * will get.
+ * Creates a passkey that the password manager lists as `name`. It then asks for the new passkey, because only that
+ * shows which secret a sign-in will get.
  */
 export async function createPasskey(
   genesisHash: Uint8Array,
@@ -71,8 +71,8 @@ export async function createPasskey(
     user: { id: new Uint8Array(concatBytes(genesisHash, randomBytes())), name, displayName: name },
     challenge: randomBytes(),
     pubKeyCredParams: ALGORITHMS.map((alg) => ({ type: "public-key", alg })),
-    // A new device knows no id to ask for, so the passkey must be discoverable. Older browsers read only the second
-    // option.
+    // A new device knows no id to ask for, so the passkey must be discoverable. `residentKey` asks for that, and so
+    // does `requireResidentKey`, which is all that older browsers read.
     authenticatorSelection: {
       residentKey: "required",
       requireResidentKey: true,
@@ -92,8 +92,8 @@ export async function createPasskey(
     if (secretAtCreation && !equalBytes(passkey.secret, secretAtCreation)) throw unsupported();
     return passkey;
   } catch (error) {
-    // The new passkey opens nothing, so the password manager should stop offering it. Not every browser can tell it
-    // that.
+    // The new passkey opens nothing, so the password manager should stop offering it. That is only a courtesy: not
+    // every browser has the call, and its failure must not replace the error.
     void PublicKeyCredential.signalUnknownCredential?.({ rpId: domain, credentialId: created.id }).catch(
       () => undefined,
     );

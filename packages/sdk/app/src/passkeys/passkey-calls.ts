@@ -62,8 +62,8 @@ export function passkeyCalls({
         ? await readPasskey(earlier, prompt)
         : await createPasskey(genesisHash, label, prompt);
 
-      // The request resolves only when the keeper has given the phrase back for this passkey. If it throws, this stays
-      // set.
+      // The request resolves only when the keeper has given the phrase back for this passkey. If it throws,
+      // `unconfirmed` stays set for the next attempt.
       unconfirmed = { genesisHash, descriptor };
       await request("addPasskey", { ...passkey, phrase, keeper }, signal);
       unconfirmed = undefined;

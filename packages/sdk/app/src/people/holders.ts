@@ -36,8 +36,8 @@ export class Holders {
   readonly #options: HoldersOptions;
   #holdings: readonly Holding[] = [];
   /**
-   * Counts the updates of the holdings. The node is asked about a file at most once in each round. It also sends the
-   * holdings again when the holders of a file change, so no answer stays outdated.
+   * Counts the updates of the holdings. The node is asked about a file at most once in each round. The node also sends
+   * the holdings again when the holders of a file change. That begins a new round, so no answer stays outdated.
    */
   #round = 0;
   readonly #fileByHash = new Map<string, KnownFile>();
@@ -87,7 +87,8 @@ export class Holders {
     let latestWrites: Write[] | undefined;
     return () => {
       if (checkedVersion === this.#version) return false;
-      // This passes over all rows, so it runs only once, and only when the holdings have changed.
+      // This passes over all rows, so it waits for the first change, and its list is kept. It gives no list if a row
+      // has a file, and any new version then counts as a change.
       latestWrites ??= latestWritesOf(rows.map(({ message }) => message));
       if (latestWrites === undefined || !areSameUpTo(latestWrites, checkedHoldings, this.#holdings))
         return true;

@@ -140,7 +140,7 @@ export class People {
 
   /**
    * Gives a keeper a name for `$heldBy`, which lists who has a copy of a row. A keeper is not in the list of members.
-   * The team calls this before any row lists the keeper, so `version` need not grow.
+   * The team calls this before any row lists the keeper, so no row object is outdated, and `version` need not grow.
    */
   addKeeper(key: string): void {
     if (this.#personByKey.get(key)?.isKeeper) return;
