@@ -59,7 +59,7 @@ export class StoreCalls {
       method: rpc,
       // The type of the message is known only at run time, so `fields` needs a cast.
       message: request.toBinary(request.create(fields as never)),
-      // The user may allow reading a store that needs newer software, as it was before.
+      // With `--stale`, a store that needs newer software can still be read, and shows its old data.
       stale,
     };
     const { message, warnings } = await (await client()).dynamic.call(call, { signal });

@@ -2,7 +2,7 @@
  * Finds out how many rows of a file a key-value store already holds. An interrupted import uses it before it
  * resumes, because somebody may have changed the imported keys since.
  *
- * It keeps only a sorted 8-byte hash of each entry, so that a large store fits into memory.
+ * It keeps only an 8-byte hash of each entry, in a sorted array, so that a large store fits into memory.
  */
 import { createHash } from "node:crypto";
 import { partitionPoint } from "@lattice/model/internal/partition-point";
@@ -59,7 +59,7 @@ export class StoredEntries {
   }
 }
 
-/** The length of the key marks where the value starts. */
+/** The length of the key goes first, so that the entries `ab`=`c` and `a`=`bc` get different hashes. */
 function hashOf({ key, value }: Entry): bigint {
   return createHash("sha256").update(`${key.length}:`).update(key).update(value).digest().readBigUInt64BE();
 }

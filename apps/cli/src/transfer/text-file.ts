@@ -13,7 +13,10 @@ import { UsageError } from "../errors.ts";
 import type { InputFile } from "./input-file.ts";
 import { findMojibake } from "./western-text.ts";
 
-/** Longer records are not held in memory. The largest value fits even if all of it is escaped. */
+/**
+ * The readers of JSON Lines and CSV refuse a longer record, so that they need not hold it in memory. The largest value
+ * of a key-value store fits, even if all of it is escaped.
+ */
 export const RECORD_LENGTH_MAX = 4 << 20;
 
 export interface TextFile {

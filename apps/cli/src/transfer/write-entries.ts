@@ -31,6 +31,7 @@ export async function* keyParts(
 
   let count = 0;
   let conflictCount = 0;
+  // `csvStart` gives a file the byte order mark that Excel needs, and gives standard output none.
   if (format !== "jsonl")
     yield { data: utf8(csvStart(args.text("file")) + csvLine(ENTRY_FIELDS, delimiter)), count };
   for await (const entries of store.pages(utf8(args.value("prefix") ?? ""))) {

@@ -28,7 +28,7 @@ export async function writeOutput(
   try {
     await writeFile(target, parts, context.signal);
   } catch (error) {
-    // `writeError` words an error of the system as "cannot write". That fits neither a cancellation nor an error that
+    // `writeError` turns an error of the system into "cannot write". That fits neither a cancellation nor an error that
     // has its own message.
     throw error instanceof LatticeError || context.signal.aborted ? error : writeError(target.path, error);
   }

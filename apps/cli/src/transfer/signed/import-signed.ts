@@ -35,8 +35,9 @@ export async function importSigned(
 
   // Only a store that prunes has a `window`, and `partCount` is 0 if the file has no snapshot of it.
   const hasSnapshots = waiting.some(({ header }) => header.stores.some(({ window }) => window?.partCount));
-  // The phrase can admit this node only to roots that it already has. A single file without a phrase has no other
-  // source of keys than itself, which `importOne` handles.
+  // The phrase can admit this node only to roots that it already has, so with a phrase the roots always go first.
+  // Without one, they go first only if a snapshot may need the keys from another file. If a file brings the keys for
+  // its own snapshots, `importOne` handles that.
   const needsKeys = phrase !== undefined || (hasSnapshots && waiting.length > 1);
   const early = needsKeys ? await importRoots(context, waiting) : undefined;
   if (early !== undefined && phrase !== undefined) await recoverRoots(context, early.roots, phrase);
@@ -46,7 +47,8 @@ export async function importSigned(
     const { store } = await context.client();
     const next = await takeImportable(waiting, (header) => store.checkImport(header, { signal }));
     const ofFile = await importOne(context, next, early?.counts.get(next));
-    // Only the last warnings of a store count, because a later file can admit this node.
+    // Only the warnings of a store's last file are shown. An earlier one may warn that this node is not a member,
+    // although a later one admits it.
     warnings.set(idOf(next.header.stores[0]!), ofFile);
   }
   for (const text of [...warnings.values()].flat()) context.output.warn(text);
@@ -95,8 +97,8 @@ export async function importOne(
   const { store, warnings, ...imported } = await file.named(importing);
   const newCount = earlyCount + imported.newCount;
 
-  // Plain files of the same command, and later commands of the session, need a selected store. The account's own store
-  // only describes the account, so it is never selected.
+  // JSON Lines and CSV files of the same command, and later commands of the session, need a selected store. The
+  // account's own store only describes the account, so it is never selected.
   if (store.ofAccount !== true) {
     // If the session has no store, or fails to find one for whatever reason, the imported one is selected.
     const selected = await session.seekStore(signal).catch(() => undefined);

@@ -27,7 +27,7 @@ export class ImportTrial {
   readonly #client: LatticeClient | undefined;
   /** The writes of each verified file, one item per store. */
   readonly #writes = new Map<daemon.ExportHeader, ExportedWrites[]>();
-  /** The stores of the files that would be imported by now. */
+  /** The writes of the files that `accept` has passed so far, one item per store. */
   readonly #accepted: ExportedWrites[] = [];
 
   private constructor(context: Context, client: LatticeClient | undefined) {
@@ -74,7 +74,8 @@ export class ImportTrial {
     if (this.#client !== undefined) {
       const ancestors = this.#ancestorsOf(ofFile[0]!);
       await this.#client.store.checkImport({ ...header, stores: [...ancestors, ...stores] }, { signal });
-      // `checkImport` sees only the header, so the times of the writes are checked here. That needs the node's key.
+      // `checkImport` sees only the header, so the times of the writes are checked here. The node's key tells its own
+      // writes from the others.
       const { publicKey } = await this.#client.node.getStatus({}, { signal });
       assertNotAhead(ofFile, publicKey);
     }
@@ -89,15 +90,16 @@ export class ImportTrial {
       throw new LatticeError("invalid-argument", "some writes are missing: export the store again");
     const earlier = this.#accepted.filter((each) => equalBytes(each.target.genesis, target.genesis));
     const lacked = writes.lackedAfter(earlier);
-    // A store that prunes has a window, which repeats the base with authors and sequence numbers (`tip`). Both lists
-    // must be replaced.
+    // A store that prunes has a `window`, whose `base` gives the author and sequence number (`tip`) of each write in
+    // the base. The node needs those to find a write that a snapshot has replaced, so that list is replaced too.
     const window = target.window && { ...target.window, base: lacked.flatMap(({ tip }) => tip ?? []) };
     return { ...target, base: lacked.map(({ id }) => id), ...(window && { window }) };
   }
 
   /**
-   * Returns the stores above this one that accepted files would add, so that the node does not miss the parent. Their
-   * bases are left out, because those were checked when their files were accepted.
+   * Returns the stores above this one that accepted files would add. The node does not have them in a dry run, and
+   * would refuse a child without its parent. Their bases were checked with their own files, so they are emptied. The
+   * node then ignores the base in a `window` too.
    */
   #ancestorsOf({ parent }: ExportedWrites): daemon.ExportedStore[] {
     const found = this.#accepted.find(({ target }) => equalBytes(sha256(target.genesis), parent));

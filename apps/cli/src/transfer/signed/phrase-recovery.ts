@@ -2,8 +2,8 @@
  * Makes this node a device of a person after their backup is imported. The backup brings the stores, but this
  * node has a key of its own and is not a member of them. The person's recovery phrase can admit it.
  *
- * If the person has an account, one call enters all teams that the account lists. Any other root store is
- * joined by itself.
+ * If the person has an account, one call enters all teams that the account lists. Each other root store needs a join of
+ * its own.
  */
 import { codeIn, LatticeError, reasonOf } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
@@ -21,7 +21,8 @@ export async function recoverRoots(
     // An older node has no accounts.
     if (LatticeError.from(error).code !== "unimplemented") throw error;
   });
-  // A node that has an account, or whose account has ended, stays as it is, and joins each root by itself.
+  // Only a node without any account enters that of the phrase. One that has an account, even one that has ended, keeps
+  // it, and only joins the roots below.
   if (account?.state === "none") {
     const adopted = await adoptAccount(context, { phrase });
     if (adopted) output.note('this node is one of your devices now; "account status" shows the others');
@@ -32,7 +33,7 @@ export async function recoverRoots(
 
 /**
  * Enters the account of a phrase, and its teams. Returns undefined if this node has no copy of that account. `force`
- * accepts a keeper that lacks writes which the account knows.
+ * accepts a team's keeper or member even if it lacks a change of members that the account knows of, such as a removal.
  */
 export async function adoptAccount(
   context: Context,

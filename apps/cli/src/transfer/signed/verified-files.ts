@@ -58,15 +58,16 @@ async function assertWantedStore(context: Context, { stores }: daemon.ExportHead
 /** Returns the value of `--store`. LATTICE_STORE and the store of a session are only defaults for other commands. */
 function storeFlagOf({ session, storeQuery }: Context): string | undefined {
   const { store, env, mode } = session.options;
-  // For a single command, `store` is the flag or else the variable, so only a difference shows that the flag was given.
-  // `storeQuery` is the flag on the command's own line.
+  // At the prompt or in a script, `storeQuery` has the flag of the command's own line. For a single command
+  // ("one-shot"), `store` is the flag or else the variable, so only a difference between them shows that the flag was
+  // given.
   const isFromFlag = mode === "one-shot" && store !== env["LATTICE_STORE"];
   return storeQuery ?? (isFromFlag ? store : undefined);
 }
 
 /**
  * Removes and returns the first waiting file that `check` accepts. If there is none, it throws the first file's error.
- * The oldest file is not always the right one, because the files may come from nodes with different clocks.
+ * The order by age is not enough, because the files may come from nodes with different clocks.
  */
 export async function takeImportable(
   waiting: Verified[],

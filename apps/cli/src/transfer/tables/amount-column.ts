@@ -19,7 +19,9 @@ export interface Verdict {
 
 export class AmountColumn {
   readonly #name: string;
-  /** Whether the table already has numbers in this column. Then a cell of text does not keep the others as text. */
+  /**
+   * Whether the table already has numbers in this column. The amounts then become numbers even if some cells are text.
+   */
   readonly #holdsNumbers: boolean;
   /** The possible decimal signs: that of `--decimal`, or else both. */
   readonly #signs: readonly DecimalSign[];
@@ -31,8 +33,8 @@ export class AmountColumn {
   #stray: Cell | undefined;
   /** The first amount whose value depends on the decimal sign. It matters only if no cell rules one of them out. */
   #ambiguous: Example | undefined;
-  /** The number of amounts minus the number of other texts. If it is negative, the column is mostly text. */
-  #lead = 0;
+  /** The number of amounts minus the number of other texts. Below 0, the column is mostly text. */
+  #amountSurplus = 0;
 
   constructor(
     name: string,
@@ -50,7 +52,8 @@ export class AmountColumn {
       return;
     }
 
-    this.#lead += amount === undefined ? -1 : 1;
+    this.#amountSurplus += amount === undefined ? -1 : 1;
+    // `amount.point` and `amount.comma` are the cell's value with each decimal sign, if that sign can read it.
     for (const sign of this.#signs)
       if (amount?.[sign] === undefined && !this.#misfits.has(sign)) this.#misfits.set(sign, { line, text });
 
@@ -60,21 +63,21 @@ export class AmountColumn {
     if (amount.point !== amount.comma) this.#ambiguous ??= { line, text, ...amount };
   }
 
-  /** Returns undefined if this is not a column of amounts. `holdsText` says that the table already has it as text. */
+  /** Returns undefined if this is not a column of amounts. `holdsText` says that the table has only text in it. */
   verdict({ holdsText }: { holdsText: boolean }): Verdict | undefined {
     const [first, second] = [...this.#firstByUnit.values()].filter(({ unit }) => unit !== NO_UNIT);
     // A column without any unit has plain numbers, which the caller judges by other rules.
-    if (first === undefined || this.#lead < 0) return undefined;
+    if (first === undefined || this.#amountSurplus < 0) return undefined;
     const staysText = (why: string): Verdict => ({
       note: `column "${this.#name}" stays text, which does not compare like numbers, because ${why}`,
     });
     if (holdsText) return staysText("the table has it as text; for numbers, import into another --table");
 
     // Plain numbers may be mixed with a currency, but not with percentages, beside which 5 may be 5% or 500%.
-    const rival = second ?? (first.unit === "%" ? this.#firstByUnit.get(NO_UNIT) : undefined);
-    if (rival !== undefined)
+    const otherUnit = second ?? (first.unit === "%" ? this.#firstByUnit.get(NO_UNIT) : undefined);
+    if (otherUnit !== undefined)
       return staysText(
-        `${placeOf(first)} and ${placeOf(rival)} have different units; move the units to a column of their own`,
+        `${placeOf(first)} and ${placeOf(otherUnit)} have different units; move the units to a column of their own`,
       );
 
     const [sign, otherSign] = this.#signs.filter((each) => !this.#misfits.has(each));

@@ -58,7 +58,8 @@ export function amountOf(cell: string): Amount | undefined {
 
   const point = valueOf(withoutThousands(digits));
   const converted = withDecimalPoint(digits);
-  // A point that the conversion has left does not group thousands, so `1.5` has no value with decimal commas.
+  // The conversion removes the points that group thousands. A point that is left is a decimal point, so `1.5` has no
+  // value with decimal commas.
   const hasDecimalPoint = converted === digits && digits.includes(".");
   const comma = hasDecimalPoint ? undefined : valueOf(converted);
   if (point === undefined && comma === undefined) return undefined;

@@ -19,9 +19,9 @@ const TRUE = /^(true|wahr|vrai|verdadero|verdadeiro|vero|waar|prawda)$/i;
 const FALSE = /^(false|falsch|faux|falso|onwaar|fałsz)$/i;
 
 /**
- * Returns the header cell for a field. Reading a header trims quotes and collapses spaces. A name that would change in
- * that, or that could run as a formula or has control characters, is written as `$` and a JSON string. No field's own
- * name starts with `$`.
+ * Returns the header cell for a field. An import trims quotes and collapses spaces in a header. So a name is written as
+ * `$` and a JSON string if that would change it, if it could run as a formula, or if it has control characters. That
+ * form is unambiguous, because no field's name starts with `$`.
  */
 export function cellOfName(name: string): string {
   const isPlain = !/^[\s"]|[\s"]$|\s\s|[^\S ]/.test(name) && !isFormula(name) && escapeText(name) === name;

@@ -22,9 +22,9 @@ export async function orderColumns(table: Table, fields: Iterable<string>): Prom
 }
 
 /**
- * Saves the order, unless an export would have it anyway. Only a CSV file with all fields of the table sets it, so a
- * file that updates a few columns leaves it alone. Fields that hold only files do not count, since CSV cannot have
- * them.
+ * Saves the order, unless an export would have it anyway. Only a CSV file with all fields of the table sets the order,
+ * so a file that updates a few columns leaves it alone. The file need not have the fields that hold only attached
+ * files, because CSV cannot contain those.
  */
 export async function rememberColumns(table: Table, columns: readonly string[]): Promise<void> {
   const kinds = await table.kinds();

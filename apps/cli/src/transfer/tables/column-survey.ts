@@ -131,7 +131,7 @@ export function remedyFor(name: string, text: string): string {
     : otherwise;
 }
 
-/** Quotes and shortens a cell for a note. Each character counts as 1 towards the length. */
+/** Quotes a cell for a note, and shortens it. The last argument of `cutText` gives each character the length 1. */
 export function quoted(text: string): string {
   return JSON.stringify(cutText(text, SHOWN_LENGTH_MAX, () => 1));
 }

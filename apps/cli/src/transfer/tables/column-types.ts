@@ -63,6 +63,7 @@ export async function findColumnTypes(
     .map(({ name }) => name);
   const mixed = unambiguous.filter(hasTextAmongNumbers);
   const typed = new Set(candidates.filter((name) => !mayBeText(name) || guessed.includes(name)));
+  // This is the second half of rule 4.
   for (const { name } of mixed) if (kindsOf(name).includes("number")) typed.add(name);
 
   const findings = { amounts, guessed, mixed, typed, firstLine };
@@ -135,7 +136,8 @@ async function findAmounts(
     name,
     column: new AmountColumn(name, { decimal, holdsNumbers: kindsOf(name).includes("number") }),
   }));
-  // A cell that is empty, null or named by `--missing` is not evidence. Only `cells` shows the last, and not `written`.
+  // A cell that is empty or null says nothing about its column. The test reads `cells`, in which `--missing` has
+  // emptied further cells. The amount is read from `written`, in which no decimal sign has been converted.
   for await (const lines of file.lines("reading"))
     for (const { line, cells, written } of lines.filter((each) => "cells" in each))
       for (const { name, column } of columns)

@@ -30,9 +30,7 @@ interface Plan {
   readonly firstColumn: string;
   /** The columns other than the id, `$created` and `$kinds`. */
   readonly dataColumns: readonly string[];
-  /**
-   * The columns that `--text` takes as written. It never contains undefined, which only the type of `column` allows.
-   */
+  /** The columns that `--text` takes as written. Undefined is only in the type, as the result of `CsvFile.column`. */
   readonly textColumns: ReadonlySet<string | undefined>;
   readonly reader: ExportReader | CellReader;
   /** Returns an empty text if the line has no id. */
@@ -40,7 +38,10 @@ interface Plan {
   readonly storedRows: ReadonlyMap<string, StoredRow>;
 }
 
-/** A line, with the table's row of the same id and the content of its cell `$kinds`. */
+/**
+ * A line, with the table's row of the same id. `hints` is the content of its cell `$kinds`: the store's own kinds, and
+ * the marks that only an export adds, which `withoutHints` removes.
+ */
 interface LineInTable {
   readonly line: CsvLine;
   readonly stored: StoredRow | undefined;
@@ -74,8 +75,9 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
   const plan = { isExport, firstColumn: names[0]!, dataColumns, textColumns, reader, idOf, storedRows };
 
   const columns = dataColumns.map(nameOfCell).filter(isField);
-  // A line without an id is matched with a row by its values, apart from the `added` columns. If the file lacked fields
-  // of the table, or the table had none, too few values might remain to tell the rows apart.
+  // A line without an id is matched with a row by its values. The `added` columns are new to the table, and are left
+  // out of that comparison. That is safe only if the file has all fields of the table, and the table has some.
+  // Otherwise too few values might remain to tell the rows apart.
   const hasAllFields = kinds.size > 0 && kinds.keys().every((name) => columns.includes(name));
   return {
     notes: file.notes,
@@ -83,8 +85,9 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
     columns,
     added: hasAllFields ? columns.filter((name) => !kinds.has(name)) : [],
     isExport,
-    // In these columns, a cell that is read as text does not replace the table's equal number. An export states its
-    // kinds, and `--decimal keep` asks for the cells as written.
+    // In the `guessed` columns, a cell that is read as text does not replace the table's equal number. An export has
+    // none, because it states its kinds. With `--decimal keep` there are none either, because it asks for the cells as
+    // written.
     guessed: isExport || args.value("decimal") === "keep" ? [] : target.names.map(nameOfCell),
     async *lines(activity) {
       for await (const lines of file.lines(activity))
@@ -138,8 +141,8 @@ function readCell(
   const cell = line.written[name]!;
   const before = fieldOf(stored, field);
   const kind = fieldOf(hints, field);
-  // An exported text that is unchanged keeps the table's value, even with `--text`. But the hint "string" says that the
-  // cell is literal, so there quotes belong to the text.
+  // An exported text that is unchanged keeps the table's value, even with `--text`. The hint "string" is the exception:
+  // it says that the cell is literal, so any quotes in it belong to the text.
   if (kind !== "string" && isExportedText(cell, before)) return { value: before };
   if (textColumns.has(name)) return { value: cell || undefined };
   if (reader instanceof ExportReader) return reader.read(line, name, { stored, kind });

@@ -83,7 +83,7 @@ export class ExportReader {
 
     const value = this.#exported(line, name, kind);
     // An exported line that the table lacks is being copied into it, and keeps its values exactly. A cell with an entry
-    // in `$kinds` has its kind from there. Only other cells get the kind of their column.
+    // in `$kinds` takes its kind from that entry. Only the remaining cells get the kind of their column.
     const isCopy = stored === undefined && wasExported(line);
     return { value: isCopy || kind !== undefined ? value : this.#fitted(value, { name, cell }) };
   }
@@ -109,6 +109,7 @@ export class ExportReader {
     // A cell with an entry in `$kinds` is read as written, so that `--decimal` and `--missing` cannot change a text.
     if (kind !== undefined) return valueOfExported(written[name]!, kind);
     const cell = cells[name]!;
+    // With `--decimal`, `cells` already has the numbers as the user wants them read.
     const hasComma = this.#hasSemicolons && this.#decimal === undefined && /^-?\d+,\d+$/.test(cell);
     return (hasComma ? amountOf(cell)?.comma : undefined) ?? valueOfExported(cell, undefined);
   }
@@ -137,6 +138,7 @@ export class ExportReader {
     const sign = this.#decimal ?? (this.#hasSemicolons ? "comma" : undefined);
     const { point, comma } = amountOf(cell) ?? {};
     if (sign === "keep") return undefined;
+    // The decimal sign matters only if the cell has two different readings.
     if (point === undefined || comma === undefined || point === comma) return point ?? comma;
     if (sign === undefined) return undefined;
     return sign === "point" ? point : comma;

@@ -1,6 +1,6 @@
 /**
- * Imports a JSON Lines or CSV file into a table. It sends all rows to the store twice: as a dry run, and then
- * for real.
+ * Imports a JSON Lines or CSV file into a table. It sends all rows to the store twice: as a dry run, and then for real.
+ * So the user hears of the rows that the store refuses before anything is written.
  *
  * A table does not write a row that it already has. So an interrupted import can simply be repeated, and
  * needs no resume point. The store refuses a new table, field or kind of value unless the user passes
@@ -85,8 +85,9 @@ async function checkWithStore(
 }
 
 /**
- * Whether a refused line ends the check. An unknown name or kind of value is usually in every line, with the same
- * remedy for all, so listing the lines would not help. Only an unknown kind can be skipped, with `--skip-invalid`.
+ * Whether a refused line ends the check. An unknown table, field or kind of value is usually in every line, with the
+ * same remedy for all, so listing the lines would not help. But an unknown kind may also be one stray cell, so
+ * `--skip-invalid` can skip its line.
  */
 function stopsAtOnce({ details }: LatticeError, { skipsInvalid }: { skipsInvalid: boolean }): boolean {
   if (details["unknown"] === "kind") return !skipsInvalid;

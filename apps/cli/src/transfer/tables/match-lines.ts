@@ -2,9 +2,14 @@
  * Gives ids to the lines of an imported file that have none, so that importing the file again, or a longer version of
  * it, does not add the same rows twice. Think of a bank statement that repeats last week's payments.
  *
- * A line belongs to the row that the same line of the same file has made (by place), or else to one that an equal line
- * has made, or else to a row with its values. Each row takes one line, so two equal lines stay two rows. An id contains
- * a hash of its line, which still matches after somebody edits the row:
+ * A line gets the first of these rows that exists, or else a new one:
+ *
+ *   1. the row that this very line of this very file has made, which has an *id by place*
+ *   2. a row that an equal line of any file has made
+ *   3. a row with the line's values
+ *
+ * Each row takes one line, so two equal lines stay two rows. The first two rules read only the id, so they still match
+ * after somebody edits the row:
  *
  *   id of a new row   "r" ‖ a number that keeps the rows in order [8] ‖ hash of the line [13]
  *   id by place       hash of file and table [13] ‖ number of the line [9]
@@ -165,8 +170,9 @@ function pairsOf(fields: Fields, names: readonly string[]): [string, unknown][] 
 function hashOf(pairs: readonly unknown[]): string {
   return shortHash(
     JSON.stringify(pairs, (_name, value: unknown) => {
-      // The first import may give decimal points to a column that stays text. Later ones leave it as written. So the
-      // hash always has the points. It also ignores spaces around a text, and how Unicode encodes its accents.
+      // The first import may turn decimal commas into points in a column that stays text, while later imports leave
+      // that column as written. So the hash always uses points. It also ignores spaces around a text, and how Unicode
+      // encodes its accents.
       if (typeof value === "string")
         return (value.includes(",") ? withDecimalPoint(value) : value).trim().normalize();
       // JSON Lines keeps the digits of a number, and `3.50` there must match 3.5 in the table.

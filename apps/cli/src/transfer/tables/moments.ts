@@ -41,6 +41,7 @@ export function isSameMoment(cell: string, text: string, isDayFirst: boolean): b
   return (
     (stored.year.endsWith(saved.year) || saved.year.endsWith(stored.year)) &&
     stored.rest === saved.rest &&
+    // A cell without seconds may only hide them. A text without seconds means 0.
     (saved.seconds === undefined || saved.seconds === (stored.seconds ?? 0))
   );
 }
@@ -74,7 +75,7 @@ function momentOf(text: string, isDayFirst: boolean): Moment | undefined {
   if (match === null) return namedDateOf(text);
 
   const [, first = "", mark, second = "", third = "", hour = "0", minute = "0", seconds, suffix = ""] = match;
-  // A date with points never starts with the month.
+  // A date with points, such as `1.2.2026`, never starts with the month.
   const { year, month, day } = dateOf({ first, second, third }, isDayFirst || mark === ".");
   // Versions are not dates: 1.2.3 has a year of one or three digits, and 1.2 has points but no year.
   const isVersion = year.length % 2 === 1 || (mark === "." && third === "");

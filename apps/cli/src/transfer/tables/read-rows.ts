@@ -139,8 +139,8 @@ async function compare(
   scanned: Scan,
 ): Promise<Comparison> {
   const { named, fingerprints, names } = scanned;
-  // JSON Lines with an id in every line can be imported without loading the table into memory. For CSV, `csvRows` has
-  // already loaded the rows, and the table keeps them.
+  // JSON Lines with an id in every line can be imported without loading the table into memory. CSV always needs the
+  // rows, for `withStoredNumbers` and the notes. That costs nothing more, because `csvRows` has loaded them already.
   const needsRows = fingerprints.length > 0 || args.has("delete-others") || format !== "jsonl";
   const rows = needsRows ? await table.rows() : new Map<string, StoredRow>();
   const ownPrefix = await table.ownPrefix();
@@ -155,8 +155,8 @@ async function compare(
 }
 
 /**
- * Rows that the file lacks get a note only if they may surprise the user: they were deleted from an export, or may be
- * the old versions of edited lines without an id.
+ * Rows that the file lacks get a note only if the user may expect them to go: if they were deleted from an export, or
+ * if they may be the old versions of edited lines without an id.
  */
 function notesOn({ ids, matched, others }: Comparison, file: RowLines, args: CommandArguments): string[] {
   const appends = args.has("add-all");
@@ -176,7 +176,8 @@ function notesOn({ ids, matched, others }: Comparison, file: RowLines, args: Com
 }
 
 function importedRow(line: RowLine, file: RowLines, { rows, ownPrefix, ids, matched }: Comparison): Row {
-  // `--key` has chosen another column. The store reserves the name "id", so `entryOf` would overwrite this field.
+  // A line has a field "id" only if `--key` has chosen another column for the ids. The store reserves that name, so
+  // `entryOf` would overwrite the field.
   if (line.fields["id"] !== undefined)
     return { line: line.line, problem: `the ids come from "${file.key}", so "id" needs another name` };
   const id = line.id ?? ids.get(line.line)!;
@@ -187,9 +188,9 @@ function importedRow(line: RowLine, file: RowLines, { rows, ownPrefix, ids, matc
 }
 
 /**
- * Returns the fields to write for a line that was imported before. The line must not undo later edits of its row. So it
- * writes only new columns, and corrections: if the stored value is another reading of the same cell, nobody has edited
- * it, and a flag such as `--decimal` now reads it differently.
+ * Returns the fields to write for a line that was imported before. The line must not undo later edits of its row, so it
+ * writes only new columns and corrections. A field is *corrected* if its stored value is another reading of the same
+ * cell. Then nobody has edited it, and a flag such as `--decimal` now reads it differently.
  */
 function correctedFields({ fields, written }: RowLine, row: StoredRow, added: readonly string[]): Fields {
   const isCorrected = ([name, value]: [string, unknown]): boolean => {

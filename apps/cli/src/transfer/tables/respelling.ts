@@ -30,8 +30,8 @@ export function isRespelling(cell: string, value: Json | undefined, isDayFirst: 
   // It saves truth values in capitals, and in its own language.
   if (/^(true|false)$/i.test(value))
     return cell === cell.toUpperCase() && booleanOf(cell) === booleanOf(value);
-  // A cell such as `2026/01/02` does not show how the spreadsheet has read the table's `01/02/2026`. It guesses the
-  // order of each date by itself, so both count.
+  // A spreadsheet that saves `2026/01/02` has guessed the order of day and month for each date separately. The cell
+  // does not show how it has read the table's `01/02/2026`, so both orders count.
   const orders = /^\d{4}\//.test(cell) ? [true, false] : [isDayFirst];
   return isSameNumber(cell, value.trim()) || orders.some((order) => isSameMoment(cell, value, order));
 }

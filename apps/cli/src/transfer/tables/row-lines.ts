@@ -16,7 +16,7 @@ export interface RowLine {
   readonly written: Fields;
   /** Why the row may not be what the file's author meant. Only the first line with each caveat gets a note. */
   readonly caveat?: string | undefined;
-  /** Remarks say how cells were treated. Unlike a caveat's note, that of a remark counts the lines that have it. */
+  /** How cells were treated. Each distinct remark becomes one note, which counts the lines that have it. */
   readonly remarks?: readonly string[];
 }
 

@@ -72,6 +72,7 @@ export class Table {
     const load = calls.find(loadsRows);
     const isFound = dump !== undefined && load !== undefined;
 
+    // These are the flags of the other kind of store, which must not be given.
     const { flags, stores } = isFound ? KEY_VALUE_FLAGS : TABLE_FLAGS;
     // `has` knows only the switches, and `values` only the flags with a value.
     const given = flags.find((flag) => args.has(flag) || args.values(flag).length > 0);
@@ -131,7 +132,10 @@ export class Table {
     } while (cursor.length > 0);
   }
 
-  /** Returns the kinds of values that each field has now, such as "number". It is empty if the store cannot say. */
+  /**
+   * Returns the kinds of values that each field has, such as "number". Unlike `rows`, it asks the store each time. It
+   * is empty if the store cannot say.
+   */
   async kinds(): Promise<ReadonlyMap<string, readonly string[]>> {
     const method = this.#calls.find(describesFields);
     if (method === undefined) return new Map();
@@ -149,8 +153,9 @@ export class Table {
   }
 
   /**
-   * Takes only rows that `check` has accepted. It always permits new fields and kinds: earlier batches may have removed
-   * the last value of one, and the store would then take it for new.
+   * Takes only rows that `check` has accepted, so `--new` has been enforced already. Here new fields and kinds are
+   * always permitted: an earlier batch may have removed the last value of one, and the store would then take it for
+   * new.
    */
   async write(entries: readonly Entry[]): Promise<void> {
     const counts = await this.#load(entries, { new: true, dryRun: false });

@@ -30,6 +30,7 @@ export async function* tableParts(
     format === "jsonl" ? `${jsonText(row)}\n` : csvLine(cellsOf(row, names, guards), delimiter);
 
   const total = { count: 0, fileCount: 0, conflictCount: 0, textCount: 0 };
+  // `csvStart` gives a file the byte order mark that Excel needs, and gives standard output none.
   if (format !== "jsonl")
     yield { data: utf8(csvStart(args.text("file")) + csvLine(names.map(cellOfName), delimiter)), count: 0 };
   for await (const { rows, fileCount, conflictCount, textCount } of table.pages()) {
