@@ -53,8 +53,9 @@ function keeperFindings({ own, keepers }: AccountParts, root: Store): Reason[] {
     return [coded("account-without-team", {}, text)];
   }
 
-  // Devices ask the keepers of their teams to take the account. If no such request has failed, the teams have no keeper
-  // to ask. That is the user's choice, which only the account's status mentions.
+  // Devices ask the keepers of their teams to take the account. If no such request has failed, there has been no keeper
+  // to ask. A team without a keeper is the user's choice, so it is not a finding, and only the account's status
+  // mentions it.
   const why = keepers.whyRequestFailed;
   if (why === undefined) return [];
   // A token would not help on an outdated keeper.
@@ -88,8 +89,9 @@ export function teamFindings(own: OwnAccount, root: Store): Reason[] {
     .flatMap((device) => deviceStillInTeam(own, root, device));
   if (!own.hasTeam(root)) return stillInTeam;
 
-  // A device has *gone alone* if it is out of the team without its person. That counts only if another key has removed
-  // it. Neither a sign-out nor the removal of the whole person suggests that the device is stolen.
+  // A device has *gone alone* if it has left the team, or was removed from it, without its person. `wasRemoved` adds
+  // that another key has done that. Only both together suggest a theft: a sign-out or the removal of the whole person
+  // does not.
   const stillInAccount = own.devices
     .filter((device) => hasGoneAlone(root.system, device) && wasRemoved(root, device))
     .map((device) => deviceStillInAccount(own, root, device));

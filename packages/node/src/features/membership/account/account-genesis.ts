@@ -1,9 +1,9 @@
 /**
  * Derives the genesis of an account's root store from the recovery phrase (accounts.md). Pure.
  *
- * An ordinary genesis has a random nonce and the present time. Here the signer, the nonce and the time are all fixed by
- * the phrase. So a recovery needs no link to know which store to ask for, and two devices that create the account
- * separately get the same store.
+ * An ordinary genesis has a random nonce and the present time. Here the phrase fixes the signer and the nonce, and the
+ * time is a constant. So a recovery needs no link to know which store to ask for, and two devices that create the
+ * account separately get the same store.
  */
 import { createGenesis, parseGenesis, type Offered, type Store } from "@lattice/kernel";
 import { equalBytes, sha256Parts, signerFromSeed, utf8, type Hash } from "@lattice/model";
@@ -13,7 +13,10 @@ import { keysOfPhrase, secretOfPhrase } from "../people/phrase/phrase.ts";
 
 const SEED_CONTEXT = utf8("lattice/account-key/1");
 const NONCE_CONTEXT = utf8("lattice/account-nonce/1");
-/** The length of an account's nonce. A shorter one would prove too little, and an empty one would fit every key. */
+/**
+ * An account's nonce has this length. `isPhraseKeyOf` refuses a shorter one, which would prove too little: an empty one
+ * would fit every key.
+ */
 const NONCE_BYTES_MIN = 16;
 
 /** Every node has this store type. The root holds no values, because the account's notes are system ops. */
@@ -37,6 +40,7 @@ export function accountGenesis(phrase: string, type: StoreType): Offered & { has
     hlc: { tick: () => ACCOUNT_TIMESTAMP },
     // The nonce follows from the public key, so that `isPhraseKeyOf` can check it without the phrase.
     random: { bytes: (count) => nonceOf(keysOfPhrase(phrase).publicKey, count) },
+    // The signer is not a device, but the key that admits the first one. So the phrase outranks all devices.
     isByRecoveryKey: true,
   });
 }

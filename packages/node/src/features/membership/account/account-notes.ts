@@ -2,10 +2,10 @@
  * Reads and writes the notes of an account: the encrypted records in its root that list the person's teams, and that
  * let their devices admit each other to those teams (accounts.md).
  *
- * A note is a system op of a kind that the table of members does not know. Notes are only added, so a thief with a
- * stolen device can hide no team. A note is *cut* if its author was removed as of an earlier time. Such a cut can take
- * honest notes too. So a cut listing still leads to its team, and a cut phrase key or former phrase still counts. Other
- * cut notes have no effect.
+ * A note is a system op of a kind that the table of members ignores. Notes are only added, so a thief with a stolen
+ * device cannot erase a *listing*, the note that names a team. A note is *cut* if its author was removed as of an
+ * earlier time. That undoes a thief's notes, but can hit honest ones too. So a cut listing still leads to its team, and
+ * a cut phrase key or former phrase still counts. Other cut notes have no effect.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf, keySourceOf, type KeySource, type Origin } from "@lattice/kernel/internal";
@@ -39,8 +39,8 @@ export interface ListedTeam {
   /** The team's name in the first of `listings`. */
   readonly name: string;
   /**
-   * At least one, and the best first: uncut ones before cut ones, and then by their `change`, the latest first. That is
-   * the id of the team's latest removal or change of keepers that the link knows.
+   * At least one, and the best first: uncut ones before cut ones, and then the latest `change` first. A listing's
+   * `change` is the id of the team's latest removal or change of keepers that its link knows.
    */
   readonly listings: readonly Listing[];
   /** The person has left or destroyed the team. */
@@ -48,7 +48,8 @@ export interface ListedTeam {
 }
 
 /**
- * A note with a link to a team. One that names `devices` adds the team to the account; the others only renew the link.
+ * A note with a link to a team. One that adds the team to the account has `devices`: those that its author may admit to
+ * the team. One without them only renews the link.
  */
 interface Listing extends Omit<account.Listing, "link"> {
   readonly link: TeamLink;
@@ -198,7 +199,10 @@ function teamOf(oldestFirst: readonly Listing[], isGone: boolean): ListedTeam {
   return { genesisHash: link.genesisHash, name, listings, isGone };
 }
 
-/** A thief can list any number of teams. So those of removed devices come last, after even the teams that are gone. */
+/**
+ * A thief can list any number of teams. So the teams that only removed devices have added come last, after even those
+ * that are gone.
+ */
 function compareByImportance(a: ListedTeam, b: ListedTeam): number {
   const isASuspect = isAddedByRemovedDevice(a);
   const isBSuspect = isAddedByRemovedDevice(b);

@@ -72,8 +72,8 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   const fileWarnings = await Promise.all(
     unsavedRoots(own, teams).map((root) => absentFileWarnings(own, root)),
   );
-  // With an empty list, no device shows as having everything. That is right while a team is not listed yet, or after
-  // the account has ended.
+  // These devices have all of the account itself. The list is empty while a team is not listed yet, or after the
+  // account has ended, so that no device shows as having everything then.
   const accountCopies = own.root && listsAllTeams && !own.whyEnded ? await devicesWithAll(own, own.root) : [];
 
   // The account may have changed during the waits, so its state is read only now.

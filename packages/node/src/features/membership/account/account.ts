@@ -9,7 +9,7 @@
  *   OwnAccount      which root the account is, its notes and its phrase
  *   AccountKeepers  keeps the account on the keepers of its teams
  *   TeamJoiner      brings the listed teams to this device
- *   AccountTasks    runs the last two, and the account's automatic writes, in the background
+ *   AccountTasks    runs the two above, and the account's automatic writes, in the background
  *   Move            takes this device into another account
  *   Passkeys        gives passkeys a copy of the phrase
  */
@@ -243,8 +243,9 @@ export class Account {
     if (isForDevice) return yield* startJoin(invite, choices, ports);
 
     await prepareForNewTeam(this.#tasks, phrase);
-    // If this device is still leaving the team, it finishes that first. Otherwise the join would seem to work without
-    // the person's other keys. Those have gone already, and all keys can only return together.
+    // If this device is still leaving the team, it finishes that first. The person's other keys have gone already, and
+    // they can only return together with this device. A join as a present member would seem to work, and leave them
+    // out.
     const copy = this.#own.storeOf(genesisHash);
     if (copy && ports.departures.stateOf(copy)?.kind === "leaving")
       await ports.departures.leave(copy, choices);
@@ -264,8 +265,9 @@ export class Account {
   }
 
   /**
-   * Giving a new account to a keeper takes many round trips, and serves nobody until the phrase is saved. A page keeps
-   * running, so it shows the team first, and `confirmPhrase` waits for the keeper instead.
+   * Giving a new account to a keeper takes many round trips, and serves nobody until the phrase is saved. A command
+   * must still wait for that, because its process may end next. A page keeps running, so it shows the team first, and
+   * `confirmPhrase` waits for the keeper instead.
    */
   async #settleAfterJoin(team: Store | undefined): Promise<void> {
     const { ports, unsavedPhrase } = this.#own;
@@ -330,7 +332,7 @@ export class Account {
     own.activeRootOrThrow();
     // A phrase that is still on this device is not lost, and may be that of an earlier attempt.
     const phrase = own.unsavedPhrase ?? (await own.ports.people.newPhrase());
-    // A renewal saves `phrase` as the unsaved one, from which `ensure` then creates the new account.
+    // With `isRenewal`, the move stores `phrase` as the unsaved one, from which `ensure` then creates the new account.
     const { warnings } = await this.#move.run({ ...request, phrase, isRenewal: true }, () => this.ensure());
     return warnings;
   }
@@ -351,7 +353,8 @@ export class Account {
 
   /**
    * Makes a link with which another device joins the account. `make` writes its ticket; a caller can replace it to add
-   * a check. Throws while the phrase is on this device, because a thief of this device would then outrank all others.
+   * a check. Throws while the phrase is still on this device, because a thief of the device would get the phrase too,
+   * which outranks all other devices.
    */
   async link(
     make = (root: Store): Promise<MadeInvite> => this.#own.ports.people.addDevice(root),
@@ -359,7 +362,8 @@ export class Account {
     const root = await this.ensure();
     if (this.unsavedPhrase !== undefined) throw new LatticeError("failed-precondition", PHRASE_UNSAVED);
     await this.settle();
-    // The account has now listed its teams and reached its keepers, so the ticket can name those keepers as contacts.
+    // After `settle`, the account has listed its teams and reached its keepers, so the ticket can name those keepers as
+    // contacts.
     const made = await make(root);
     return { ...made, token: linkOfTicket(made.token) };
   }
@@ -402,6 +406,7 @@ export class Account {
    * Returns warnings.
    */
   delete(request: LeaveRequest): Promise<Reason[]> {
+    // All work that changes which account this node has takes turns. Even a failed deletion may have ended teams.
     return this.#own
       .inTurn(() => deleteAccount(this.#parts, request))
       .finally(() => this.#tasks.noteChange());
@@ -412,6 +417,7 @@ export class Account {
    * back.
    */
   async signOut(signal: AbortSignal): Promise<void> {
+    // Background work that is still due, such as listing a new team, would make the account look unsaved.
     await this.settle();
     await signOut(this.#parts, signal);
   }

@@ -59,6 +59,8 @@ type In<Kind> = Extract<RemovalState, { kind: Kind }>;
 type Parts = AccountParts & { readonly account: Store };
 
 export async function removeDevice(accountParts: AccountParts, request: RemovalRequest): Promise<Removal> {
+  // An account that has ended is accepted too. A thief may have deleted it or removed this device, and the removal of
+  // the thief's device can undo that.
   const parts = { ...accountParts, account: accountParts.own.rootOrThrow() };
   // A dry run comes first, so that a team refuses before the account has changed. Once the account has the cut, the
   // user can no longer choose a later time.
@@ -172,8 +174,9 @@ async function removeStrangers(own: OwnAccount, { phrase, signal }: RemovalReque
 }
 
 /**
- * Covers all roots on this node, whether the account lists them or not, except the account and one that this device is
- * moving out of. A failure in one does not stop the others, unless the user has cancelled.
+ * Covers all roots on this node, whether the account lists them or not. It leaves out the account, which is done, and
+ * an old account that this device is moving out of, to which a move writes nothing. A failure in one root does not stop
+ * the others, unless the user has cancelled.
  */
 async function removeFromTeams({ plan, failures }: In<"in-teams">, parts: Parts): Promise<RemovalState> {
   const { own, account } = parts;
@@ -191,8 +194,9 @@ async function removeFromTeams({ plan, failures }: In<"in-teams">, parts: Parts)
   });
   const teams = (await Promise.all(attempts)).flat().sort((a, b) => (a.team < b.team ? -1 : 1));
 
-  // Without the phrase, each team that this device lacks is a failure. With it, `prepareTeams` has reported those
-  // already. A dry run skips that step, so its preview lacks those teams. That matters only for a cut in the past.
+  // Without the phrase, each team that this device lacks is a failure. With it, `prepareTeams` has already reported the
+  // teams that it could not enter. A dry run skips that step, so it cannot preview the missing teams. That deserves a
+  // warning only for a cut in the past, which may undo other people's admissions there.
   const warnings = [...plan.warnings];
   for (const { name: team } of missingTeams(own)) {
     if (plan.phrase === undefined) failures.push({ team, error: needsPhrase("it is not on this device") });

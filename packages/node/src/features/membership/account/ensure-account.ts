@@ -17,8 +17,9 @@ export async function prepareForNewTeam(tasks: AccountTasks, phrase: string | un
   const { own } = tasks.parts;
   const root = await ensureAccount(tasks, phrase);
   // `tell` syncs with the keepers, which shows which devices the account has now. If it fails, this node goes on with
-  // those that it knows. The task then reads the phrase's public key from the account, and makes this node use it.
+  // those that it knows.
   await own.encryption.keepers.tell(root);
+  // This task reads the phrase's public key from the account, and makes this node use it for new teams.
   await tasks.writes.run();
   // That key is in an encrypted note, so it is missing while this device cannot decrypt the account.
   if (own.ports.people.hasPhrase) return;

@@ -21,7 +21,7 @@ export async function enterAccount(
   await own.inTurn(async () => {
     await own.choose(genesisHash);
     try {
-      // A join only uses the name for its own admission. Saving it makes the teams get it too.
+      // The join gives this device its name only in the account. As the node's own name, it gets into the teams too.
       if (choices.name !== undefined) await own.ports.name.set(choices.name);
       // A person can have only so many devices, so a join with the phrase may remove an unused one. `sparesDevices`
       // prevents that: a recovery does it afterwards, in the account and all its teams together.

@@ -4,8 +4,8 @@
  *
  * A keeper is a server that stores encrypted copies, usually for those who show a token. A newcomer has no token, so a
  * keeper also holds an account as the *guest* of a team that it holds. That team is the *host*. In the background, this
- * class offers the account to the keepers of its teams, renews those requests, and takes it from keepers that have none
- * of its teams. A keeper holds only two guests for each person, and prefers the one that was renewed last.
+ * class offers the account to the keepers of its teams, and takes it from keepers that have none of its teams. It also
+ * renews its requests, because a keeper holds only two guests for each person, and prefers the one renewed last.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -34,8 +34,9 @@ interface Host {
 export class AccountKeepers {
   readonly #own: OwnAccount;
   /**
-   * The `bytesKey` of each keeper that has refused a session for the account. It may have an old copy or none. It takes
-   * the account as a guest only from a device that it knows, so it is asked again until it knows this one.
+   * The `bytesKey` of each keeper that has refused a session for the account. Such a keeper has lost the account, or
+   * has an old copy that lacks this device. With an old copy, it accepts a request but does not renew the guest. So it
+   * is asked again, until one request is made while it knows this device.
    */
   readonly #refusing = new Set<string>();
   #whyRequestFailed: Reason | undefined;
@@ -121,8 +122,8 @@ export class AccountKeepers {
   #isRequestDue(root: Store, host: Host): boolean {
     const { inventory, clock, membership, connector } = this.#own.ports;
     const { identity } = host.keeper;
-    // A live session of the team shows that the keeper knows this device as a member, and that the team still has that
-    // keeper.
+    // The keeper refuses a request unless it knows this device as a member of the host. A live session of that team
+    // shows this, and also that the team still has the keeper.
     if (connector.session(host.team, identity)?.isLive !== true) return false;
     // A keeper that does not have the account yet is asked as long as the account has room for it.
     if (!membership.isKeeper(root, identity)) return membership.keepersOf(root).length < KEEPERS_MAX;
@@ -141,7 +142,8 @@ export class AccountKeepers {
 
     // This token grants nothing, and only says where the keeper is.
     const choice = { token: addressOf(host.keeper), host: host.team.genesisHash, signal };
-    // This is read first, because the keeper takes the guest only if it knows the device when the request arrives.
+    // A live session of the account shows that the keeper's copy has this device. That must hold when the request
+    // arrives, so it is read first. A session that begins later proves nothing about this request.
     const knewThisDevice = ports.connector.session(root, identity)?.isLive === true;
     // `name` also writes the keeper's addresses to the account. Teams may know one keeper by different addresses, which
     // must not turn each request into a write.
@@ -172,8 +174,8 @@ export class AccountKeepers {
   }
 
   /**
-   * Removes at most one keeper that has none of the teams, and only if another keeper has the whole account. A removal
-   * changes the account, which starts the next round.
+   * Removes one keeper that has none of the teams, if another keeper has the whole account. One is enough, because a
+   * removal changes the account, which starts the next round.
    */
   async #dropOneUnwanted(root: Store, signal: AbortSignal): Promise<void> {
     const { ports, encryption } = this.#own;

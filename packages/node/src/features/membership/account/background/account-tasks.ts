@@ -144,10 +144,7 @@ export class AccountTasks {
     return true;
   }
 
-  /**
-   * Runs the tasks after an event in a root, or after a tick, which has no root. Never rejects. The writes go first,
-   * because they list the teams whose keepers are asked next.
-   */
+  /** Runs the tasks after an event in a root, or after a tick, which has no root. Never rejects. */
   #follow(changed: Store | undefined): Promise<void> {
     return this.#runAll(changed).catch(this.#loggerFor("follow the account"));
   }
@@ -156,6 +153,8 @@ export class AccountTasks {
     const { own } = this.parts;
     // During the start, teams that have not opened yet would seem to be missing.
     if (own.root === undefined || !own.ports.startup.isDone) return;
+    // The writes go first, because they list the teams whose keepers are asked next. Unlike the other two tasks, they
+    // use no network, and run even during their pause.
     await this.writes.run();
 
     // New notes may list a team or renew its link, so a failed fetch need not wait for its retry. The check for

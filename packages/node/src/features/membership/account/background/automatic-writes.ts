@@ -42,8 +42,8 @@ export class AutomaticWrites {
     if (root === undefined) return;
 
     await this.#adoptPhraseAndName(root);
-    // This device's name goes first, because the device that has linked it shows that name as soon as the consent
-    // arrives.
+    // The name is published before the consents, because the device that has linked this one shows that name as soon as
+    // a consent arrives.
     await own.ports.name.publish(root);
     await writeConsents(own);
 
@@ -52,6 +52,7 @@ export class AutomaticWrites {
     for (const genesisHash of enteringTeams(inventory)) {
       const team = own.storeOf(genesisHash);
       if (team === undefined || !this.#isReadyToList(team)) continue;
+      // The listing names the account's present devices, because this node may admit those to the team.
       await listTeam(own, team, own.devices);
       await setEntering(inventory, genesisHash, false);
     }

@@ -2,8 +2,8 @@
  * Admits the other devices of an account to its teams, as a background task (accounts.md).
  *
  * A key joins a person only with its own consent. So each device writes a *standing consent* for each other device into
- * the account: a signature that lets any person with that other device admit it. It can then be admitted while it is
- * offline.
+ * the account. With that signature, the other device can admit this one to its person in any team, even while this one
+ * is offline.
  *
  * A device admits only those that it has linked itself, and those that the account had when it entered the team.
  * Otherwise it would admit what a thief has linked, even to a team that has removed the thief.
@@ -37,10 +37,12 @@ export async function writeConsents(own: OwnAccount): Promise<void> {
 export async function admitDevices(own: OwnAccount, team: Store): Promise<void> {
   const { system, author } = team;
   let hasAdmitted = false;
+  // The team may close, or remove this device, during any admission.
   while (mayWriteUnasked(team)) {
     const next = nextAdmission(own, team);
     if (next === undefined) {
-      // The new devices can read the team only when they get its keys.
+      // The new devices can read the team only when they get its keys. If the loop ends early, `KeyDistributor` passes
+      // those on in the background. A root without encryption has no cipher.
       if (hasAdmitted) await (cipherOf(team) as RootCipher | undefined)?.passKeysOn();
       return;
     }

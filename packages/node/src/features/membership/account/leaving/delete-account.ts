@@ -46,6 +46,7 @@ export async function deleteAccount(parts: AccountParts, request: LeaveRequest):
 
 async function endAccount({ own, joiner }: AccountParts, request: LeaveRequest): Promise<Reason[]> {
   const phrase = phraseFor(own, request, "deleting an account");
+  // Another device may have listed further teams. With `force`, the deletion goes on even if this sync fails.
   await syncBeforeEnding(own, own.rootOrThrow(), request);
 
   // Only a member can leave or destroy a team, so this device first enters those that it lacks. There is no phrase if
@@ -88,7 +89,7 @@ async function endTeams(own: OwnAccount, request: LeaveRequest): Promise<Reason[
 }
 
 /**
- * Resolves with whether this device has the latest state of a root. Without `force`, it throws if the device has not.
+ * Syncs a root, and resolves with whether that has worked. Without `force`, it throws instead of resolving with false.
  */
 async function syncBeforeEnding(own: OwnAccount, root: Store, request: LeaveRequest): Promise<boolean> {
   const { membership, custody } = own.ports;

@@ -7,7 +7,10 @@ import type { OwnAccount } from "../own-account.ts";
 export interface LeaveRequest {
   /** The recovery phrase. Only its key outranks all devices of the person, and so can take them out of a team. */
   readonly phrase?: string | undefined;
-  /** Goes ahead even if only another device of the person may hold something, or if a team is unreachable. */
+  /**
+   * Goes ahead even if a team is unreachable, or if some writes or files may exist only on another device of the
+   * person.
+   */
   readonly force?: boolean | undefined;
   /** The phrase is lost, so this device removes only the keys that it outranks, which are the younger ones. */
   readonly withoutPhrase?: boolean | undefined;

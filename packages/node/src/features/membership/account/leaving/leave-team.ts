@@ -55,8 +55,8 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
   if (state.kind === "missing") remaining = [allKeysRemain(state.listed)];
 
   const root = own.storeOf(team);
-  // `remaining` has a warning if keys of the person stay. If one of those is an older device that this one could not
-  // remove, that device still needs the team on the list.
+  // `remaining` has a warning if keys of the person stay in the team. If one of them is another device of the account,
+  // that device still needs the team on the list.
   const isInUse = remaining.length > 0 && otherDevices(own).some((key) => root?.system.isMember(key));
   if (!isInUse) await noteTeamGone(own, team);
 
@@ -133,7 +133,8 @@ function authorityIn(
   if (recoveryKeys.length > 0 || request.withoutPhrase === true)
     return { phrase: undefined, isPartial: true };
   // The account's phrase is not in this team, so the given one may be the team's own, and is not checked against the
-  // account. It is needed only if there are other keys.
+  // account. It is needed only if there are other keys. Nothing has asked the user for a phrase yet, so a key that
+  // outranks the remover makes leaving fail, with an error that says what would remove it.
   return { phrase: otherKeysIn(root).length > 0 ? request.phrase : undefined, isPartial: false };
 }
 

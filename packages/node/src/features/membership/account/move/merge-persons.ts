@@ -1,5 +1,5 @@
 /**
- * Makes one member of a team out of two, when a device moves to another account (accounts.md).
+ * Merges two persons of a team into one, when a device moves to another account (accounts.md).
  *
  * A user who has joined a team from both accounts is two persons there. The *source* is the person that this device
  * belongs to, and the *target* is the person of the new account. The user has given both phrases, so this device can
@@ -31,7 +31,8 @@ export function actorsOf(root: Store, phrase: string, { clock }: AccountPorts): 
   const keys = keysOfPhrase(phrase);
   const { system, genesisHash } = root;
   return recoveryKeysWith(system, boxTag(keys.publicKey, genesisHash)).flatMap(({ key, sealed }) => {
-    // Anybody can copy the tag of a phrase, so a key counts only if the phrase opens its box.
+    // A box has a public *tag*, by which its phrase finds it. Anybody can copy a tag, so a key counts only if the
+    // phrase opens its box.
     const signer = openBox(keys, sealed, genesisHash);
     return signer && equalBytes(signer.publicKey, key) ? keyActor(root, signer, clock) : [];
   });
@@ -41,6 +42,7 @@ export function actorsOf(root: Store, phrase: string, { clock }: AccountPorts): 
 export function mayMerge(root: Store, { source, target }: Merge): boolean {
   const { system, roster, author, gate } = root;
   // A merge needs level 4, which `hasTickets` tests. `gate.check` returns a block if the action is refused.
+  // "device-write" is a write about this node's own person, which even a reader may make.
   const mayWrite = system.hasTickets() && !gate.check("device-write");
   if (!mayWrite || !isOwnPerson(root, source.key) || !roster.mayRevoke(source.key, author)) return false;
   // A device whose role was ever lowered has revocations. They would end its new grant too, and only an admin lifts
@@ -69,10 +71,11 @@ export async function mergePersons(root: Store, merge: Merge, ports: AccountPort
   const otherKeys = presentKeys(system, source.key).filter(
     (key) => !equalBytes(key, author) && !equalBytes(key, source.key),
   );
+  // `isMember` is true only for devices, so if none is left, the other keys are recovery keys.
   const isLastDevice = !otherKeys.some((key) => system.isMember(key));
   const admit = (): Promise<unknown> => admitThisDevice(root, target, ports);
   const revoke = (): Promise<unknown> => {
-    // The source's other phrases go with its last device, as far as its key outranks them.
+    // The recovery keys of the source's other phrases go with its last device, as far as the signing key outranks them.
     const phrases = isLastDevice ? otherKeys.filter((key) => roster.mayRevoke(source.key, key)) : [];
     return revokeKeys(root, { actor: source, targets: [author, ...phrases] }, ports);
   };
@@ -94,6 +97,7 @@ export async function mergePersons(root: Store, merge: Merge, ports: AccountPort
 
   if (!isLastDevice) return [twoMembers(root, source.key)];
   const lowered = roster.roleOf() < sourceRole ? ", and you have the lower of the two roles" : "";
+  // Any removal ends the team's invites for groups, even without an op that closes them.
   const text = `you are now one member of "${team}"${lowered}. Its invites for groups have ended. Rows that only their author may edit stay those of the second one, "${sourceName}": admins can edit them, and you can copy them`;
   return [coded("members-merged", { team }, text)];
 }

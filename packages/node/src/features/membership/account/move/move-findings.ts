@@ -92,8 +92,8 @@ export function outranksAccount(own: OwnAccount, root: Store, device: PubKey): b
 }
 
 /**
- * Warns of such a device, which the account has removed but the team still has. The user cannot remove it, so the
- * warning would never end. It therefore stops once the device has been silent for a week.
+ * Warns of a device that `outranksAccount`, and that the account has removed but the team still has. The user cannot
+ * remove it, so the warning would never end. It therefore stops once the device has been silent for a week.
  */
 export function outrankedFindings(own: OwnAccount, root: Store, device: PubKey): Reason[] {
   const { clock, holdings } = own.ports;
