@@ -68,8 +68,8 @@ export class ChildCuts {
    * Writes what a store lacks: in a child the cuts, and in any store the *fence*, which is a raise of the level that
    * pauses outdated software. Never rejects; a later call tries again.
    *
-   * With `isDue`, it does not wait for more writes, because a checkpoint is about to make the present ones final. That
-   * applies only to members that have writes there.
+   * With `isDue`, it cuts without asking `mayCut`, because a checkpoint is about to make the present writes final. That
+   * applies only to members that have writes in this copy, since any other has none to become final.
    */
   async follow(store: Store, { isDue = false } = {}): Promise<void> {
     const { catalog, upgrades } = this.#options;
@@ -124,8 +124,8 @@ export class ChildCuts {
   async #writeFirstCut(child: Store, revocation: Revocation, isDue: boolean): Promise<void> {
     const { name, member, by, children, untilMs } = revocation;
     // The revoker lists the children in which it has written the cut itself, so that cut is on its way. This node waits
-    // for it, unless the revoker is no longer an admin. It also does not wait if it is the revoker, because a crash has
-    // then lost the cut. A recovery key has no node, so its person's devices count as the revoker.
+    // for it, unless the revoker is no longer an admin. If this node is the revoker, a crash has lost the cut, so it
+    // does not wait either. A recovery key has no node, so its person's devices count as the revoker.
     const own = [child.author, ...this.#options.membership.of(child).recoveryKeysOf(child.author)];
     const isInTransit =
       !includesBytes(own, by) && child.roster.can(by, "admin") && includesBytes(children, child.id);
@@ -149,7 +149,8 @@ export class ChildCuts {
       writeCut(child, { revocation: revocation.name, member: revocation.member, tips });
     const isByPresentAdmin = cut.by.some((key) => child.roster.can(key as PubKey, "admin"));
     if (isByPresentAdmin) {
-      // The revoker may have seen writes that have arrived here only after the cut.
+      // The revoker may have seen writes that have arrived here only after the cut. Adding them to a present admin's
+      // cut can erase nothing, so this branch need not ask `#mayGoBack`.
       const tips = unkeptTips(child, revocation, cut);
       if (tips.length > 0) await write(tips);
     } else if (!this.#mayGoBack(child)) {
@@ -211,8 +212,8 @@ export class ChildCuts {
 }
 
 /**
- * Whether the copy has all of this node's own writes, and has applied its system ops, which include the cuts so
- * far.
+ * Whether the copy has all of this node's own writes, and has applied its system ops, which include the cuts so far. A
+ * node is *returning* if it has lost its disk, and waits for its earlier writes.
  */
 function isWhole({ gate, state }: Store): boolean {
   return !gate.find("returning") && !gate.find("missing-own-writes") && !state?.isSystemBehind;

@@ -97,6 +97,7 @@ export class Departures implements NodeFeature {
 
     // A repeated call only hurries the departure that is under way.
     if (this.#leaving(root) === undefined) {
+      // A root has no entry once its copy is deleted.
       const isMember =
         catalog.entryOf(root) && root.roster.can(root.author, "read") && !this.#isShutOut(root);
       if (!isMember)
@@ -158,7 +159,8 @@ export class Departures implements NodeFeature {
     if (entry?.row.leaving === undefined) return;
     const { leaving } = entry.row;
 
-    // The stage "announced" has no step of its own: it waits for a member.
+    // The stage "announced" has no step of its own: it waits for a member. The deletion needs no `force`, because it
+    // asks for no further confirmations after the hand-over.
     const stage = this.#stageOf(root, leaving);
     if (stage.kind === "handing-over") await this.#handOver(root, leaving);
     else if (stage.kind === "announcing") await this.#announce(root, leaving);
@@ -224,7 +226,7 @@ export class Departures implements NodeFeature {
 
   async #tryToHandOver(root: Store, leaving: Leaving): Promise<void> {
     const { catalog, copyGuard } = this.#options;
-    // The departure may have ended or changed during the attempt, which must not bring the old one back.
+    // The departure may have ended or changed during the attempt. Saving `leaving` would then bring the old one back.
     const letGo = async (): Promise<void> => {
       if (this.#leaving(root) === leaving) await this.#save(root, { ...leaving, isHandedOver: true });
     };
@@ -324,7 +326,7 @@ export class Departures implements NodeFeature {
       : undefined;
   }
 
-  /** A session that is in sync clears a saved refusal, by the same rule that saves one. */
+  /** `onSessionEnded` also clears a saved refusal if members accept this node, which a session in sync shows. */
   onSessionSame(session: SyncSession): Promise<void> {
     return this.onSessionEnded(session);
   }
@@ -335,8 +337,8 @@ export class Departures implements NodeFeature {
     const row = catalog.entryOf(store)?.row;
     if (row === undefined || store.parent !== undefined) return;
 
-    // `isLive` says that this session had caught up, so its peer had accepted this node, unless it has ended with a
-    // refusal.
+    // `isLive` says that this session had caught up. Its peer has then accepted this node, unless it has ended the
+    // session with a refusal.
     const refuser = this.#refusedBy(store)?.peer;
     const hasPeerRefused = refuser !== undefined && equalBytes(refuser, peer);
     const isAccepted = this.#isSyncing(store) || (isLive && !hasPeerRefused);
@@ -345,8 +347,8 @@ export class Departures implements NodeFeature {
   }
 
   /**
-   * The words of a member that refuses this node now. Otherwise the saved ones, unless this node syncs again or
-   * has no peers left.
+   * The words of a member that refuses this node now. Otherwise the saved ones, unless this node syncs again. They also
+   * end if it has no peers left, because no session could then clear them.
    */
   #removal(root: Store): string | undefined {
     const { catalog, membership } = this.#options;

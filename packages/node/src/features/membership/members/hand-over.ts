@@ -55,13 +55,13 @@ export async function handOver(
   const granting = { actor, role: Role.OWNER };
   const promoted = heirs.filter((key) => !roster.can(key, "own"));
 
-  // Dry runs come first, so that nothing is written unless the actor may take both steps. The outcome is that of the
-  // dry run in either case. It names the devices whose role changes, so they are listed before the change.
+  // Dry runs come first, so that nothing is written unless the actor may take both steps. A real run also returns the
+  // outcome of the dry run, and the devices as they are before the change.
   await grantRole(root, promoted, { ...granting, isDryRun: true });
   const revoked = await revoker.revoke(root, { ...lowering, isDryRun: true });
   const devices = devicesAmong(root, [...promoted, ...lowering.targets, actor.key]);
-  // This always applies. Nobody outranks the store's first key, so it can only step down, and it can date an op before
-  // that.
+  // Every hand-over gets this warning. Nobody can revoke the store's first key, so it can only step down. A step down
+  // has no cut, so that key can still write as an owner with an earlier date.
   const warnings = [
     "modified software can undo this with the key or the phrase that has created the store: if that is in hostile hands, copy the store",
   ];

@@ -1,5 +1,5 @@
 /**
- * Lets an admin keep the writes that a revocation has cut only because its author had not seen them (weaver.md §7).
+ * Lets an admin keep the writes that a revocation has cut only because the revoker had not seen them (weaver.md §7).
  *
  * A revocation's *cut* names the member's last writes that count. One that the member made earlier, but had not yet
  * sent to the revoker, is *missed*, and has no effect. Cuts of one revocation add up, so this writes a further one into
@@ -48,13 +48,14 @@ export async function keepWrites(root: Store, request: KeepRequest, ports: KeepP
   assertAdmin(root, "keep cut writes");
   if (untilMs !== undefined && untilMs > clock.now())
     throw new LatticeError("invalid-argument", "the time up to which writes are kept must be in the past");
+  // A cut limits its member, so that member must not extend it.
   if (devices.every((key) => equalBytes(key, root.author)))
     throw new LatticeError("permission-denied", "a member cannot keep its own cut writes: ask another admin");
 
   // Only a complete state knows which writes are cut.
   const stores = [root, ...catalog.below(root)];
   await Promise.all(stores.map(async ({ state }) => await state?.rebuilt()));
-  // Nobody may choose its own cut, so this node is left out even if it is one of several devices.
+  // No member extends its own cut, so this node is left out if it is one of several devices.
   const missedIn = (store: Store, limitMs: number | undefined): MissedWrites[] =>
     missedWrites(store, root.system, limitMs).filter(
       ({ member }) => !equalBytes(member, root.author) && includesBytes(devices, member),
@@ -70,8 +71,8 @@ export async function keepWrites(root: Store, request: KeepRequest, ports: KeepP
   });
   const due = counts.filter(({ keptCount }) => keptCount > 0).map(({ store }) => store);
 
-  // A root accepts a separate `Cut` op only from level 4, `TICKET_LEVEL`, on. Raising the level pauses older software,
-  // so the result names the peers that may have it.
+  // A child accepts `Cut` ops anyway, but a root only from level 4, which is `TICKET_LEVEL`. `raiseFence` raises the
+  // level and pauses older software, so the result names the peers that may run such software.
   const raisesLevel = due.includes(root) && root.system.levelNow() < TICKET_LEVEL;
   const affectedPeers = raisesLevel ? membership.peersOf(root) : [];
   const outdated = affectedPeers

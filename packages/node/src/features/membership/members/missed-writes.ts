@@ -1,5 +1,5 @@
 /**
- * Finds the writes that a revocation has cut only because its author had not seen them (weaver.md §7).
+ * Finds the writes that a revocation has cut only because the revoker had not seen them (weaver.md §7).
  *
  * Say Ben writes on Monday, while he is offline, and Ann removes him on Tuesday. The revocation's *cut* keeps only what
  * Ann had, so Ben's write has no effect, although it is dated before the revocation's *time*. Such a write is *missed*.
@@ -61,8 +61,8 @@ export function recentlyMissed(store: Store, members: SystemState, nowMs: number
 
 /** Finds the cut writes that are dated before `untilMs`, which by default is the time of their revocation. */
 export function missedWrites(store: Store, members: SystemState, untilMs?: number): MissedWrites[] {
-  // A *term* is a grant of a role. A lower role that can still write is included, because a store type may ask more of
-  // some writes.
+  // A *term* is a grant of a role. A grant that is only lowered to writer is included, because a store type may require
+  // an admin's role for some writes.
   const ended = endedTerms(members, { withLowered: true });
   const termsByMember = Map.groupBy(ended, ({ member }) => bytesKey(member));
 
@@ -113,8 +113,8 @@ function cutsFor(
   arrivalById: Map<string, number>,
 ): Cut[] {
   const { history, state, system, parent } = store;
-  // In a root, the cut is a part of the revocation. A child has its own, or none yet, and then loses no write to that
-  // revocation.
+  // In a root, the cut is a part of the revocation. A child has its own cut, and loses no write until it gets that.
+  // `tipsOfWrites` includes the tips that further cuts have added.
   const presentCuts = revocations.flatMap(({ name }) => {
     const cut = parent
       ? system.cutOf(name)

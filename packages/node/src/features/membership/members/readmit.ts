@@ -48,6 +48,8 @@ export async function readmit(
   if (isBack)
     return { from: Role.UNSPECIFIED, to: roster.roleOf(member), devices: [member], ...NO_REVOCATION };
 
+  // A device whose admission is cut is in no person now. Its consent, if that can be trusted, names the person to which
+  // it returns, and whose role it gets.
   const cut = cutDeviceOf(system, member);
   const consent = cut?.consent;
   const person = (consent?.person as PubKey | undefined) ?? member;

@@ -104,8 +104,9 @@ export class RevocationPlan {
       const revocation = { member, role, sinceMs, nonce: nonces[at]!, ...childFieldsOf(member) };
       return systemStep(revocationOp(root, { ...revocation, ...(isOfDevice && { isOfDevice }) }, tips), tips);
     });
-    // A write that is dated before its author's grant counts only as that of a writer, so a higher role would not help.
-    // With `liftsNothing`, the device's earlier revocations apply to the new grant too.
+    // These grants are only for past writes. A write that is dated before its author's grant counts at most as that of
+    // a writer, so a higher role would not help. With `liftsNothing`, the device's earlier revocations apply to the new
+    // grant too.
     const keepWrites = (key: PubKey): Step =>
       grantStep(root.system, key, { role: Role.WRITER, liftsNothing: true });
     return {
@@ -167,7 +168,8 @@ export class RevocationPlan {
       const couldWrite = terms.some(({ role }) => role >= Role.WRITER);
       return couldWrite && terms.every(({ revocations }) => revocations.some(isOwnRemoval));
     };
-    // A person is named by its first key, which is usually its recovery key.
+    // A person is named by its first key, which is usually its recovery key. A person who is admitted again only as a
+    // reader keeps no writes, and neither do their former devices.
     return this.dependents()
       .filter(({ key, isCut }) => isCut && roster.can(key, "write") && equalBytes(system.personOf(key), key))
       .flatMap(({ key: firstKey }) => system.keysOf(firstKey).filter((key) => isKeptDevice(key, firstKey)));
@@ -220,8 +222,8 @@ export class RevocationPlan {
   #invitesToEnd(): PubKey[] {
     const { system } = this.#root;
     const { actor, targets, role, isOfDevice } = this.#request;
-    // This includes the author of a first admission that does not count: a second user of an invite may have been
-    // readmitted.
+    // The grants that count may not show the invite that a key has used: that use may be cut, and an admin may have
+    // readmitted the key. So the author of its first admission is included too.
     const admittersOf = (key: PubKey): Uint8Array[] => {
       const first = system.admissionOf(key);
       const author = first && system.op(first)?.author;
@@ -284,6 +286,7 @@ export class RevocationPlan {
       .flatMap(({ key }) => {
         // The actor can grant at most its own role. Only a grant that lifts no revocation lets the key's earlier writes
         // count. So if the cut grant was a readmission, a second grant lifts the revocations that `after` names.
+        // Without `keepsAdmitted`, such a readmission stays undone.
         const grant = { role: Math.min(system.roleNow(key), system.roleNow(actor)), liftsNothing: true };
         const after = keepsAdmitted === true ? this.#revocationsToLift(key) : undefined;
         const grants = after ? [grant, { ...grant, after }] : [grant];

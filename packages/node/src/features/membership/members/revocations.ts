@@ -39,7 +39,7 @@ export interface EndedTerm {
   readonly revocations: readonly Revocation[];
 }
 
-/** The key is the list of members, because each change of the system table makes a new list. */
+/** The cache is keyed by the list of members, because each change of the system table makes a new list. */
 const cache = new WeakMap<readonly PubKey[], ReadonlyMap<string, Revocation>>();
 
 /** Returns them by the `bytesKey` of their names. The map is the same object until the system table changes. */
@@ -53,7 +53,7 @@ export function revocationsIn(members: SystemState): ReadonlyMap<string, Revocat
 
 /**
  * Lists the grants under which a device may no longer write. With `withLowered`, it also lists those that leave a lower
- * role that can still write, because the rules of a store type may ask for more.
+ * role that can still write, because a store type may require the higher role for some writes.
  */
 export function endedTerms(members: SystemState, { withLowered = false } = {}): EndedTerm[] {
   const all = revocationsIn(members);
@@ -74,8 +74,8 @@ export function endedTerms(members: SystemState, { withLowered = false } = {}): 
 
 /**
  * Finds the revocations because of which the first admission of a key does not count. They are against its admitter, or
- * against a key further up the line of admitters. An invite is a key too, and a revocation *closes* every invite in the
- * end. Such a closing removes nobody, so it is among them only if the inviter is out.
+ * against a key further up the line of admitters. An invite is a key too, and is *closed* by a revocation when it is
+ * over. Such a closing is routine, so it is returned only if the inviter is out.
  */
 export function admissionCuts(root: Store, key: PubKey): weaver.Revocation[] {
   const { system } = root;
@@ -100,8 +100,8 @@ export function admissionCuts(root: Store, key: PubKey): weaver.Revocation[] {
 }
 
 /**
- * Whether the author of an op in the root had seen another one. If the search would take too long, it returns
- * undefined, and the answer is yes.
+ * Whether the author of an op in the root had seen another one. `inPastOf` gives up with undefined if a great many
+ * writes lie between the two, and the answer is then assumed to be yes.
  */
 export function hadSeen({ history }: Store, op: Uint8Array, earlier: Uint8Array): boolean {
   // Ids sort by time, and an op is later than all that its author has seen.
@@ -132,7 +132,7 @@ function readAll(members: SystemState): Map<string, Revocation> {
       if (op.revoke.isOfDevice && !terms.some((term) => mayWrite(term.role))) continue;
 
       // `sinceMs` is the user's time, and `atMs` the revoker's clock. The op has 0 or nothing for one that it does not
-      // state. The time is at most that of the op itself, plus 1 so that the writes in the same millisecond stay.
+      // state. The time is at most that of the op itself, plus 1 ms so that the writes in the same millisecond stay.
       const statedMs = Number(sinceMs || atMs) || Infinity;
       const untilMs = Math.min(statedMs, timeOf(id) + 1);
       found.set(bytesKey(name), { id, name, member, by, role, untilMs, children, seen });

@@ -132,6 +132,7 @@ export class Revoker {
         ? rest[0] === request.targets[0]
         : rest.some((key) => isDevice(system, key));
 
+    // If too little is left, no target is skipped, so that the user gets the error about the rank.
     const targets = isEnough ? rest : request.targets;
     for (const target of targets) assertMayRevoke(root, { actor, target }, this.#options);
     return targets;
@@ -207,8 +208,8 @@ export class Revoker {
   }
 
   /**
-   * Submits the ops for the root and all children before it awaits any, so that no later write of a target gets
-   * into a cut.
+   * Submits the ops for the root and all children before it awaits any, so that no later write of a target gets into a
+   * cut. It makes a new plan, because writes may have arrived since the preview.
    */
   async #write(root: Store, request: Request): Promise<void> {
     const { catalog, random } = this.#options;
@@ -231,7 +232,8 @@ export class Revoker {
     const withdrawals = plan.withdrawals();
 
     // A withdrawal makes members refuse an invite that is closed later. This node signs those, whoever the actor is.
-    // The callbacks are `async` so that an error rejects. If it threw, nothing would wait for the writes before it.
+    // The callbacks are `async` so that an error becomes a rejection. After a synchronous throw, nothing would await
+    // the writes that are submitted already.
     const [ids] = await Promise.all([
       actor.write([...grants, ...revocations, ...closings]),
       ...withdrawals.map(async (op) => await root.submitSystem(op)),
@@ -242,9 +244,9 @@ export class Revoker {
       ),
     ]);
 
-    // A revocation that cannot reach the grants from before a readmission shows as void, although it ends the present
-    // grant. So a void one is no error if it applies to the target's last grant, and the target is down to the new
-    // role.
+    // The actor may outrank a readmitted target's present grant, but not its earlier ones. The revocation then shows as
+    // void, although it works. So a void one is no error if it applies to the target's last grant, and the target is
+    // down to the new role.
     const revocationIds = ids.slice(grants.length, grants.length + revocations.length);
     for (const [at, id] of revocationIds.entries()) {
       const member = targets[at]!;
@@ -321,7 +323,10 @@ export class Revoker {
     return isAdminOf(root) ? catalog.below(root).filter(isReady) : [];
   }
 
-  /** A time after all known writes of the targets. That is now, unless one of them is dated ahead. */
+  /**
+   * A time after all known writes of the targets. That is now, unless one of them is dated ahead. It is rounded up,
+   * because the op takes whole milliseconds.
+   */
   #timeAfter(root: Store, targets: readonly PubKey[]): number {
     const { catalog, clock } = this.#options;
     return [root, ...catalog.below(root)]

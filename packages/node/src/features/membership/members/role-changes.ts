@@ -80,8 +80,8 @@ export class RoleChanges {
     const root = this.#options.catalog.openRootOf(store);
     const actor = this.#actorOf(root, request.phrase);
     const { member, role, sinceMs } = request;
-    // With `Role.READER` as the minimum, a removal gets a sync even if the person has no role left. It still cuts
-    // writes.
+    // A removal cuts writes even if the person has no role left. `Role.READER` is the minimum, so that such a removal
+    // gets a sync too.
     const takesRole = role < Math.max(Role.READER, roleOfPerson(root, member)) || sinceMs !== undefined;
     // If this node is its person's only key, it just steps down, which cuts nothing.
     const mayCut = takesRole && root.system.keysOf(member).some((key) => !equalBytes(key, root.author));
@@ -121,7 +121,7 @@ export class RoleChanges {
     if (force || members.length === 0) return await this.#change(root, request);
 
     // A copy that was restored from a backup lacks later writes. The refusal advises a sync, so it applies only if the
-    // store has other peers than those that go.
+    // store has other peers than those that go. A store without people runs the same risk, but is not checked.
     const mayBeOutdated = root.system.hasPeople() && root.gate.find("restored");
     if (mayBeOutdated && membership.peersOf(root).length > members.length)
       throw new LatticeError(
@@ -137,7 +137,10 @@ export class RoleChanges {
     return { ...outcome, atRisk: rescued.fetched };
   }
 
-  /** Closes an invite that is a key at once, as if this node had just synced. Only the uses that it has seen count. */
+  /**
+   * Closes an invite that is a key at once, as if this node had just synced, so only the uses that it has seen count.
+   * Only tests call this; users get `uninvite`, which syncs first.
+   */
   withdrawInvite(root: Store, key: PubKey): Promise<void> {
     return withdrawInvite(root, key, { random: this.#options.random, isSynced: true });
   }
@@ -162,8 +165,8 @@ export class RoleChanges {
       key === undefined || isUnshared || (await syncBeforeCut(root, { signal }, this.#options));
 
     // The invite is read again, because the sync may have brought a use. `usedBy` is empty until it is used up. A used
-    // invite that is a key can be closed as long as it has a role. For one that is not a key, a real run gets this same
-    // error from the void op below, so only a dry run must throw it here.
+    // invite that is a key can still be closed while it has a role. One that is not a key cannot be ended any more. A
+    // real run learns that from the void op below, so only a dry run must throw here.
     const { inviter, usedBy } = root.system.invite(secretHash)!;
     if (usedBy.length > 0 && (key === undefined ? isDryRun : !root.roster.can(key, "read")))
       throw new LatticeError("failed-precondition", describeVoid(VoidReason.uninviteUsed));
@@ -185,7 +188,7 @@ export class RoleChanges {
     return [];
   }
 
-  /** Lets writes count again that a revocation has cut only because its author had not seen them. */
+  /** Lets writes count again that a revocation has cut only because the revoker had not seen them. */
   keep(store: Store, request: KeepRequest): Promise<Kept> {
     return keepWrites(this.#options.catalog.openRootOf(store), request, this.#options);
   }
@@ -326,8 +329,8 @@ export class RoleChanges {
     const revocation = { ...request, targets, findTargets, spared, isOfDevice: system.hasPeople() };
     const revoked = await this.#revoker.revoke(root, revocation);
 
-    // A key that is in two persons keeps the role that the actor could not take. In a dry run, all targets still have
-    // their roles, so that shows nothing.
+    // A key that is in two persons keeps the role that the actor could not take. A dry run cannot find those, because
+    // all targets still have their roles.
     const staying = request.isDryRun === true ? [] : devicesAmong(root, targets);
     for (const key of staying)
       warnings.push(
@@ -363,8 +366,8 @@ export class RoleChanges {
 function keysToRaise({ system, roster }: Store, { member, role }: Acting, from: Role): PubKey[] {
   if (from !== Role.UNSPECIFIED) return presentKeys(system, member);
   const former = keysToReadmit(system, member);
-  // If no former key needs the grant, the member is new to the store. `role > from` is only defensive, since a role of
-  // `UNSPECIFIED` needs no grant for any key.
+  // Former keys have no role, so `every` holds only if there are none: the member is then new to the store. The first
+  // test excludes only `UNSPECIFIED`, which `raise` would grant to no key anyway.
   const isNew = role > from && former.every((key) => roster.hasRole(key, role));
   return isNew ? [member] : former;
 }
@@ -399,7 +402,7 @@ function deviceRemovalWarnings(root: Store, member: PubKey, targets: readonly Pu
   const warnings: string[] = [];
 
   const keepsPhrase = phrases.some((key) => !includesBytes(targets, key));
-  // The first warning is for another person only, because this node stays as a device of its own.
+  // The first warning is only for other people, because this node's own person keeps this node as a device.
   const losesAllDevices = system.devicesOf(member).length === deviceCount;
   if (keepsPhrase && losesAllDevices && !isOwnPerson(root, member))
     warnings.push(

@@ -21,7 +21,7 @@ export function seenWrites(
     const tips = cutTips(child, member, sinceMs).map(({ intention }) => intention.id);
     return tips.length === 0 ? [] : { store: child.id, tips };
   });
-  // The revocation must fit into one intention. In the children beyond the limit, the admin cuts by what it has itself.
+  // The revocation must fit into one intention. In any further children, the cut keeps only what the admin has.
   return all.length === 0 ? undefined : { children: all.slice(0, SEEN_CHILDREN_MAX) };
 }
 

@@ -21,7 +21,9 @@ interface SyncRequest {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Resolves with whether all keepers have synced the root and its children, or any member if there is no keeper. */
+/**
+ * Resolves with whether the root and its children were synced with all keepers. Without a keeper, one member is enough.
+ */
 export async function syncBeforeCut(
   root: Store,
   { distrusted, signal = new AbortController().signal }: SyncRequest,
@@ -38,7 +40,8 @@ export async function syncBeforeCut(
   // node has started a moment ago.
   const dialled = keepers.length > 0 || connected().length > 0 ? keepers : peers;
   const dial = (peer: PubKey, over: AbortSignal): Promise<unknown> => {
-    // `redial` ends the back-off after earlier failures. `attempt` then resolves with a session, or with undefined.
+    // `redial` ends the back-off after earlier failures. Without a new route, it lets a dial in progress go on.
+    // `attempt` then resolves with a session, or with undefined.
     connector.redial(peer, { hasNewRoute: false });
     return connector.attempt(root, peer, over);
   };

@@ -26,13 +26,13 @@ export interface BlindGrant {
    */
   readonly isOfDevice: boolean;
   /**
-   * Before this time, its writes may be honest. It is the time of the revocation, or the date of the blind grant if
-   * that is earlier.
+   * The time as of which the device is revoked; its earlier writes may be honest. It is the time of the revocation that
+   * has cut its admission. It is never later than the blind grant, so no system op counts under that grant.
    */
   readonly untilMs: number;
 }
 
-/** The key is the result of `revocationsIn`, which is a new object after each change of the system table. */
+/** The cache is keyed by the result of `revocationsIn`, which is a new object after each change of the system table. */
 const cache = new WeakMap<object, readonly BlindGrant[]>();
 
 export function blindGrants(root: Store): readonly BlindGrant[] {
@@ -56,6 +56,7 @@ export async function revokeBlindDevices(root: Store, random: Random): Promise<v
   if (due.length === 0 || root.gate.check("automatic-write")) return;
 
   // This writes no cuts in child stores. Admins' nodes add those, as for any revocation that lists no children.
+  // `isOfDevice` says that the key goes alone, and stays out if its person is ever readmitted.
   const removal = { role: Role.UNSPECIFIED, children: [], isOfDevice: true };
   await Promise.all(
     due.map(({ key: member, untilMs: sinceMs }) =>

@@ -79,8 +79,8 @@ export class CutFindings implements NodeFeature {
   }
 
   /**
-   * Warns of members that have lost their role because a revocation cut their admission. They may be innocent, so an
-   * admin should readmit or revoke them.
+   * Warns of members that have lost their role because a revocation cut their admission. They may be innocent, so the
+   * warning lasts until an admin readmits or revokes them.
    */
   #cutAdmissionsOf(root: Store): Reason[] {
     const { system } = root;
@@ -175,6 +175,7 @@ export class CutFindings implements NodeFeature {
     const { system } = root;
     return blindGrants(root).flatMap(({ key, term, isOfDevice }) => {
       const isForAdmin = this.#hasArrivedLately(root, term.id) && isAdminOf(root);
+      // `isMember` holds only for devices, so a recovery key gets no warning of its own.
       if (!system.isMember(key) || !(isOfDevice || isForAdmin)) return [];
 
       const name = this.#membership.labelOf(root, key);
@@ -191,9 +192,9 @@ export class CutFindings implements NodeFeature {
   }
 
   /**
-   * One line for each store from `top` down that has cut writes of this node. With `isBrief`, the line ends once the
-   * node has written there twice since, because the user has then gone on working. The reply to the first of those
-   * writes still shows it.
+   * One line for each store from `top` down that has cut writes of this node. With `isBrief`, the line is left out once
+   * the node has made two later writes there, because the user has then gone on working. The reply to the first of
+   * those writes still shows it.
    */
   #cutWritesOf(top: Store, { isBrief }: { isBrief: boolean }): Reason[] {
     const root = this.#catalog.rootOf(top)?.store;

@@ -42,8 +42,8 @@ export function memberFollowUp(options: MemberFollowUpOptions): NodeFeature {
     return Promise.all(steps);
   };
   return {
-    // A new child lacks the cuts of all earlier revocations, so its creator waits for this step. A new store changes
-    // nothing for the others.
+    // A new child lacks the cuts of all earlier revocations, so its creator waits for this step. A creation makes none
+    // of the other steps due.
     onCreated: (store) => childCuts.follow(store),
     onSystemChanged: follow,
     // A session that is in sync may have completed a copy, so that it can be cut. One that has ended may have brought

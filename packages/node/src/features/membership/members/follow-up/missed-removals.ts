@@ -38,7 +38,8 @@ export function missedRemovals(root: Store): MissedRemoval[] {
   const revocationsByMember = Map.groupBy(revocations.values(), ({ member }) => bytesKey(member));
   const missed = [...system.ops()].flatMap(({ id, author, op: { op }, void: voidReason }) => {
     if (op.oneofKind !== "revoke" || voidReason !== VoidReason.cut) return [];
-    // An op that is dated before the time of each revocation against its author was meant to stay.
+    // A revocation's `untilMs` is the time up to which it was meant to keep its target's ops. So this op was meant to
+    // stay if it is dated before that time in each revocation of its author.
     const wasMeantToStay = revocationsByMember
       .get(bytesKey(author))
       ?.every(({ untilMs }) => timeOf(id) < untilMs);

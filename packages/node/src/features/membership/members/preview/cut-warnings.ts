@@ -65,9 +65,9 @@ function wouldEvict(names: readonly string[], isForced: boolean): Reason {
 }
 
 /**
- * Counts the writes that this node has, and that lie beyond the cut. The caller passes no `member` if the user knows of
- * the targets' own writes already, and they then get no warning. Writes that a checkpoint has made final are counted
- * only in a dry run. A real removal tries to undo that checkpoint, and reports the result itself.
+ * Counts the writes that this node has, and that lie beyond the cut. Without `member`, the targets' own writes get no
+ * warning, because the user knows of them already. Writes that a checkpoint has made final are counted only in a dry
+ * run. A real removal tries to undo that checkpoint, and reports the result itself.
  */
 export function cutWrites(
   root: Store,
@@ -166,9 +166,9 @@ export function unseenWrites(
   const isWriter = (key: PubKey): boolean => system.isMember(key) && roster.can(key, "write");
   const writers = targets.filter((key) => isWriter(key) && !equalBytes(key, author) && isAway(key));
 
-  // Web pages cannot dial each other, so the keepers have all that one has received from another. A peer without a
-  // known address counts as a page. After a sync with the keepers, a page therefore has nothing more, provided that all
-  // the writers are pages too.
+  // Web pages cannot dial each other, so their writes reach other pages through the keepers. If all the writers are
+  // pages, another page therefore has no more of their writes than this node has after a sync with the keepers. A peer
+  // without a known address counts as a page.
   const isPage = (peer: PubKey): boolean =>
     reach.book.isPage(peer) || reach.book.addresses(peer).length === 0;
   const hasSyncedKeepers = isSynced && keepers.length > 0;

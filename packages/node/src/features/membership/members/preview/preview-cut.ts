@@ -82,9 +82,9 @@ export function previewCut(
     .filter(({ key }) => isShown(key) && !isOfTargetPerson(key))
     .map(({ key, isCut }) => ({ key, role: system.roleNow(key), name: nameOf(key), isCut }));
 
-  // A former member that has no grant left loses its earlier writes too, unless the plan gives it a new one. One that
-  // has no grant, or `term`, even now has lost them already. Without `sinceMs`, the cut keeps all admissions that this
-  // node has, so nobody loses any.
+  // A former member that has no grant left loses its earlier writes too, unless the plan gives it a new one. One
+  // without `terms`, which are its grants that count now, has lost them already. Without `sinceMs`, the cut keeps all
+  // admissions that this node has, so nobody loses any.
   const kept = plan.keptFormerDevices();
   const losesWrites = (key: PubKey) =>
     system.standingOf(key)?.terms.length && plan.grantsLeft(key).length === 0 && !includesBytes(kept, key);

@@ -21,8 +21,8 @@ export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {
   const members = new Set<string>();
   const changes = new Set<string>();
   for (const { id, author, op, void: voidReason } of system.ops()) {
-    // An op that is void already has changed nothing. That test does not apply to a change of the keepers, which the
-    // system table does not interpret.
+    // An op that is void already has changed nothing. The system table does not interpret a change of the keepers, so
+    // such a change is reported even if the table calls it void.
     const change = voidReason ? undefined : changeOfMember(op);
     const isRelevant = change !== undefined || isKeeperOp(op);
     if (!isRelevant || !plan.cutsAdminOp({ id, author })) continue;
