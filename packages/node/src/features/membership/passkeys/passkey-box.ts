@@ -18,7 +18,8 @@ export interface Passkey {
 }
 
 /**
- * Each hash has its own context, so that none can stand in for another. The box's encryption shares that of its mark.
+ * Each hash has its own context, so that none can stand in for another. `BOX_CONTEXT` is that of the mark, and also
+ * labels the encryption of the box.
  */
 const KEY_CONTEXT = utf8("lattice/passkey-key/1");
 const CLAIM_CONTEXT = utf8("lattice/passkey-claim/1");

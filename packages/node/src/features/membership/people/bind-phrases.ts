@@ -26,8 +26,8 @@ import { systemStep, type Step } from "./key-chain.ts";
 import { writeOf } from "./write-of.ts";
 
 /**
- * Writes a binding for each former recovery key that needs one, and that this node outranks. Only stores of level 4,
- * which is what `hasTickets` tests, get them, since phrases can be replaced only from that level on.
+ * Writes a binding for each former recovery key that needs one, and that this node outranks. Phrases can be replaced
+ * only from level 4 on, so lower levels get none. `hasTickets` tests for that level.
  */
 export async function bindRetiredPhrases(root: Store, random: Random): Promise<void> {
   const { system } = root;
@@ -72,8 +72,8 @@ function keptTips(root: Store, member: PubKey): IntentionId[] {
   // A cut names only the last write of each branch. `storePrev` is the previous write in the key's chain.
   const continued = new Set(kept.map(({ storePrev }) => bytesKey(storePrev)));
   const tips = kept.map(({ id }) => id).filter((id) => !continued.has(bytesKey(id)));
-  // A cut with more tips would be void. Only a key that has forked that often loses its latest branches. The ops come
-  // in the order of their ids, so the sort is only defensive.
+  // A cut with more tips would be void, so a key with more branches loses the latest ones. The ops come in the order of
+  // their ids already, so the sort changes nothing.
   return tips.slice(0, CUT_TIPS_MAX).sort(compareBytes);
 }
 

@@ -84,7 +84,7 @@ function isTicketDue(root: Store, facts: Facts, { lacksKeeper }: { lacksKeeper: 
 
 /**
  * Two nodes that close an invite of level 3 may keep different uses, and then none counts. So all but the inviter wait
- * a long time.
+ * a long time. Even then, they leave an unused invite to an inviter that is still a member.
  */
 function isLevel3InviteDue({ system, roster, author }: Store, facts: Facts): boolean {
   const { invite, key, isOwn, isUsedUp, isSynced, isLongExpired } = facts;

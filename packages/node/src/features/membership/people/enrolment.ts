@@ -51,6 +51,7 @@ type Founder = Newcomer & { readonly phraseKey: Uint8Array; readonly level: numb
 
 export function foundWithPhrase(wanted: Omit<NewGenesis, "signer">, founder: Founder): Founding {
   const recovery = newRecoveryKey(founder.phraseKey, wanted.random);
+  // Without `isByRecoveryKey`, the author of the genesis would count as a device.
   const genesis = createGenesis({ ...wanted, signer: recovery.signer, isByRecoveryKey: true });
   const steps = foundingSteps(genesis.hash, recovery, founder);
   // A chain is dated after the latest write of the store, so with a time of 0 the steps follow right after the genesis.

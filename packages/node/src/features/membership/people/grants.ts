@@ -21,7 +21,7 @@ export function presentKeys(system: SystemState, member: PubKey): PubKey[] {
   return lastingKeys(system, member).filter((key) => system.roleNow(key) !== Role.UNSPECIFIED);
 }
 
-/** The present and former devices and recovery keys of a person, oldest first. */
+/** The present and former devices and recovery keys of a person, oldest first. Its invites are left out. */
 export function lastingKeys(system: SystemState, member: PubKey): PubKey[] {
   return system.keysOf(member).filter((key) => system.kindOf(key) !== KeyKind.INVITE);
 }
@@ -41,8 +41,8 @@ export function grantStep(
   member: PubKey,
   { isAlone, liftsNothing, consent: given, ...fields }: Granting,
 ): Step {
-  // `after` names the revocations that do not apply to this grant. With `liftsNothing`, a caller may give its own list
-  // in `fields`, which an undefined value must not replace below.
+  // `after` names the revocations that do not apply to this grant. With `liftsNothing`, a caller may pass its own list
+  // in `fields`. So `after` is spread below only if it is defined.
   const after = liftsNothing === true ? undefined : system.revocationsOf(member);
   const consent = isAlone === true ? undefined : (given ?? consentOf(system, member));
   const admit = {

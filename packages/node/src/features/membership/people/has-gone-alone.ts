@@ -6,6 +6,10 @@
  * A key loses its role by a `Revoke` from another key, or by its own step down. The system table lists both as a
  * `Revocation` of one of the key's grants, which it calls terms. This file calls those that leave no role *endings*. A
  * recovery key is a *phrase* here. Ids sort by their dates, so comparing two says which op is earlier.
+ *
+ * After a phrase has stepped down, nodes write a *binding*: a revocation with its cut at that step down, so that the
+ * phrase cannot backdate an admission. `lastingKeys` are a person's devices and phrases, present or former, without its
+ * invites.
  */
 import { compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
@@ -29,8 +33,9 @@ export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
 }
 
 /**
- * A key whose readmission brings the whole person back, preferably a device. Undefined if the person is present, or if
- * all its keys have gone alone.
+ * A key whose readmission brings the whole person back. A device is preferred, because the lists of former members have
+ * only devices, and callers look the key up there. Undefined if the person is present, or if all its keys have gone
+ * alone.
  */
 export function returningKeyOf(system: SystemState, member: PubKey): PubKey | undefined {
   if (presentKeys(system, member).length > 0) return undefined;
@@ -44,8 +49,8 @@ export function hasGoneAlone(system: SystemState, key: PubKey): boolean {
   // A key can also be former because its admission is cut. It has then neither left nor been removed.
   if (change?.kind !== "revocation") return false;
 
-  // `isOfDevice` marks the removal of a single key of any kind. Every ending counts, and not only `change`, because a
-  // device may be reported stolen after its person was removed.
+  // `isOfDevice` marks the removal of a single key of any kind. Every ending counts, because a device may be reported
+  // stolen after its person was removed. `change` is one of those endings, so listing it too is redundant.
   const removesItAlone = (each: Change): boolean =>
     revokeOf(system, each)?.isOfDevice === true && !isBinding(system, key, each);
   if ([change, ...endingsOf(system, key)].some(removesItAlone)) return true;
@@ -54,7 +59,7 @@ export function hasGoneAlone(system: SystemState, key: PubKey): boolean {
   return hasSteppedDown && isOutlasted(system, key);
 }
 
-/** Whether the key has gone with its whole person, and no other person has removed any of their keys. */
+/** Whether the key has gone with its whole person, and no other person has removed any key of that person. */
 export function hasLeft(system: SystemState, member: PubKey): boolean {
   if (endingsOf(system, member).length === 0 || hasGoneAlone(system, member)) return false;
 
@@ -87,12 +92,13 @@ function isOutlasted(system: SystemState, key: PubKey): boolean {
   const [end] = endingsOf(system, key);
   const outlasts = (other: PubKey): boolean => {
     const isPresent = !system.isFormerMember(other);
-    // The caller has found an ending, so the first test is only defensive.
+    // The caller's `change` is an ending, so `end` is defined, and that test only narrows its type.
     if (end === undefined || isPresent) return true;
     if (isPhrase(system, key) && !isPhrase(system, other)) return false;
 
-    // A former key without an ending has no grant that counts, so it has outlasted no device. But it has replaced a
-    // phrase: a thief with the old phrase can backdate a step down, and so cancel the admission of the next one.
+    // A former key without an ending has no grant that counts. If `key` is a device, such a key has not outlasted it.
+    // If both are phrases, `key` counts as replaced, because a thief with the old phrase can backdate a step down, and
+    // so cancel the admission of the new one.
     const [otherEnd] = endingsOf(system, other);
     if (otherEnd === undefined) return isPhrase(system, key);
     return compareBytes(otherEnd.id, end.id) > 0;
@@ -101,9 +107,8 @@ function isOutlasted(system: SystemState, key: PubKey): boolean {
 }
 
 /**
- * Whether a revocation is a *binding*. Nodes write one after a phrase has stepped down, with the cut at that step down,
- * so that the phrase cannot backdate an admission. It has `isOfDevice` like the removal of a single key, but nobody has
- * decided anything by it.
+ * A binding has `isOfDevice` like the removal of a single key, but nobody has decided anything by it. It is recognized
+ * by its cut, which names the phrase's step down.
  */
 export function isBinding(system: SystemState, key: PubKey, revocation: Change): boolean {
   const revoke = revokeOf(system, revocation);

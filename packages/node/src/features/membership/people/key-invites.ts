@@ -29,7 +29,7 @@ export function inviteStep(
   const fields = {
     kind: KeyKind.INVITE,
     expiresMs: BigInt(invite.expiresMs),
-    // The field makes a ticket, so it must be absent otherwise.
+    // A number of uses makes the invite a ticket, so an invite of level 3 leaves the field out.
     ...(invite.uses && { uses: invite.uses }),
   };
   return admission(signer, { genesisHash, person, role: invite.role }, fields);

@@ -13,9 +13,7 @@ import { CUT_TIPS_MAX, KeyKind, NONCE_BYTES, Role } from "@lattice/systemstore";
 import { systemStep, type Step } from "./key-chain.ts";
 import { writeOf } from "./write-of.ts";
 
-/**
- * Beside the one use, it keeps the admissions of the `spared` devices, because a thief's use may have arrived first.
- */
+/** The closing keeps one use. That may be a thief's, so it also keeps the admissions of the `spared` devices. */
 export function level3Closing(
   root: Store,
   key: PubKey,

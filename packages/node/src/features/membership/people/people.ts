@@ -106,10 +106,7 @@ export class People implements NodeFeature {
     return { signer, random, name: name.value, personName: this.name, phraseKey: this.#phraseKey };
   }
 
-  /**
-   * Draws a phrase. The node does not use it until it is given to `create`. It awaits nothing, and could be
-   * synchronous.
-   */
+  /** Draws a phrase. The node does not use it until it is given to `create`. Nothing here needs the `async`. */
   async newPhrase(): Promise<string> {
     return newPhrase(this.#options.random);
   }
@@ -219,6 +216,7 @@ export class People implements NodeFeature {
     if (!root.system.hasPeople()) return [];
     const findings = [...strangeKeys(root), ...devicesWithLowerRole(root)];
 
+    // The inviter or an admin usually withdraws an expired invite, so the warning waits a while for that.
     const longExpired = leakingInvites(root, this.#options.clock.now() - EXPIRED_INVITE_WARNING_MS);
     if (longExpired.length > 0)
       findings.push(
@@ -253,7 +251,7 @@ export class People implements NodeFeature {
     if (!mayWriteUnasked(store)) return;
 
     // A store lacks the person's name if it had no people before, or if a revocation has cut the op that set it. Both
-    // checks come before the first write: if one threw between two writes, nobody would handle an error of the first.
+    // checks come before the first write. If one threw after a write had started, nothing would await that write.
     const lacksName = !store.system.isPersonNamed(store.author);
     const lacksPhrase = this.#lacksPhrase(store);
     await Promise.all([
@@ -349,9 +347,7 @@ function assertMayAddDevice(root: Store): void {
   }
 }
 
-/**
- * A promotion misses a device that is added at the same time. That may be a thief's, so an admin is told, and decides.
- */
+/** A promotion misses a device that is added at the same time. That device may be a thief's, so an admin decides. */
 function devicesWithLowerRole({ system, roster, author }: Store): Reason[] {
   if (!roster.can(author, "admin")) return [];
   return system.members().flatMap(({ key, name, role }) => {
@@ -383,8 +379,9 @@ function hasName({ system, author }: Store, name: string): boolean {
 }
 
 /**
- * Only a root has people, so this is false for a child store. After the restore of a backup, the node may lack some of
- * its own writes, and a new one would fork its chain.
+ * Only a root has people, so this is false for a child store. The action is "device-write" and not "automatic-write",
+ * because a reader may write about its own person too. After the restore of a backup, the node may lack some of its own
+ * writes, and a new one would fork its chain.
  */
 function mayWriteUnasked({ system, gate, author }: Store): boolean {
   return (

@@ -51,7 +51,7 @@ export function recoveryKeysFor({ system, author, genesisHash }: Store, phraseKe
  */
 export function isKnownPhrase({ system, genesisHash }: Store, phraseKey: Uint8Array): boolean {
   const tag = boxTag(phraseKey, genesisHash);
-  // Most keys have no tag. The key itself is then compared, only because it is some bytes that differ from the tag.
+  // Most keys have no tag. `?? key` only gives `equalBytes` some bytes that do not match.
   return system.allKeys().some((key) => equalBytes(recoveryOf(system, key)?.tag ?? key, tag));
 }
 
@@ -64,7 +64,7 @@ export function isCovered(root: Store, phraseKey: Uint8Array): boolean {
  * any higher rank too.
  */
 export async function addPhrase(root: Store, { actor, phraseKey, random }: Adding): Promise<void> {
-  // The order of these two lines has no special reason.
+  // Making the key has no effect on the store, so it does not matter that this comes before the check.
   const recovery = newRecoveryKey(phraseKey, random);
   if (isCovered(root, phraseKey)) return;
 

@@ -28,7 +28,7 @@ export async function recoverFromCopy(
   if (isKnown) {
     // A node that the copy knows is not admitted again, even if it was removed. But an earlier recovery may have
     // crashed after the admission, and left an encrypted store `locked`, without its keys. The caller then goes on if
-    // the phrase belongs to this node's person.
+    // the phrase belongs to this node's person. Unlike below, the seed signs nothing, so it is enough that a box opens.
     if (!root.gate.find("locked")) return false;
     return recoveryKeysOf(system, root.author).some(
       ({ sealed }) => openBox(keys, sealed, genesisHash) !== undefined,

@@ -17,7 +17,7 @@ import { writeOf } from "./write-of.ts";
 const ONCE = new Set(["setName", "childAdd", "keeper"]);
 /**
  * The kinds that it may have several times: encryption keys, an account's notes, raises and names of members. Only the
- * first of each kind moves its end, so that a thief cannot extend the founding with more of them.
+ * first op of each kind moves the end of the founding, so that a thief cannot extend it with more of them.
  */
 const REPEATED = new Set(["key", "note", "setSchema", "setMemberName"]);
 

@@ -6,7 +6,8 @@
  * which is sealed for the phrase key and bound to that store. So a node can make recovery keys at any time, but can use
  * one only with the phrase.
  *
- * A phrase is a secret, so no error repeats a word that was typed.
+ * A phrase is a secret, so no error repeats a word that was typed. An error suggests at most one word, for one that is
+ * mistyped.
  */
 import { deriveKeyPair, open, seal, type KeyPair } from "@lattice/keyring/hpke";
 import {
