@@ -1,10 +1,10 @@
 /**
  * Warns of keys that an outsider may have put into a person (people.md §6).
  *
- * At level 3, an invite is a key that becomes the first key of its user's person. So everybody who has seen the token
- * can admit keys to that person. Level 4 closes that hole, but existing logs must give the same members as before. So
- * such keys count, and nodes can only warn. A `Term` is one grant of a role to a key, if that grant counts. `People`
- * shows the warnings among a store's findings.
+ * At level 3 of the protocol, an invite is a key, and becomes the first key of the person who joins with it. So
+ * everybody who has seen the token can admit keys to that person. Level 4 closes that hole, but existing logs must give
+ * the same members as before. So such keys count, and nodes can only warn. `People` shows the warnings among a store's
+ * findings. A key's `terms` are those of its grants that count, the oldest first.
  */
 import type { Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
@@ -48,13 +48,15 @@ function isPlantedPhrase(root: Store, key: PubKey): boolean {
   const { system } = root;
   const grant = defined(system.standingOf(key)?.terms[0], "a present recovery key has a grant");
   const invite = level3InviteOf(system, key);
-  // Only a grant from the invite itself is suspect. If that one is cut, the key has its role from another.
+  // Only a grant from the invite itself is suspect. If the invite's grant is cut, `grant` is a later one by another
+  // key.
   if (invite === undefined || !equalBytes(grant.by, invite)) return false;
 
   const followsGrant = (term: weaver.Term): boolean => {
     const { storePrev, timestamp } = writeOf(root, term.id).intention;
     return equalBytes(storePrev, grant.id) && timestamp === idTimestamp(grant.id as IntentionId) + 1n;
   };
+  // `UNSPECIFIED` is the kind of a device.
   const isItsDevice = (other: PubKey): boolean =>
     system.kindOf(other) === KeyKind.UNSPECIFIED && system.standingOf(other)!.terms.some(followsGrant);
   // The warning compares the key with its person's first device, so a person without a present device gets none.
@@ -74,8 +76,8 @@ function isPlantedDevice(root: Store, key: PubKey): boolean {
   if (equalBytes(person, key) || system.standingOf(key)!.terms.some(({ by }) => isOfPerson(by))) return false;
 
   // An admin that has used the invite for itself can admit keys to the person, even if that use is cut. So the first
-  // admission is suspect if its author has grants, but none in this person. A grant without a `person` makes the key
-  // its own. An author without any grant that counts shows nothing either way.
+  // admission is suspect if its author has grants, but none in this person. A grant without a `person` makes the key a
+  // person of its own. An author without any grant that counts shows nothing either way.
   const admissionId = system.admissionOf(key)!;
   const admitter = system.op(admissionId)!.author as PubKey;
   const admitterPeople = system.standingOf(admitter)!.terms.map((term) => term.person ?? admitter);
@@ -84,7 +86,8 @@ function isPlantedDevice(root: Store, key: PubKey): boolean {
   const invite = level3InviteOf(system, key);
   if (invite === undefined) return false;
   // The first admission is also suspect if the invite's *closing* leaves it out. That is a revocation, whose cut keeps
-  // one use. If a closing by another person keeps none, it may just not have seen the honest one.
+  // one use. A closing that keeps none shows nothing if another person wrote it, because its author may not have seen
+  // the honest use. A revocation without a cut is a key giving up its own role, and not a closing.
   const rejectsDevice = ({ cut, by }: weaver.Revocation): boolean =>
     cut !== undefined &&
     (cut.tips.length > 0 || isOfPerson(by)) &&

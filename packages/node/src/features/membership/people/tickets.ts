@@ -5,7 +5,7 @@
  * could backdate a use, so members write a *closing*, which names the uses that count. Closings add up, so any key that
  * outranks the ticket may write one.
  *
- * A `Term` is one grant of a role to a key. That of a ticket has a `person` only if the ticket adds a device to that
+ * A `Term` is one grant of a role to a key. A ticket's grant has a `person` only if the ticket adds a device to that
  * person. The device is then *unconfirmed* until an older key of that person closes the ticket, and such a closing
  * overrides all others.
  */
@@ -81,6 +81,7 @@ function allowedUses(
   { ticket, term, uses, counting }: { ticket: PubKey; term: weaver.Term; uses: Use[]; counting: Use[] },
 ): Use[] {
   const { system, genesisHash } = root;
+  // A revocation's `role` is the one that remains, so these are the ones that end the ticket.
   const closings = term.revocations.filter(({ role }) => role === Role.UNSPECIFIED);
   const { uses: limit } = defined(system.invite(keyInviteId(ticket)), "a ticket is listed as an invite");
   const isForDevice = term.person !== undefined;
@@ -90,7 +91,8 @@ function allowedUses(
   if (!owesClosing(root, term)) return counting;
 
   // This closing confirms the device. An admin that has seen the token could have added a device of its own, and closed
-  // the ticket on that. So the use must be the first valid one, and all earlier closings must have kept it.
+  // the ticket on that. So the use must be the first valid one, and all earlier closings must have kept it. Otherwise
+  // this closing keeps no use, and so confirms no device.
   const first = uses.find(({ id, admit }) => verifyUse(admit, { genesisHash, ticket, id }));
   if (first === undefined) return [];
   const keepsFirst = ({ cut }: weaver.Revocation): boolean =>
@@ -106,10 +108,12 @@ export function closingThatKeeps(
 ): Step[] {
   const count = Math.max(1, Math.ceil(ids.length / CUT_TIPS_MAX));
   return Array.from({ length: count }, (_, at) => {
+    // No rule needs the tips sorted. Sorting only makes their order independent of the caller's.
     const tips = ids.slice(at * CUT_TIPS_MAX, (at + 1) * CUT_TIPS_MAX).sort(compareBytes);
     const closing = {
       member: ticket,
       role: Role.UNSPECIFIED,
+      // The nonce and the author give each revocation a unique name.
       nonce: random.bytes(NONCE_BYTES),
       // A ticket has no role in child stores, so they need no cuts.
       children: [],
@@ -123,7 +127,8 @@ export function closingThatKeeps(
 
 /**
  * Finds the use with which a key has joined, if that use does not count, as after a closing that had not seen it.
- * Another closing can then keep it. The use has admitted the key itself, or the recovery key that has admitted it.
+ * Another closing can then keep it. The use has admitted either the key itself, or a recovery key which has then
+ * admitted the key.
  */
 export function cutUseOf(system: SystemState, key: PubKey): { ticket: PubKey; id: IntentionId } | undefined {
   const admitter = admitterIfCut(system, key);
@@ -143,8 +148,8 @@ function admitterIfCut(system: SystemState, key: PubKey): PubKey | undefined {
 }
 
 /**
- * The key's grants as a ticket. There can be several, because a holder that is a member can make the key a ticket of
- * its own too.
+ * The key's grants as a ticket. There can be several, because a member that has the token can issue the same key as its
+ * own ticket too.
  */
 export function ticketTermsOf(system: SystemState, key: PubKey): weaver.Term[] {
   return system.standingOf(key)!.terms.filter(({ isTicket }) => isTicket);
@@ -180,7 +185,10 @@ function isUnder({ admit, member }: Use, { person = member }: weaver.Term): bool
   return admit.consent !== undefined && equalBytes(admit.consent.person, person);
 }
 
-/** All admissions by the ticket that claim to be uses, whether they count or not. */
+/**
+ * All admissions by the ticket that claim to be uses, whether they count or not. The claim is the `useSignature`, with
+ * which the admitted key agrees to this use. It is not verified here.
+ */
 function usesOf(system: SystemState, ticket: PubKey): Use[] {
   return [...system.ops()].flatMap(({ id, author, op: { op }, void: voidReason }) => {
     if (!equalBytes(author, ticket) || op.oneofKind !== "admit" || !op.admit.useSignature) return [];

@@ -1,10 +1,10 @@
 /**
- * Tells admins that the invite for a group has ended without their doing (people.md §3). Users know such an invite as a
- * link for a group.
+ * Warns admins that an invite for a group has ended, although they did not end it (people.md §3). Such an invite has
+ * several `uses`. Users know it as a *link* for a group, and that is what "link" means in this file.
  *
  * Every removal of a device or a recovery key ends all those invites, because the removed member could use one to
- * return under new keys. An admin that removes somebody has done that itself. But a member also causes it, by leaving
- * or by removing an old device. Newcomers are then refused, and nobody would know why.
+ * return under new keys. An admin that removes somebody has caused that itself, and needs no warning. But any member
+ * can cause it too, by leaving or by removing an old device. Newcomers are then refused, and nobody would know why.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, compareBytes, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
@@ -34,18 +34,20 @@ export function endedLinks({ system, roster, author }: Store, nowMs: number): Re
 
   const member = system.personName(cause);
   const isStillMember = presentKeys(system, cause).length > 0;
+  // A person who has left may no longer have a name in the store.
   const why = isStillMember ? `an old device of ${member} was removed` : `${member || "a member"} has left`;
   const text = reason`the link for a group has ended, because ${why}: if more people should join, ${advice("invite", "make a new one")}`;
   return [coded("group-link-ended", { member }, text)];
 }
 
 /**
- * The recent removals of a device or a recovery key that its own person has caused. The warning ends with
- * `CUT_WARNING_MS`.
+ * The recent removals of a device or a recovery key that its own person has caused. Older ones are left out, so that
+ * the warning goes away after `CUT_WARNING_MS`.
  */
 function recentOwnRemovals(system: SystemState, key: PubKey, nowMs: number): weaver.Revocation[] {
   // The `terms` are the key's grants. The revocation of an invite only closes it. A *step down*, with which a key gives
-  // up its own role, is listed as a revocation without a cut. Neither ends a link.
+  // up its own role, is listed as a revocation without a cut. Neither ends a link, and nor does a revocation that
+  // leaves a lower `role`.
   const removals = system
     .standingOf(key)!
     .terms.flatMap(({ kind, revocations }) => (kind === KeyKind.INVITE ? [] : revocations))

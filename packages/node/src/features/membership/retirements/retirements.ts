@@ -87,6 +87,7 @@ export class Retirements implements NodeFeature {
   }
 
   findings(root: Store): Reason[] {
+    // The node asks about each store. Both warnings are about people, which only some roots have.
     if (root.parent !== undefined || !root.system.hasPeople()) return [];
     return [...this.crowding(root), ...endedLinks(root, this.#options.clock.now())];
   }
@@ -107,7 +108,7 @@ export class Retirements implements NodeFeature {
     // Removing a device also removes the keys that it has added, so one without any is the better suggestion.
     const { key } = others.find((each) => !hasAddedKeys(root, each.key)) ?? others[0]!;
     const kind = isInAccount(key) ? "remove-from-account" : "remove-device";
-    // A recovery key counts towards `DEVICES_MAX` too.
+    // The text subtracts one for the phrase, whose key also counts towards `DEVICES_MAX` from level 4 on.
     const outlook =
       freePlaces(root) > 0 ? `only ${DEVICES_MAX - 1} fit beside a phrase` : "a recovery has no room";
     const text = reason`you have ${String(count)} devices, and ${outlook}: for those that you no longer use, ${advice(kind, "remove the device", shortForm(key))}`;
@@ -118,17 +119,19 @@ export class Retirements implements NodeFeature {
     const { phrase, signal, syncedRoots, lineByDevice, failed } = round;
     while (isCrowded(root)) {
       const member = this.#leastUsed(root, round);
-      // A device that has a line already was removed from all roots that allowed it. It is still in this one, so its
-      // removal here has failed, and is not repeated.
+      // If the device has a line already, this round has tried to remove it from all roots. It is still in this one, so
+      // its removal here has failed, and is not repeated.
       if (member === undefined || lineByDevice.has(toHex(member))) return;
 
       // The line is kept only if a removal succeeds.
       const line = retirementNotice(root, member);
       // A file that the device has never sent would block the removal. The device is silent and cannot send it, so this
-      // needs force. Such a removal keeps no state in `RoleChanges`, so a new one serves.
+      // needs force. `device` removes only this device instead of its whole person. Its `keep` is empty, because the
+      // device has added no keys that could be spared.
       const request = { member, device: { keep: [] }, phrase, force: true, signal };
       const rootsWithDevice = syncedRoots.filter((each) => isOwnDevice(each, member));
       for (const each of rootsWithDevice) {
+        // A forced removal keeps no state in `RoleChanges`, so any instance will do.
         const outcome = await new RoleChanges(this.#options).remove(each, request).catch(failed);
         if (outcome) lineByDevice.set(toHex(member), line);
       }
@@ -142,8 +145,8 @@ export class Retirements implements NodeFeature {
   #leastUsed(root: Store, { roots, phrase }: Round): PubKey | undefined {
     const { system, author } = root;
     const { clock, connector } = this.#options;
-    // Only the devices that have their first grant from the phrase count. A thief could add many others, and so push
-    // the honest ones out.
+    // Only the devices that the phrase has admitted are considered. A thief with a stolen device could add many others,
+    // which would take the places of the spared devices below, and so push the honest ones out.
     const recoveryKey = actorOf(root, phrase, clock).key;
     const recovered = system
       .devicesOf(author)
@@ -164,7 +167,7 @@ export class Retirements implements NodeFeature {
 
   /**
    * The devices except this node, the longest silent first. A device that only reads is heard too, because it signs
-   * receipts.
+   * receipts. All stores of the family count, because a device may use only a child.
    */
   #bySilence(root: Store, devices: readonly PubKey[]): HeardDevice[] {
     const { catalog, receipts } = this.#options;
