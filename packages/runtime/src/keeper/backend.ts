@@ -20,7 +20,10 @@ export interface BackendOptions {
   readonly opened: OpenedParts;
   /** The backend adds the problems that do not prevent the start. */
   readonly warnings: Reason[];
-  /** Unless this was called, a start that fails removes the directory and the keys that it has made. */
+  /**
+   * A start that fails removes the directory and the keys that it has made. The backend calls this to prevent that, as
+   * a fleet does before its database learns the keys.
+   */
   readonly keepDirectory: () => void;
 }
 
@@ -43,7 +46,8 @@ export interface Backend {
   /** The metrics that only this backend has. */
   metrics?(): Metric[];
   /**
-   * `openKeeper` calls this when the whole start has succeeded, so that the backend keeps the files that it has made.
+   * `openKeeper` calls this when the whole start has succeeded. The backend then keeps what it has made outside the
+   * data directory, such as the keys in a backup.
    */
   noteStarted?(): void;
 }

@@ -23,7 +23,10 @@ export interface BackupCalls extends Omit<BackupFolder, "isStalled" | "check"> {
    * Locks the backup in `to` for the keeper in `from`, and gives it the keys. It must succeed before any other call.
    */
   open(from: string, to: string, keys: KeeperKeys): Promise<void>;
-  /** Unlocks the backup. Without `isKept`, it also removes the keys that `open` has added, as after a failed start. */
+  /**
+   * Unlocks the backup. `isKept` is false if the keeper has failed to start, and the keys that `open` has added are
+   * then removed.
+   */
   release(isKept: boolean): Promise<void>;
   /** This is `BackupFolder.check` without its signal, which cannot be sent to another process. */
   check(id: string): Promise<string[]>;

@@ -4,7 +4,7 @@
  *
  * A call on a hung disk or network mount blocks its thread and cannot be cancelled, but a process can be killed. The
  * child reports progress while it works. If it has calls and stays silent, its disk first counts as *slow*, and then as
- * *hung*, which ends it. One instance stands for one process. `WatchedBackup` starts the next.
+ * *hung*, which ends it. Each instance runs one process, and `WatchedBackup` makes a new instance after a fault.
  */
 import { fork, type ChildProcess } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -52,7 +52,8 @@ export class BackupProcess {
     const { NODE_OPTIONS: _options, ...env } = process.env;
     this.#onFault = onFault;
     this.#child = fork(programPath(), {
-      // The condition makes imports of our packages lead to their sources. An empty list inherits no flags.
+      // The condition makes imports of our packages lead to their sources. The empty list keeps the child from
+      // inheriting this process's flags, as it would by default.
       execArgv: isSource ? ["--conditions=@lattice/source"] : [],
       env,
       // Calls include bytes and `undefined`, which JSON would not keep.

@@ -17,7 +17,7 @@ import { failureOf, type BackupCalls, type Call, type Failure, type Report } fro
 const PROGRESS_MS = 200;
 /**
  * Matches the types of Node's asynchronous resources that show work: a call on a file, or the `setImmediate` between
- * two steps of a long check.
+ * two steps of checking a database for damage.
  */
 const WORK_RESOURCE = /^FSREQ|^Immediate$/;
 
@@ -36,7 +36,10 @@ const ownCalls: Omit<BackupCalls, keyof DirectoryBackup> = {
     await backUpKeys(to, keys);
     backup = new DirectoryBackup(from, to, copyThroughKeeper);
   },
-  /** Without `isKept`, the keeper has failed to start, and the lock removes the key files that `open` has created. */
+  /**
+   * Releasing the lock removes the key files that `open` has created, unless `keep` was called. `isKept` is false only
+   * if the keeper has failed to start.
+   */
   async release(isKept) {
     if (isKept) lock?.keep();
     lock?.release();
@@ -64,6 +67,7 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => u
 report({ kind: "progress" });
 
 async function answer({ id, name, args }: Call): Promise<void> {
+  // `backup` is set if it is needed, because the keeper calls its methods only after `open` has succeeded.
   const target = (name in ownCalls ? ownCalls : backup) as BackupCalls;
   try {
     const value: unknown = await Reflect.apply(target[name], target, args);
