@@ -27,8 +27,8 @@ export class EngineMonitor {
   /** Undefined until the database has answered once. */
   #overview: Overview | undefined;
   /**
-   * Whether the last check has found the database's settings safe. It begins as false, because the start has its own
-   * warning.
+   * Whether the last check has found the database's settings safe. It begins as false, so that the first check does not
+   * repeat the warning that the process prints when it starts.
    */
   #wasDurable = false;
 
@@ -54,8 +54,8 @@ export class EngineMonitor {
     this.#overview = overview;
 
     const { restored } = this;
-    // The note of a restore stays in the database for good. `atMs` is when it was noticed, and tells a new one from the
-    // last.
+    // The note of a restore stays in the database for good. `atMs` is when it was noticed, and distinguishes a new one
+    // from the last.
     if (restored !== undefined && restored.atMs !== knownRestore?.atMs) {
       log?.("info", "the database was restored, and lacks later writes until members send them", {
         from: new Date(restored.fromMs).toISOString(),
@@ -83,7 +83,8 @@ export class EngineMonitor {
     try {
       // A process whose clock is ahead may have dated the pulse in the future, which must not put off the next one.
       const isPulseDue = Math.abs(clock.now() - pulseMs) >= PULSE_MS || outages.failureCountOf("bucket") > 0;
-      // A request to a silent bucket fails only after all its attempts, so the outage is noted sooner.
+      // A request to a silent bucket fails only after all its attempts have timed out. This timer notes the outage
+      // sooner.
       const cancelAlarm = clock.after(PULSE_MS, () =>
         outages.noteFailure("bucket", `${bucket.name} does not answer: check its server`),
       );

@@ -78,7 +78,8 @@ export class FleetMember implements Fleet {
       lease,
       accounts,
       onLoss: (id) => this.#repairSoon(id),
-      // All teams share these limits. More loads at once would delay the commits of open teams.
+      // All teams share these limits. More loads at once would delay the commits of open teams. Snapshots are
+      // background work, so only one is made at a time.
       queues: { loads: pLimit(LOADS_AT_ONCE_MAX), snapshots: pLimit(1) },
     });
     const peers = new Peers({ ...options, lease });
@@ -153,8 +154,9 @@ export class FleetMember implements Fleet {
   }
 
   /**
-   * The database or the bucket has lost a part of this team's logs. The repair is not awaited, because it needs the
-   * team's turn, which the work that has found the loss may hold. A fleet's repair ignores `withFiles`.
+   * The database or the bucket has lost a part of this team's logs. Work on a team takes turns, and the work that has
+   * found the loss may have the turn now. So the repair is queued and not awaited. `withFiles` is required, but a
+   * fleet's repair ignores it.
    */
   #repairSoon(id: string): void {
     const { teams } = this.parts;

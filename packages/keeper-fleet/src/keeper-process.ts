@@ -60,8 +60,8 @@ export class KeeperProcess {
     this.#engines = new EngineMonitor({
       ...options,
       outages: this.#outages,
-      // The caches still have the writes that the database has lost, so no member would send them again. Giving up the
-      // teams deletes those caches.
+      // The caches still have the writes that the database has lost. While they do, no member sends those writes again.
+      // Giving up the teams deletes the caches.
       onRestore: () => this.#member.ownedTeams.endAll("the database was restored"),
     });
 
@@ -70,6 +70,7 @@ export class KeeperProcess {
     this.keeper = new Keeper({
       ...options,
       log: this.#keeperLog(),
+      // The disk reads `freeBytes` and `restored` from `this`.
       disk: fleetDisk(diskParts, this),
       transport: this.#transportOf(undefined),
       transportOf: (id) => this.#transportOf(this.#member.ownedTeams.get(id)),
@@ -135,6 +136,7 @@ export class KeeperProcess {
     const { database, clock } = this.#options;
     await collectGarbage(this.#options, clock.now());
     await findOrphans(this.#options, clock.now());
+    // All queries ignore expired leases, so this only tidies up, and nothing depends on the hour.
     await database.query("delete from lattice.processes where expires < now() - interval '1 hour'");
     // A process with a wrong clock may have dated a team's last maintenance in the future, and so put off the next.
     await database.query("update lattice.teams set tended_ms = 0 where tended_ms > $1", [
@@ -205,6 +207,7 @@ export class KeeperProcess {
 
   /**
    * Finds two mistakes in a setup: a process that others cannot reach, and one that gives clients a different address.
+   * Clients should reach all processes under one address, so that they get to another if one fails.
    */
   async #checkPeers(): Promise<void> {
     const { peers } = this.#member;
@@ -252,7 +255,8 @@ export class KeeperProcess {
     const earlierAddresses = transport.addresses();
     return {
       self: transport.self,
-      // When the process stops, the real transport closes before the teams do, and then reports no addresses.
+      // When the process stops, the real transport closes before the teams do, and then reports no addresses. A team
+      // that is still open could otherwise announce that empty list as the keeper's addresses.
       addresses: () => (this.#closed === undefined ? transport.addresses() : earlierAddresses),
       handle: (protocol, accept) => this.#member.router.handle(protocol, accept),
       open: (peer, protocol, how) =>

@@ -3,9 +3,10 @@
  * disk.
  *
  * The table `objects` maps a blob's name to the random key of its upload. All changes of that table go through the
- * team's `Fence`, which is this process's right to change the team, and refuses them once another process owns it. In
- * their SQL, `held` is the team's locked row, `$1` the team, `$2` the fence's epoch, and `$3` the first value. Each
- * wait for the bucket ends with the fence, so that a lost team can close while the bucket is silent.
+ * team's `Fence`, which is this process's right to change the team. The fence refuses them once another process owns
+ * the team. In their SQL, `held` is the team's locked row, `$1` the team, `$2` the fence's random id (its *epoch*), and
+ * `$3` the first value. Each wait for the bucket ends with the fence, so that a lost team can close while the bucket is
+ * silent.
  *
  * Removing a blob only sets its `delete_ms`. The object stays until then, so that a restored database still finds it.
  */
@@ -26,7 +27,8 @@ export class BucketBlobs implements BlobStorage {
   readonly #fence: Fence;
   readonly #ports: Ports;
   /**
-   * The blobs that are in use and not lost. Only the team's owner changes their rows, so `open` reads them only once.
+   * The blobs that are in use and not lost. Only the team's owner changes their rows, so this map stays correct after
+   * `open` has filled it.
    */
   readonly #keyByName = new Map<string, string>();
 
@@ -64,8 +66,8 @@ export class BucketBlobs implements BlobStorage {
   async write(name: string, bytes: Uint8Array): Promise<void> {
     const place = { team: this.#fence.team, folder: this.#store, name };
     const uploaded = await raceSignal(upload(this.#ports.bucket, place, bytes), this.#fence);
-    // The second change frees earlier uploads of this name, such as a lost one. Both are in one statement, so it cannot
-    // see the row that the first change inserts, and spares that.
+    // The second change frees earlier uploads of this name, such as a lost one. It spares the new upload, because no
+    // part of an SQL statement sees the rows that another part inserts.
     await this.#fence.run({
       changes: [listUploadsSql("$3"), `${SCHEDULE_DELETION} and (team, folder, name) = ($1, $5, $6)`],
       values: [JSON.stringify([uploaded]), this.#deleteMs, this.#store, name],
@@ -81,7 +83,10 @@ export class BucketBlobs implements BlobStorage {
     await this.#fence.run({ changes: [`${SCHEDULE_DELETION} and key = $3`], values: [key, this.#deleteMs] });
   }
 
-  /** Frees all blobs and the notes of a store that was removed. It needs no `open`. */
+  /**
+   * Frees all blobs and the notes of a store that was removed, including the lost blobs, which `remove` does not know.
+   * It needs no `open`.
+   */
   removeAll(): Promise<void> {
     return this.#fence.run({
       changes: [

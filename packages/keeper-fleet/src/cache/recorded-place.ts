@@ -20,7 +20,8 @@ const SET_ASIDE = /damaged-\d+$/;
 export function recordedPlace(store: string, recording: Recording, onRemove: () => void): StorePlace {
   const { databases } = recording;
   const directory = join(databases.directory, "stores", store);
-  // The ordinary place serves all that is not recorded: the state and the sizes. It has all optional methods.
+  // The ordinary place serves all that is not recorded: the state and the sizes. It has all optional methods, so each
+  // `!` on one is safe.
   const local = directoryPlace(directory);
 
   // These paths are relative to the team's directory, as they are in frames. They must be those that `directoryPlace`
@@ -43,12 +44,12 @@ export function recordedPlace(store: string, recording: Recording, onRemove: () 
     removeState: () => local.removeState(),
     bytes: () => local.bytes(),
     fileSizes: () => local.fileSizes!(),
-    // The id tells a store that its machine has restarted. A cache does not outlast its process, so the id never
-    // changes.
+    // A new boot id shows a store that its machine has restarted. No cache outlasts a restart, so a constant will do.
     bootId: () => "cache",
     exists: () => databases.paths.has(logPath),
     openLog() {
-      // Frames have no state, so a load does not create its folder. The ordinary `openLog` creates that too.
+      // The ordinary `openLog` also creates the folder for the state, so this one does too. A load leaves it out,
+      // because frames have only logs.
       mkdirSync(join(directory, "state"), { recursive: true, mode: 0o700 });
       return new RecordedStorage(logPath, recording);
     },
@@ -58,8 +59,10 @@ export function recordedPlace(store: string, recording: Recording, onRemove: () 
       return new RecordedStorage(newLogPath, recording);
     },
     removeNewLog: () => remove(newLogPath),
-    // A dead process can leave only a new log, because its draft states went with its cache.
+    // The ordinary place also removes unfinished states here. Those of a dead process went with its cache, so only a
+    // new log can be left.
     removeLeftovers: () => remove(newLogPath),
+    // A rebuild calls this. It must be synchronous, so unlike `archives.replaceLog` it cannot wait for the commit.
     replaceLog({ keepOld }) {
       if (keepOld) setLogAside();
       rename(newLogPath, logPath);

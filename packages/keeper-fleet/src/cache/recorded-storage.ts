@@ -3,8 +3,9 @@
  * also *recorded*: it goes into the *frames* that the team's owner commits to PostgreSQL, and a flush waits for that
  * commit.
  *
- * A recorded write cannot be taken back, so `rollback` cannot work here. Instead, it and any fault end the `Fence`,
- * which is this process's right to change the team. The team then closes, and is loaded again from what was committed.
+ * A recorded write cannot be taken back, so `rollback` cannot work here. Instead it ends the `Fence`, which is this
+ * process's right to change the team, and so does any fault. The team then closes, and is loaded again from what was
+ * committed.
  */
 import { LatticeError } from "@lattice/model";
 import type { Storage, Table, TableReader } from "@lattice/storage";
@@ -64,7 +65,8 @@ export class RecordedStorage implements Storage {
 
   async flush(): Promise<void> {
     const { frames, fence } = this.#recording;
-    // Only the commit makes the writes durable. The cache is flushed too, because it keeps them in memory until then.
+    // Only the commit makes the writes durable. The cache is flushed too, because it keeps its writes in memory until a
+    // flush.
     await Promise.all([frames.flush(), this.#cache.flush()]).catch((error: unknown) => {
       // A flush after `close` is not a fault of the cache.
       throw LatticeError.from(error).code === "closed" ? error : fence.end(error);

@@ -1,7 +1,7 @@
 /**
  * Loads, compacts, checks and deletes what a fleet's *engines* (PostgreSQL and the bucket) hold of one team. Only the
- * team's owner does so, and its `Fence`, which is its right to change the team, refuses all changes once another
- * process has taken over. Driver.
+ * team's owner does so. Its `Fence` is its right to change the team, and refuses all changes once another process has
+ * taken over. Driver.
  *
  * The team's logs are stored as a *snapshot* in the bucket, and as the *frames* that were committed to PostgreSQL
  * since. To *compact* is to merge both into a new snapshot. That replays them in a scratch directory instead of reading
@@ -53,7 +53,7 @@ type LogsState =
    */
   | { readonly name: "reported" };
 
-/** The keys of the chunks of files whose mark `is_lost` in the database is outdated. */
+/** The bucket's keys of the chunks of files that have gone or come back, but are not yet marked so in the database. */
 interface ChunkFindings {
   readonly lost: string[];
   readonly found: string[];
@@ -80,14 +80,15 @@ export class StoredTeam {
     this.#options = options;
   }
 
-  /** Fills an empty cache. Resolves with what the team consisted of. */
+  /** Fills an empty cache. Resolves with the `Head`, which names the snapshot and the frames that were loaded. */
   load(into: TeamDatabases): Promise<Head> {
     const { team, signal } = this.#fence;
     const load = async (): Promise<Head> => {
       signal.throwIfAborted();
       const head = await readHead(this.#options.database, team);
       await this.#replay(head, into);
-      // If the former owner has left an erasure without a snapshot, the first commit starts a compaction.
+      // `isErasing` means that a frame has removed a log, whose rows stay in the engines until the next snapshot. If
+      // the former owner has left it so, the first commit starts a compaction.
       this.#bytesUntilCompaction = head.isErasing ? 0 : frameBytesMax(head.snapshotBytes) - head.frameBytes;
       return head;
     };
@@ -225,13 +226,15 @@ export class StoredTeam {
     const head = await readHead(database, fence.team);
 
     let { snapshotBytes } = head;
-    // Frames beyond `frameBytesMax` always pass this test. It is the lower threshold of the daily maintenance.
+    // This threshold is for the daily maintenance, which calls `compact` whatever the size of the frames. It is lower
+    // than `frameBytesMax`, so a compaction that `noteCommit` starts for their size passes it.
     const isWorthwhile = head.isErasing || head.frameBytes > snapshotBytes * FRAMES_SHARE_MIN;
     if (isWorthwhile)
       snapshotBytes = await withScratch(directory, async (scratch) => {
         await this.#replay(head, scratch);
         return await writeSnapshot(scratch, { bucket, fence, head, nowMs: clock.now() });
       });
+    // Unlike `load`, this does not subtract the frames that remain. That only delays the next compaction.
     this.#bytesUntilCompaction = frameBytesMax(snapshotBytes);
   }
 
@@ -256,8 +259,8 @@ export class StoredTeam {
   }
 
   /**
-   * Asks for a repair after each failure, until one has run. The state keeps the first message. The repair starts only
-   * later, so it sees the new state.
+   * Asks for a repair after each failure, until one has run. The state keeps the first message. `onLoss` only queues
+   * the repair, so the state is `lost` by the time that it runs.
    */
   #noteLoss(text: string): void {
     if (this.#logs.name !== "reported") this.#options.onLoss(this.#fence.team);

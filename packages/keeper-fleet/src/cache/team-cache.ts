@@ -55,8 +55,8 @@ export class TeamCache {
   }
 
   /**
-   * Whether somebody has deleted the files of the loaded cache. The inventory stands for all of them. A team that is
-   * being added has none yet, which is no loss.
+   * Whether somebody has deleted the files of the loaded cache. Only the inventory's file is tested, as a sample. A
+   * team that is being added has no inventory yet, which is not a loss.
    */
   get isGone(): boolean {
     const databases = this.#recording?.databases;
@@ -104,8 +104,8 @@ export class TeamCache {
   }
 
   /**
-   * Discards a damaged cache, so that the next `load` replaces it. A sound one instead replaces logs that the engines
-   * have lost. The team must be closed. Returns one line for each loss in the engines.
+   * Discards a damaged cache, so that the next `load` replaces it. A sound cache is used instead to restore any logs
+   * that the engines have lost. The team must be closed. Returns one line for each loss in the engines.
    */
   async repair(): Promise<string[]> {
     // All writes are committed first: a damaged cache is discarded, and a sound one must match the frames that it

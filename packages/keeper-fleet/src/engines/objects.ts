@@ -72,8 +72,9 @@ export async function collectGarbage(
   team?: string,
 ): Promise<void> {
   for (;;) {
-    // Postponing a batch claims it: other processes skip it, and it becomes due again if this process dies. The array
-    // makes PostgreSQL choose the batch once, and then find its rows by their keys.
+    // The statement claims a batch by postponing its `delete_ms`. Other processes then skip the batch, and it becomes
+    // due again if this process dies. `array(…)` makes PostgreSQL choose the batch once, and then find its rows by
+    // their keys.
     const claimed = await database.query<StoredObject>(
       `update lattice.objects set delete_ms = $3 where key = any(array(
          select key from lattice.objects where delete_ms <= $1 and ($2::text is null or team = $2) limit 256 for update skip locked))
@@ -83,7 +84,7 @@ export async function collectGarbage(
     if (claimed.length === 0) return;
 
     const keys = claimed.map(({ key }) => key);
-    // The objects go before their rows, so that a crash in between leaves none unlisted.
+    // The objects go before their rows, so that a crash in between leaves no object without a row.
     await pLimit(TRANSFERS_AT_ONCE_MAX).map(keys, (key) => bucket.delete(key));
     await database.query("delete from lattice.objects where key = any($1)", [keys]);
   }
@@ -113,5 +114,6 @@ export async function findOrphans({ database, bucket }: Engines, nowMs: number):
       [keys.filter((key) => UPLOAD_KEY.test(key)), nowMs + RETENTION_MS],
     );
 
+  // The search is complete, so its true time replaces the backdated claim.
   await database.query("update lattice.keeper set listed_ms = $1", [nowMs]);
 }

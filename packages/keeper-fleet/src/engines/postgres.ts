@@ -27,8 +27,8 @@ const DIAGNOSIS_BY_STATE: Readonly<Record<string, Diagnosis>> = {
 };
 
 /**
- * When exactly this many renewals in a row have failed, all connections are replaced. So that happens once for each
- * outage.
+ * When this many renewals in a row have failed, all connections are replaced. The count is compared with `===`, so that
+ * this happens only once in each outage.
  */
 const FAILED_RENEWALS_TO_RECONNECT = 2;
 
@@ -53,6 +53,7 @@ export class Postgres implements Database {
     this.name = `the database ${parsed.host}${parsed.pathname}`;
     this.#pool = this.#openPool(url, {
       max: CONNECTIONS_MAX,
+      // This also limits the wait for a free connection. It borrows the length of a lease, but need not equal that.
       connectionTimeoutMillis: LEASE_MS,
       query_timeout: QUERY_WAIT_MS,
     });

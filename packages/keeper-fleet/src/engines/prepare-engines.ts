@@ -77,8 +77,8 @@ export async function prepareEngines(engines: Engines, keys: PublicKeys, nowMs: 
     throw mismatch("this token.key was replaced, and may have leaked: copy the new one from another process");
 
   const mark = await getJson<Mark>(bucket, MARK_KEY);
-  // The bucket is new, or has lost its mark. With a pulse of 0, the new mark cannot look as if the database was
-  // restored.
+  // The bucket is new, or has lost its mark. A mark with a higher pulse than the database means that the database was
+  // restored, so the new mark begins at 0.
   if (mark === undefined) await putJson(bucket, MARK_KEY, { id: known.id, pulse: 0, pulseMs: 0 });
   // The first pulse completes the setup. A later one notices a restore before this process serves anybody.
   await advancePulse(engines, nowMs);
@@ -89,8 +89,8 @@ export async function prepareEngines(engines: Engines, keys: PublicKeys, nowMs: 
 
   const warnings: string[] = [];
   // The bucket keeps an unused object only for `RETENTION_MS`, so an older database may list objects that are gone.
-  // `mark` and `known` are from before the pulse above, which has closed the gap between them. The objects that this
-  // database does not list go after the same time, which is the deadline in the warning.
+  // `mark` and `known` were read before `advancePulse`, so they still show how far the database is behind. The warning
+  // gives a week, because the newer objects, which this database does not list, are then deleted too.
   const isTooOld = mark !== undefined && isSetUp(known) && mark.pulseMs - known.pulseMs > RETENTION_MS;
   if (isTooOld)
     warnings.push(

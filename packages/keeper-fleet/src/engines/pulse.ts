@@ -37,8 +37,8 @@ export async function readOverview(database: Database): Promise<Overview> {
 }
 
 /**
- * Raises the pulse in both engines, and updates the `Overview`. Any process may call it at any time: the mark is read
- * before the database, and a late upload can only set it back, so no race looks like a restore.
+ * Raises the pulse in both engines, and updates the `Overview`. Any process may call it at any time, because no race
+ * can put the mark ahead of the database: the mark is read first, and a late upload can only lower it.
  */
 export async function advancePulse(engines: Engines, nowMs: number): Promise<void> {
   const { database, bucket } = engines;

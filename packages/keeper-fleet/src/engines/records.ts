@@ -2,9 +2,9 @@
  * Reads and writes the *records* of a fleet's teams. A record is all that a keeper knows of a team while it is closed:
  * who pays for it, its stores, its size and who may open it.
  *
- * The table `records` has each as JSON, beside copies of the fields that queries need. A trigger on that table keeps
- * the sums of each customer. A *guest* is the account of a person, which the keeper holds at the cost of a team, its
- * *host*. The field `account` means something else: the customer that pays, as its `grant` names it.
+ * The table `records` has each record as JSON, beside copies of the fields that queries need. A trigger on that table
+ * keeps the sums of each customer. A *guest* is the account of a person, which the keeper holds at the cost of a team,
+ * its *host*. The field `account` means something else: the customer that pays, as its `grant` names it.
  */
 import type { TeamRecord } from "@lattice/keeper";
 import { guestsOf } from "@lattice/keeper/internal";

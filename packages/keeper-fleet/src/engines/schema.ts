@@ -32,14 +32,19 @@ export const SCHEMA_VERSION = 1;
  *             operator's decisions (`terms`).
  *
  * The trigger `count_record` keeps those sums: it subtracts the old record, and adds the new one. It also enforces the
- * number of teams, because two processes may each see room for one more. Its first line skips an update that changes
- * neither the sums nor the grant, so that such a save does not lock the customer's row. `old` is null in an insert, and
- * `new` in a deletion, so those never stop there, and an insert subtracts nothing.
+ * number of teams, because two processes may each see room for one more. That check refuses only a new team, and never
+ * a guest. `team_count_max` is the limit that the inserting process has passed, or null for none. A customer's teams
+ * may have come with different tokens, so `latest_grant` keeps the grant that was issued last.
  *
- * `is_only` allows only one row. Times in milliseconds are `float8`, like the numbers of a process's clock.
- * `collate "C"` compares ids as bytes, whatever the server's locale. `fastupdate = off` spares each search a scan of
- * entries that are not yet in the index. `objects` does not refer to `teams`, because its rows must outlast a deleted
- * team until the bucket has deleted their objects.
+ * The trigger's first line skips an update that changes neither the sums nor the grant, so that such a save does not
+ * lock the customer's row. `old` is null in an insert, and `new` in a deletion. So neither is ever skipped, and an
+ * insert subtracts nothing.
+ *
+ * `is_only` allows only one row. Times in milliseconds are `float8`, because a process's clock gives JavaScript
+ * numbers. `collate "C"` compares ids as bytes, whatever the server's locale. `fastupdate = off` spares each search a
+ * scan of entries that are not yet in the index. `objects` does not refer to `teams`, because its rows must outlast a
+ * deleted team until the bucket has deleted their objects. Its empty defaults are for rows that only schedule a
+ * deletion.
  */
 export const CREATE_SCHEMA = `do $schema$ begin
   perform pg_advisory_xact_lock(hashtext('lattice keeper'));

@@ -39,8 +39,8 @@ export async function changeTerms(
 }
 
 /**
- * Gives a database that has gone back in time the latest terms from the bucket. It offers all versions in any order,
- * and the highest wins. No copy is ever deleted, so each listed key has one.
+ * Gives a database that has gone back in time the latest terms from the bucket. The order of the copies does not
+ * matter, because `saveIfNewer` keeps the highest version. No copy is ever deleted, so each listed key can be read.
  */
 export async function restoreTerms({ database, bucket }: Engines): Promise<void> {
   for await (const keys of pagesOf(bucket, PREFIX))

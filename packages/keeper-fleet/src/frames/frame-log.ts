@@ -1,9 +1,9 @@
 /**
  * Makes the writes of an open team durable. Driver.
  *
- * The team's owner works on local files that are only a cache, and appends each change to them here. A flush commits
- * the pending changes to PostgreSQL as one numbered *frame*. One commit runs at a time, and all changes that arrive
- * meanwhile share the next one.
+ * The process that owns the team works on local files, which are only a cache. It also appends each change of those
+ * files to this log. A flush commits the pending changes to PostgreSQL as one numbered *frame*. One commit runs at a
+ * time, and all changes that arrive meanwhile share the next one.
  */
 import { raceSignal } from "@lattice/model";
 import type { Fence } from "../engines/fence.ts";
@@ -12,7 +12,7 @@ import { encodeFrame } from "./frame.ts";
 /**
  * The statement for `Fence.run`. Its `lock` returns the team's row as `held`. `$1` is the team, and `$2` the *epoch*, a
  * random id that shows that this process still owns the team. `$3` is the number of the last frame, `$4` the new frame,
- * and `$5` whether that erases.
+ * and `$5` its `isErasing`.
  *
  * The number of the last frame is checked too, so that a database that has lost a commit takes no later one.
  */
@@ -42,7 +42,7 @@ export class FrameLog {
   /** The number of the last frame that was loaded or sent. */
   #seq: number;
   #pending = emptyFrame();
-  /** Each commit is chained to this one. A rejection is never caught, so that no frame follows one that is missing. */
+  /** Each commit is chained to this one. The chain has no `catch`, so that no frame follows one that is missing. */
   #lastCommit: Promise<void> = Promise.resolve();
 
   constructor(fence: Fence, seq: number, onCommit: (commit: Commit) => void) {

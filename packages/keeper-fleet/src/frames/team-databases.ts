@@ -49,7 +49,8 @@ export class TeamDatabases {
       // The frames are the durable copy, so the file needs no journal and no sync.
       durability: "lazy",
       syncsOnClose: false,
-      // Each read checks its row. Opening does not verify the whole file, because this process has made it.
+      // Each read checks the checksum of its row. `verifiedBytesMax: 0` skips the check of the whole file at the
+      // opening, because this process has made that file.
       checksums: true,
       verifiedBytesMax: 0,
       // A process has many teams open, so it closes unused files. A log's small tables stay readable in memory.
@@ -69,7 +70,8 @@ export class TeamDatabases {
       renameSync(this.fileOf(path), this.fileOf(target));
       this.paths.add(target);
     }
-    // For a "remove", this deletes the database. After a rename, it deletes what lay beside that, such as its lock.
+    // For a "remove", this deletes the database. After a rename, it deletes the side files that still have the old
+    // name, such as the lock.
     removeLmdbStorage(this.fileOf(path));
     this.paths.delete(path);
   }
@@ -100,6 +102,7 @@ export class TeamDatabases {
               break;
             case "rename":
             case "remove":
+              // Only the named databases must be closed. Closing all is simpler, and the next "open" opens one again.
               await closeAll();
               this.applyFileChange(change);
           }

@@ -39,7 +39,9 @@ export async function exportDirectory(target: string, ports: ExportPorts): Promi
   // too, finds that out.
   await advancePulse(ports, clock.now());
   const { restored } = await readOverview(database);
-  // Either file lets the next keeper tell members from when on it may lack writes. A *sealed* file has a checksum.
+  // With either file, the next keeper can warn members that it may lack the writes after a certain time. `BACKUP_FILE`
+  // gives the time of this export, and `RESTORED_FILE` passes on an earlier restore of the fleet. A *sealed* file has a
+  // checksum.
   if (isBackup) await writeSealed(join(target, BACKUP_FILE), { fromMs: clock.now() });
   else if (restored !== null) await writeSealed(join(target, RESTORED_FILE), restored);
 
@@ -62,7 +64,8 @@ async function exportTeam(
   // The bars say who was removed from the team.
   const bars = await getJson<Bar[]>(bucket, barsKeyOf(record.id));
   await disk.barsOf(record.id).write(bars ?? []);
-  // The record of a team that is in use may be behind its logs. `isOpen` tells the keeper not to rely on it.
+  // While the fleet runs, any team may have got writes since its record was read. `isOpen` tells the keeper not to rely
+  // on the record.
   await disk.write({ ...record, isOpen: record.isOpen || isBackup });
 
   // The error comes only now, so that the team is usable without that file. `moveEach` reports it, and goes on.
@@ -94,7 +97,7 @@ async function exportDatabases(directory: string, record: TeamRecord, ports: Mov
 
   for (const path of databases.paths) {
     const file = databases.fileOf(path);
-    // A keeper takes a directory for a backup if none of its stores has a folder for its state.
+    // The folder for the state stays empty. If no store had one, a keeper would mistake the export for a backup.
     const isLog = path.startsWith("stores/");
     if (isLog) await mkdir(join(file, "../../state"), { recursive: true, mode: 0o700 });
     // `TeamDatabases` syncs nothing, because it is made for caches.

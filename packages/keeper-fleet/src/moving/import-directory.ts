@@ -3,8 +3,9 @@
  * it, into the *engines* (PostgreSQL and the bucket). It changes nothing in the source.
  *
  * An import can be repeated, and then skips the teams and files that have not changed. So an operator can import a
- * backup while the old keeper runs, and stop that only for a short second import. Until then the column `awaits_import`
- * keeps processes from starting on incomplete data. An import never replaces a team that the fleet has written to.
+ * backup while the old keeper runs, and stop that only for a short second import. Until then, and after an import that
+ * was interrupted, the column `awaits_import` keeps processes from starting. An import never replaces a team that the
+ * fleet has written to.
  *
  * A team's *record* is all that a keeper knows of it while it is closed. The engines hold its databases as a
  * *snapshot*, and the numbered *frames* of later changes. An import writes only a snapshot.
@@ -64,7 +65,7 @@ export async function importDirectory(
   // its final import, and a later one must not keep it from starting.
   await database.query("update lattice.keeper set awaits_import = $1", [!isFleetInUse]);
 
-  // Once the fleet is in use, its decisions are the later ones.
+  // Once the fleet is in use, the operator's decisions there are the later ones, and win over those of the source.
   for (const terms of allTerms)
     await changeTerms(ports, terms.account, (known) => (isFleetInUse ? { ...terms, ...known } : terms));
   const report = await moveEach(records, ports, (record) =>
@@ -72,12 +73,15 @@ export async function importDirectory(
   );
 
   const nowMs = clock.now();
-  // This says whether the source's data has gone back in time. The fleet passes that on to members.
+  // This says whether the source's data has gone back in time. The fleet then uses it to explain why it does not know
+  // an invite or a phrase.
   const restored = readRestored(source, nowMs);
   // For a backup, `readRestored` returns the time that it was given. For a keeper that once started on a backup, it
   // returns the earlier time of that start.
   const isSourceBackup = restored?.atMs === nowMs;
   const isBackup = isSourceBackup && !isFinal && !isFleetInUse;
+  // The flag is cleared even if some teams have failed, so one damaged team does not keep all others offline. The
+  // caller reports those teams, and a later import can still copy each, unless the fleet has written to it.
   if (!isFleetInUse)
     await database.query("update lattice.keeper set restored = $1, awaits_import = $2", [restored, isBackup]);
   return { ...report, isBackup, problems: [...unusable, ...report.problems] };
@@ -111,7 +115,8 @@ async function importTeam(source: string, record: TeamRecord, ports: MovePorts):
      on conflict (id) do update set epoch = $2 where t.seq = 0 returning 1`,
     [team, fence.epoch, clock.now()],
   );
-  // Without any frame, the database can still be ahead: an earlier import may have come from a later copy.
+  // PostgreSQL can be ahead even if the fleet has not written to the team, because an earlier import may have come from
+  // a later copy. `activeMs` is when the team was last open.
   const hasLaterRecord = (known?.activeMs ?? 0) > record.activeMs;
   if (taken.length === 0 || hasLaterRecord)
     throw new LatticeError(
@@ -124,7 +129,7 @@ async function importTeam(source: string, record: TeamRecord, ports: MovePorts):
     await assertUndamaged(source, databases);
     for (const store of namesIn(join(source, "stores")))
       await importFiles(join(source, "stores", store, "files"), new BucketBlobs(store, fence, ports));
-    // The head names the snapshot of an earlier import, if any, which the new one replaces.
+    // `head` names the snapshot of an earlier import, if there was one. The new snapshot replaces it.
     const head = await readHead(database, team);
     await writeSnapshot(databases, { bucket, fence, head, nowMs: clock.now() });
   });
@@ -138,8 +143,8 @@ async function importTeam(source: string, record: TeamRecord, ports: MovePorts):
 }
 
 /**
- * The import reads copies, because opening a database changes it, and a backup shares its files with its earlier
- * generations.
+ * The import reads copies, because opening a database changes its file. In a backup, that file may also be a hard link
+ * that earlier backups share.
  */
 async function copyDatabases(source: string, copies: TeamDatabases): Promise<void> {
   const logPaths = namesIn(join(source, "stores")).flatMap((store) =>
@@ -169,6 +174,7 @@ async function assertUndamaged(source: string, copies: TeamDatabases): Promise<v
 
 /** Makes the bucket hold exactly the chunks in a store's folder of files. Each chunk is named by its hash. */
 async function importFiles(folder: string, blobs: BucketBlobs): Promise<void> {
+  // This map has the names of the chunks that an earlier import has uploaded.
   const imported = await blobs.open();
   const names = new Set(namesIn(folder).filter((name) => CHUNK.test(name)));
   await pLimit(TRANSFERS_AT_ONCE_MAX).map(names.difference(imported), async (name) => {

@@ -46,8 +46,8 @@ export async function moveEach(
       if (outcome === "unchanged") unchangedCount += 1;
     } catch (error) {
       const { code, message, cause } = LatticeError.from(error);
-      // If a statement that changes a team fails, its error is wrapped in one that says that another process takes the
-      // team. That would mislead the operator, so this throws the original.
+      // Any other error ends the move. The error of a statement that changes a team comes wrapped in "the team moves to
+      // another process". That would mislead the operator, so this throws its cause.
       if (!TEAM_ERROR_CODES.includes(code)) throw cause instanceof LatticeError ? cause : error;
       problems.push({ team: record.id, text: message });
     }

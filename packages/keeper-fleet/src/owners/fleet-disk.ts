@@ -48,7 +48,8 @@ export function fleetDisk(
     // This ignores the keeper's callback for damage. Damage in a cache ends the fence, and the team is loaded again.
     open: (id) => heldOrThrow(id).cache.open(),
     barsOf: (id) => heldOrThrow(id).cache.bars,
-    // The keeper also runs a deletion here if the fleet has no such team, and there is nothing to do then.
+    // This does not throw for an unknown team, because the keeper also runs a deletion here if the fleet has no such
+    // team.
     remove: async (id) => await find(id)?.stored.delete(),
     // A plain check reads all that PostgreSQL and the bucket have of the team, which is nothing without a record. A
     // repair checks the cache, and applies what the last plain check has found.

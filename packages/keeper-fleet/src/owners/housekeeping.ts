@@ -22,8 +22,8 @@ import type { OwnedTeam } from "./owned-team.ts";
 import type { OwnedTeams } from "./owned-teams.ts";
 
 /**
- * A process without the bucket keeps its teams for this many failed checks. If the outage affects all processes, the
- * others have reported a full load by then, and no team moves in vain.
+ * A process that cannot reach the bucket keeps its teams for this many failed checks. It reports a full load from the
+ * first one on. So if the outage affects all processes, the others look full by then, and no team moves in vain.
  */
 const BUCKET_FAILURES_MAX = 3;
 
@@ -67,6 +67,7 @@ export class Housekeeping {
    */
   releaseTeams(): void {
     const { teams, ownedTeams, lease, load, outages } = this.#options;
+    // `diskRoomBytes` is the free space minus a reserve, and so can be negative.
     const cannotServe = teams.diskRoomBytes <= 0 || outages.failureCountOf("bucket") > BUCKET_FAILURES_MAX;
     // A process that cannot serve reports a full load, so one with less is healthy and has room.
     if (cannotServe && lease.others.some((other) => other.load < FULL_LOAD)) {
@@ -84,14 +85,16 @@ export class Housekeeping {
   }
 
   /**
-   * Yields the ids of the teams to maintain. It first yields all that this process owns. It then takes, one at a time,
-   * those whose daily round is due, whether they are its own or have no owner. A pin keeps each from being released as
-   * idle while the caller works on it. Never throws.
+   * Yields the ids of the teams to maintain. It first yields all that this process owns, as a keeper with one process
+   * does every hour. It then takes, one at a time, those whose daily round is due, whether they are its own or have no
+   * owner. So a team can come twice. A pin keeps each from being released as idle while the caller works on it. Never
+   * throws.
    */
   async *dueTeams(): AsyncIterable<string> {
     const { ownedTeams, teams, log } = this.#options;
     for (const owned of ownedTeams.allHeld()) {
       using _ = owned.pin();
+      // A team may have ended while the caller worked on the earlier ones.
       if (!owned.hasEnded) yield owned.fence.team;
     }
 

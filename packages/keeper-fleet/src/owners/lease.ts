@@ -6,9 +6,9 @@
  *   wanted ── a renewal ──► held ── no renewal for `LEASE_MS` ──► wanted, under a new id
  *   either of them ── `end` ──► ended
  *
- * The lease lapses here before it expires in the database, because here its time begins before the renewal is sent. The
- * process then gives up all teams. That only keeps it from serving old data for long: each write checks in the database
- * that the process still owns its team, and needs no clock.
+ * The lease lapses in this process before it expires in the database, because this process counts from the moment that
+ * it sends a renewal. The process then gives up all teams, so that it does not serve old data for long. The safety of
+ * writes does not depend on that timing: each write checks in the database that the process still owns its team.
  *
  * Its statements are marked `isLease`, which gives them their own connection, so that other work cannot delay them.
  */

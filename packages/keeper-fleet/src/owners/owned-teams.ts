@@ -112,6 +112,7 @@ export class OwnedTeams {
     // A lease that lapses gets a new id, so comparing with this one at the end shows any lapse in between.
     const ownId = lease.id;
     const seen = await this.locate("team", id);
+    // The signal aborts when the process stops. It is tested after the read, because that may happen meanwhile.
     if (ownId === undefined || teams.signal.aborted) return undefined;
     const mayTake = seen === undefined ? creates : isFreeFor(ownId, seen);
     if (!mayTake) return undefined;
@@ -159,8 +160,8 @@ export class OwnedTeams {
     const { team: id, fault } = owned.fence;
     const hasLease = lease.id !== undefined;
     if (fault !== undefined) this.counts.lostCount += 1;
-    // A fault deletes the cache, so the team's next client makes some process load it again. A lapse of the lease has
-    // its own warning, which is enough for all teams.
+    // The warning says "loaded again" because the team's next client makes some process do that. Without a lease there
+    // is no warning for each team: a lapse has its own, and a stop needs none.
     if (fault === undefined || !hasLease) log?.("info", "team released", { team: id });
     else log?.("warn", "a team is loaded again", { team: id, text: LatticeError.from(fault).message });
 
@@ -185,7 +186,7 @@ export class OwnedTeams {
 
     // A team that never got a record was not added after all, so its row and objects go. `delete_ms = 0` makes those
     // due at once. The statement looks for a record itself, because a save that seemed to fail may have taken effect.
-    // With the new epoch, no other can follow.
+    // The new epoch ensures that no such save takes effect later.
     if (owned.savedRecord === undefined)
       await database.query(
         `with gone as (

@@ -95,8 +95,8 @@ export class SharedAccounts {
     // A temporary registry applies the terms by the usual rules. It owns no team, so all use counts as "elsewhere".
     const wholeFleet = new Registry(new Customers(rows.flatMap(({ terms }) => terms ?? [])));
     for (const row of rows) {
-      // Nodes on the keeper's *allow list* need no token. Their limits are options of the process, so only its own
-      // registry has them.
+      // Nodes on the keeper's *allow list* need no token. Their limits come from the options of this process, so the
+      // grant is looked up in its own registry.
       const { grant } = registry.accountOf(row.grant);
       wholeFleet.noteElsewhere({ ...row, grant });
     }
@@ -106,7 +106,9 @@ export class SharedAccounts {
   async #read(accounts: readonly string[]): Promise<void> {
     const { database, registry, lease, clock } = this.#options;
     // The teams of this process are subtracted, because the registry counts them itself, with their current sizes. A
-    // team's row names its owner by the id of that process's lease.
+    // team's row names its owner by the id of that process's lease. Without a lease nothing is subtracted, but the
+    // process then gives up its teams anyway. The cast is needed because a sum of `bigint`s is a `numeric`, which would
+    // arrive as a string.
     const rows = await database.query<CustomerRow>(
       `select latest_grant as grant, terms,
          c.team_count - coalesce(own.team_count, 0) as "teamCount", c.bytes - coalesce(own.bytes, 0) as "usedBytes"

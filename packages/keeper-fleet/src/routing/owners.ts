@@ -4,8 +4,8 @@
  *
  * The task runs `here` if this process owns the team, and `there` if another does. If nobody does, this process takes
  * the team, or passes it to the emptiest process if it is full itself. A team can move at any moment, and a dead owner
- * keeps its teams until its *lease* (a row that it has stopped renewing) expires. So attempts are
- * repeated for a little longer than a lease lasts.
+ * keeps its teams until its *lease* (a row that it has stopped renewing) expires. So attempts are repeated for a little
+ * longer than a lease lasts.
  *
  * An ownership ends with its `fence`, which has a `fault` unless the team was released in good order. A team's *record*
  * is what the keeper knows of it while it is closed, including who may open it.
@@ -67,8 +67,7 @@ interface TeamTask<Result> extends TeamTarget {
 interface Attempt<Result> {
   readonly outcome: Outcome<Result>;
   /**
-   * When the lease of the process that was asked expires, by the steady clock. Absent if this process has tried it
-   * itself.
+   * When the lease of the process that was asked expires, by the steady clock. Absent if no other process was asked.
    */
   readonly leaseEndMs?: number;
 }
@@ -140,7 +139,8 @@ export class Owners {
 
       const nowMs = steadyNow(clock);
       if (nowMs >= deadlineMs || task.isWanted?.() === false) break;
-      // The team is free when the owner's lease ends, so the pause never lasts much beyond that.
+      // The team is free when the owner's lease ends, so the pause never lasts much beyond that. With no lease to wait
+      // for, it stays at `RETRY_MS`.
       const leaseLeftMs = leaseEndMs === undefined ? 0 : Math.max(0, leaseEndMs - nowMs);
       await pause(clock, backOffMs(retryCount, { minMs: RETRY_MS, maxMs: leaseLeftMs + RETRY_MS }));
     }
@@ -158,8 +158,8 @@ export class Owners {
 
     const id = location?.id ?? task.hash;
     const owner = location?.owner;
-    // If all processes are full, this one takes the team anyway. It also takes a team whose row names it as the owner
-    // although it does not hold that, as after a release that has failed.
+    // If all processes are full, this one takes the team anyway. The row can also name this process as the owner of a
+    // team that it does not hold, as after a release that has failed. It then takes the team again.
     const server = owner ?? (load() >= FULL_LOAD ? peers.roomiest : undefined);
     if (server !== undefined && server.id !== lease.id) {
       // Without an owner, there is no lease to wait for.

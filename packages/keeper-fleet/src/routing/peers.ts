@@ -29,7 +29,7 @@ export class Peers {
   }
 
   /**
-   * A process that has been silent for longer than a lease lasts, and still has one. So it lives, but cannot be
+   * A process that has been silent for longer than a lease lasts, and still has its lease. So it lives, but cannot be
    * contacted.
    */
   get unreachable(): Process | undefined {
@@ -82,8 +82,8 @@ export class Peers {
 
   /**
    * Contacts all other processes, and tells them that the operator has changed these accounts. Resolves with one list
-   * for each that has answered: the addresses that it announces to clients. An *account* here is a customer. Without
-   * any, this is the regular check of whether all processes are reachable and announce the same.
+   * for each that has answered: the addresses that it announces to clients. An *account* here is a customer. A call
+   * without accounts is the regular check that all processes are reachable and announce the same addresses.
    */
   async greet(accounts: readonly string[] = []): Promise<string[][]> {
     const { others } = this.#options.lease;

@@ -99,9 +99,9 @@ export class Router {
     owned.fence.signal.throwIfAborted();
 
     const entrance = owned.entranceOf(client.peer);
-    // The transport obeys the caller's signal itself. A request to the entrance takes none, so this ends the wait on
-    // that signal, or without one when the ownership ends. In each case, `adopt` aborts a channel that opens after the
-    // ownership has ended.
+    // The transport obeys the caller's signal itself. A request to the entrance cannot be cancelled, so `raceSignal`
+    // stops waiting for it: on the caller's signal if there is one, and otherwise when the ownership ends. The two
+    // signals need not be combined, because `adopt` aborts any channel that opens after the ownership has ended.
     const opening =
       entrance === undefined
         ? transport.open(fromHex(client.peer) as PubKey, client.protocol, options)
@@ -156,16 +156,16 @@ export class Router {
 
     const wanted = wantedBy(channel, first);
     if (wanted === undefined) return undefined;
-    // The client must show something that the team knows, or strangers could make processes load teams. `passes`
-    // are its key, an invite's id or a recovery tag. `witnesses` are the authors of the ops in its appeal, which count
-    // too, because the keeper may have forgotten that member's own key.
+    // The client must show something that the team knows, or strangers could make processes load teams. `passes` are
+    // its key, an invite's id or a recovery tag. `witnesses` are the authors of the ops in its appeal. They count too,
+    // because the keeper may have forgotten the client's own key.
     return { by: "store", hash: wanted.genesisHash, passes: [...wanted.passes, ...wanted.witnesses] };
   }
 
   /**
    * A request for a relay names no team, so other processes must be asked for one. The owners of the client's other
-   * channels come first. A client that has just joined or started has no such channel, so all the rest follow, within a
-   * limit.
+   * channels come first. A client that has just joined or started has no such channel, so all other processes are asked
+   * next. Strangers can cause such wide searches, so only a few run at once.
    */
   async #findRelay(peer: string, first: Uint8Array): Promise<string | undefined> {
     const { lease } = this.#options;

@@ -79,6 +79,7 @@ async function replyTo(request: Envelope, parts: Parts): Promise<Reply> {
 
 async function serveClient({ team, client, from }: RequestOf<"serve">, parts: Parts): Promise<Reply> {
   if (isStopping(parts)) return MOVED;
+  // A sender that is full also passes on teams that have no owner, so this takes the team if necessary.
   const owned = await parts.ownedTeams.take(team);
   if (owned === undefined) return MOVED;
   return { continueWith: (rest) => parts.router.deliver(asClient(rest, client), owned, from) };

@@ -25,7 +25,7 @@ async function pass({ from, to }: { from: Channel; to: Channel }, clock: Clock):
   }
 
   await to.close();
-  // `closed` means that a channel takes no more frames. If that holds for `from`, then `to` has nobody to talk to, and
-  // `hangUp` aborts it unless it ends soon.
+  // `from.closed` means that nothing can be sent on `from` either. The frames of `to` then have nowhere to go, so
+  // `hangUp` aborts `to` unless it ends soon.
   if (from.closed) await hangUp(to, clock);
 }

@@ -19,8 +19,8 @@ import {
 import { LINGER_MS } from "../limits.ts";
 
 /**
- * How often a link that this side has closed checks whether it is still needed. The code that forwards a channel
- * usually ends it sooner, after `LINGER_MS`.
+ * How often a link that this side has closed checks whether it is still needed. This is only a last resort, so it is
+ * longer than `LINGER_MS`, after which the code that forwards a channel usually ends the link.
  */
 const LINGER_CHECK_MS = 3 * LINGER_MS;
 

@@ -28,7 +28,7 @@ const TLS = { minVersion: "TLSv1.3", ciphers: "TLS_AES_128_GCM_SHA256" } as cons
 const PSK_BYTES = 32;
 /**
  * One session carries the channels of thousands of clients, so Node's default limits against hostile peers would be too
- * low. `maxSessionMemory` is in megabytes.
+ * low. `maxSessionMemory` is in megabytes. `initialWindowSize` is how many bytes each stream may have in flight.
  */
 const HTTP2 = {
   maxSessionMemory: 4_096,
@@ -39,7 +39,8 @@ const HTTP2 = {
   settings: { initialWindowSize: 256 << 10 },
 } as const;
 /**
- * All streams of a session share this window of flow control. The default of 64 KiB is less than that of one stream.
+ * All streams of a session share this window of flow control. The default of 64 KiB would be less than the window of
+ * one stream.
  */
 const SESSION_WINDOW_BYTES = 16 << 20;
 /** A URL omits this port, so an empty `port` means this one. */
@@ -112,6 +113,7 @@ class TlsLinks {
     const known = this.#sessionByAddress.get(address);
     const isUsable = known !== undefined && !known.closed && !known.destroyed;
     const session = isUsable ? known : this.#dial(address);
+    // For the default method, GET, Node would end the sending side of the stream at once.
     return new StreamLink(session.request({ ":method": "POST" }), { peer: this.#keeper, outbound: true });
   }
 
@@ -158,7 +160,8 @@ function connectWithKey(psk: Buffer, { hostname, port }: URL): Socket {
     host: hostname.replace(/^\[|\]$/g, ""),
     port: Number(port || HTTPS_PORT),
     ALPNProtocols: ["h2"],
-    // This is the default, but an environment variable can turn that off, and the check below with it.
+    // This is the default, but an environment variable can change the default, which would also disable
+    // `checkServerIdentity` below.
     rejectUnauthorized: true,
     // TLS needs a name for the key. The server has only one key, and ignores the name.
     pskCallback: () => ({ psk, identity: "keeper" }),
