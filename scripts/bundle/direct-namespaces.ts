@@ -5,9 +5,9 @@
  * `import * as sync`, it replaces each `sync.Frame` with the message itself, and needs no such object.
  */
 import { readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import type { Plugin } from "esbuild";
-import { root } from "../run.ts";
+import { root, toSlashes } from "../run.ts";
 
 /** The files of the barrels, by the names that they are imported with. */
 const BARRELS: Readonly<Record<string, string>> = {
@@ -21,10 +21,15 @@ export const directNamespaces: Plugin = {
     const namespaces = Object.entries(BARRELS).flatMap(([barrel, file]) =>
       namespacesOf(barrel, join(root, file)),
     );
-    bundler.onLoad({ filter: /\.ts$/, namespace: "file" }, ({ path }) => ({
-      contents: namespaces.reduce(importDirectly, readFileSync(path, "utf8")),
-      loader: "ts",
-    }));
+    bundler.onLoad({ filter: /\.ts$/, namespace: "file" }, ({ path }) => {
+      let contents = readFileSync(path, "utf8");
+      for (const namespace of namespaces) {
+        // Source maps publish this text, so it must not contain a path of the machine that builds.
+        const file = `./${toSlashes(relative(dirname(path), namespace.file))}`;
+        contents = importDirectly(contents, { ...namespace, file });
+      }
+      return { contents, loader: "ts" };
+    });
   },
 };
 

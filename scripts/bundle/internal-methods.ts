@@ -5,7 +5,7 @@
  * A page's code meets the INTERNAL packages only through interfaces that other packages declare. So a name is safe to
  * shorten if all of these hold:
  *  1. The internal packages declare it only as a method or an accessor of a class. Data keeps its names, because it may
- *     be saved or sent.
+ *     be saved or sent. So do exports, which `await import` reads as properties.
  *  2. They never write it as a string, so no call looks it up by its text.
  *  3. No other code contains it, neither in the bundle nor among the interfaces for users.
  *  4. No object of JavaScript itself has it.
@@ -20,7 +20,7 @@ const INTERNAL = /^packages\/(api|files|kernel|keyring|node|sync|systemstore)\/s
 
 /** Interfaces for users may be in files without code, and the runtime of protobuf stays outside the bundle. */
 const BESIDE_THE_BUNDLE = [
-  "packages/{handle,model,storage,store}/src/**/*.ts",
+  "packages/{handle,model,proto,storage,store}/src/**/*.ts",
   "packages/sdk/{app,browser}/src/**/*.ts",
   "packages/proto/node_modules/@protobuf-ts/*/build/es2015/*.js",
 ];
@@ -61,6 +61,9 @@ function sortNames(
   const addTo = (names: Set<string>, key: PropertyKey): void => {
     if (key.type === "Identifier") names.add(key.name);
   };
+  const { program, module } = parseSync(path, text);
+  for (const { exportName } of module.staticExports.flatMap(({ entries }) => entries))
+    if (exportName.name !== null) reserved.add(exportName.name);
   new Visitor({
     MethodDefinition: ({ key }) => addTo(methods, key),
     PropertyDefinition: ({ key }) => addTo(reserved, key),
@@ -72,7 +75,7 @@ function sortNames(
     Literal({ value }) {
       if (typeof value === "string") reserved.add(value);
     },
-  }).visit(parseSync(path, text).program);
+  }).visit(program);
 }
 
 /** The members of all global classes and objects, with those that they inherit. */

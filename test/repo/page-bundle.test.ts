@@ -21,6 +21,7 @@ describe("the methods that a page's bundle shortens", () => {
     ["a short key of an object", "packages/node/src/b.ts", "save({ isArrived });"],
     ["a field of an interface", "packages/node/src/b.ts", "interface Saved { isArrived: boolean }"],
     ["a field of a class", "packages/node/src/b.ts", "class B { isArrived = false; }"],
+    ["an export", "packages/node/src/b.ts", "export function isArrived() {}"],
     ["a string", "packages/node/src/b.ts", 'const has = "isArrived" in a;'],
     ["in an interface for users", "packages/store/src/b.ts", "interface Context { isArrived(): boolean }"],
     ["in a library", "node_modules/b/index.js", "window.isArrived"],
