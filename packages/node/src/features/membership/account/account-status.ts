@@ -29,7 +29,7 @@ export interface AccountTeam {
   /** `missing`: it is not on this device. `ended`: it was destroyed, or has removed this device. */
   readonly state: "member" | "missing" | "ended";
   readonly role: Role;
-  /** Whether a keeper has all of it, and the account leads there. */
+  /** Whether a keeper has all of it, and a new device could find and enter it with the phrase. */
   readonly isSaved: boolean;
   /** The other devices that have confirmed all its writes and files. */
   readonly copies: readonly PubKey[];
@@ -41,7 +41,9 @@ export interface AccountDevice {
   readonly isSelf: boolean;
   /** When the device came into the account, by the clock of the device that wrote its admission. */
   readonly addedMs: number | undefined;
-  /** Whether it is another device, and has confirmed all teams and the private tables, with their files. */
+  /**
+   * Whether it is another device, and has confirmed all teams and the account's own (private) tables, with their files.
+   */
   readonly hasEverything: boolean;
 }
 
@@ -62,6 +64,7 @@ export interface AccountStatus {
 
 export async function accountStatus(parts: AccountParts): Promise<AccountStatus> {
   const { own } = parts;
+  // A team *is gone* once the person has left or destroyed it, and the status then leaves it out.
   const listed = [...own.notes.teams.values()].filter(({ isGone }) => !isGone);
   // A team that is being created or joined is not in `listed` yet, so nothing here would show that it is unsaved.
   const listsAllTeams = !own.otherRoots().some((root) => isAboutToBeListed(own, root));
@@ -76,14 +79,15 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   // account has ended, so that no device shows as having everything then.
   const accountCopies = own.root && listsAllTeams && !own.whyEnded ? await devicesWithAll(own, own.root) : [];
 
-  // The account may have changed during the waits, so its state is read only now.
+  // The account may have changed during the waits, so its state is read only now. The teams are still those from before
+  // the waits.
   const { root, whyEnded, unsavedPhrase } = own;
   const isPhraseSaved = root !== undefined && unsavedPhrase === undefined;
-  // A recovery adds a device, so the person needs a free place for one.
+  // A recovery adds a device, and a person can have only so many. `freePlaces` is how many more fit.
   const isRecoverable = isPhraseSaved && !whyEnded && isKept && freePlaces(root) > 0;
   // A team that has ended has nothing that a recovery could bring back.
   const liveTeams = teams.filter(({ state }) => state !== "ended");
-  // During a move from another account, that account's teams may not be listed here yet.
+  // While this device moves here from another account, that account's teams may not be listed here yet.
   const areTeamsSaved = listsAllTeams && !own.isMoving && liveTeams.every(({ isSaved }) => isSaved);
   const copiesOfEachRoot = [accountCopies, ...liveTeams.map(({ copies }) => copies)];
   return {
@@ -92,6 +96,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
     isPhraseSaved,
     passkeyCount: root ? passkeyBoxes(root).length : 0,
     isSaved: isRecoverable && areTeamsSaved,
+    // The order is only for display. It goes by code units, and nothing relies on that.
     teams: teams.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name))),
     devices: own.devices.map((key) => ({
       key,
@@ -107,7 +112,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
 
 /**
  * Whether a keeper has all of the account, and will go on holding it. `isWanted` checks the latter: a keeper deletes an
- * account after 30 days if it has neither a token for it nor one of its teams.
+ * account after 30 days unless it holds one of its teams, or was added with a token from its operator.
  */
 export async function isAccountKept({ own, keepers }: AccountParts): Promise<boolean> {
   const { root } = own;
@@ -139,8 +144,9 @@ async function teamStatus(own: OwnAccount, listed: ListedTeam): Promise<AccountT
 
 /**
  * Whether a new device could find the team through the account, admit itself with the phrase, and then get all data.
- * The listing must lead to the present keepers, and the person must have room for another device. A new device refuses
- * a checkpoint that a revocation has cut, and would lack the writes before it.
+ * `isCovered` says that the phrase opens a recovery key of the team. The account's listing must lead to the present
+ * keepers, and the person must have room for another device. A new device refuses a checkpoint that a revocation has
+ * cut, and would lack the writes before it.
  */
 function couldRecoveryEnter(own: OwnAccount, root: Store): boolean {
   const { phraseKey } = own.notes;

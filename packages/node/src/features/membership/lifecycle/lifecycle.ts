@@ -41,8 +41,8 @@ import type { NodeFeature } from "../../../feature.ts";
 /** Why a store is not in use. */
 export interface Closure {
   /**
-   * `cut`: an admin created it, but was removed as of an earlier time. Its parent no longer lists it, so it counts as
-   * archived.
+   * `cut`: an admin created it, but a revocation has since cut that write. Its parent no longer lists it, so it counts
+   * as archived.
    */
   readonly kind: "archived" | "destroyed" | "cut";
   /** The store that has this status: the store itself, or one above it. */
@@ -148,7 +148,8 @@ export class Lifecycle implements NodeFeature {
 
   /**
    * Changes the status of a store and those below it, for all members. Resolves when that is on disk. An archived root
-   * can name a `successor`, which is the root that its team has moved to.
+   * can name a `successor`, which is the root that its team has moved to. Callers pass one only with the status
+   * `archived`.
    */
   async setStatus(entry: Entry, status: LifecycleStatus, successor?: Entry): Promise<void> {
     const root = this.#options.catalog.openRootAbove(entry.row);
@@ -185,8 +186,8 @@ export class Lifecycle implements NodeFeature {
     const isDestroyed = this.isDestroyed(entry);
     if (!isDestroyed) this.#assertUnused(entry, root);
 
-    // If this node is leaving, the members may have confirmed already that they hold all that it had. The guard then
-    // asks for no confirmations. It asks for none for a destroyed store either.
+    // If this node is leaving, the members may have confirmed already that they hold all that it had (`isHandedOver`).
+    // The guard then asks for no confirmations. It asks for none for a destroyed store either.
     const isHandedOver = catalog.entryOf(root)!.row.leaving?.isHandedOver === true;
     // The guard calls this if no write would be lost, or if it is forced. Otherwise it returns the risks.
     const letGo = async (): Promise<void> => {
@@ -248,6 +249,7 @@ export class Lifecycle implements NodeFeature {
       );
     }
 
+    // `leftMs` is set once a member has confirmed that this node leaves.
     const isLeavingUnconfirmed = row.leaving !== undefined && row.leaving.leftMs === undefined;
     if (isLeavingUnconfirmed)
       throw new LatticeError(
@@ -307,11 +309,12 @@ export class Lifecycle implements NodeFeature {
 }
 
 /**
- * The id of the root that a team has moved to. Only the op that has archived the store names it, not the row of the
- * status.
+ * The id of the root that a team has moved to. Only the op that has archived the store names it, not the entry for the
+ * status in the system table.
  */
 function successorOf({ system }: Store, archived: Entry): string | undefined {
   const id = system.statusOf(archived.row.genesisHash)?.id;
+  // `system.op` returns the table's record. Its `op` is the message, whose own `op` is the variant.
   const op = id && system.op(id as IntentionId)?.op?.op;
   const successor = op?.oneofKind === "setStatus" ? op.setStatus.successor : undefined;
   return successor && isHash(successor) ? formatStoreId(storeIdOf(successor)) : undefined;

@@ -1,16 +1,17 @@
 /**
- * The messages for a node that cannot leave or step down, because a root store must keep an owner (weaver.md §7).
+ * The check and the messages for a node that cannot leave or step down, because a root store must keep an owner
+ * (weaver.md §7).
  *
- * The node checks that before it starts. But two owners can leave at the same time, each relying on the other. The step
- * down of the last one then has no effect, and that node gets a warning.
+ * The node checks that before it starts. But two owners can leave at the same time, each relying on the other. The
+ * later of the two then stays an owner, and gets a warning.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
 import { teamName } from "../../../stores/store-name.ts";
 
 /**
- * Throws `failed-precondition` if no other device is an owner. With `isPerson`, the whole person gives up the role, so
- * its other devices do not count.
+ * Throws `failed-precondition` if this node, `root.author`, is the only owner. With `isPerson`, the whole person gives
+ * up the role, so its other devices do not count.
  */
 export function assertNotLastOwner(root: Store, { isPerson = false } = {}): void {
   if (root.roster.isLastOwner(root.author, { isPerson }))

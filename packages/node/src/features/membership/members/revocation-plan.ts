@@ -64,7 +64,10 @@ interface Dependent {
   readonly isDirect: boolean;
 }
 
-/** The ops that the actor writes, in this order. `revocations` and their `names` follow the order of the targets. */
+/**
+ * The ops that the actor writes, in this order. `revocations` and their `names` follow the order of the targets. Other
+ * ops refer to a revocation by its name, which follows from its author and a nonce, because its id can change.
+ */
 interface PlanSteps {
   readonly grants: Step[];
   readonly revocations: Step[];
@@ -90,7 +93,8 @@ export class RevocationPlan {
 
   /**
    * `childFieldsOf` returns what a target's revocation says about child stores: those in which the caller writes the
-   * cut, the writes that it has seen in the others, and the time at which later cuts end.
+   * cut, the writes that it has seen in the others, and the time up to which its writes count if an admin adds a
+   * missing cut later.
    */
   steps(
     random: Random,
@@ -102,11 +106,12 @@ export class RevocationPlan {
     const revocations = targets.map((member, at) => {
       const tips = defined(this.#tipsByTarget.get(bytesKey(member)), "a plan has a cut for each target");
       const revocation = { member, role, sinceMs, nonce: nonces[at]!, ...childFieldsOf(member) };
+      // The op lists the tips, and the step cites them, because a cut counts only if they are parents of its intention.
       return systemStep(revocationOp(root, { ...revocation, ...(isOfDevice && { isOfDevice }) }, tips), tips);
     });
     // These grants are only for past writes. A write that is dated before its author's grant counts at most as that of
-    // a writer, so a higher role would not help. With `liftsNothing`, the device's earlier revocations apply to the new
-    // grant too.
+    // a writer, so a higher role would not help. By default, a grant *lifts* the key's earlier revocations, so that
+    // they do not apply to it. With `liftsNothing`, they do.
     const keepWrites = (key: PubKey): Step =>
       grantStep(root.system, key, { role: Role.WRITER, liftsNothing: true });
     return {
@@ -124,8 +129,8 @@ export class RevocationPlan {
   dependents(): Dependent[] {
     const { system, roster } = this.#root;
     const oneKeyByPerson = new Map(system.allKeys().map((key) => [bytesKey(system.personOf(key)), key]));
-    // `lastingKeys` are the devices and recovery keys of a person. A key depends on the targets only if all its
-    // `sources` do.
+    // `lastingKeys` are the keys of a person other than invites. A key depends on the targets only if all its `sources`
+    // do. It has at least one, because it has a role.
     const present = [...oneKeyByPerson.values()]
       .flatMap((key) => lastingKeys(system, key))
       .filter((key) => roster.can(key, "read") && !this.#isTarget(key))
@@ -150,9 +155,7 @@ export class RevocationPlan {
 
   /**
    * The former devices of the people who are admitted again. Their admission is cut too, so they would lose their
-   * writes. A new grant keeps those. It lifts no revocation, so it ends as the old one has, and they stay out. This
-   * applies only to a device that has stepped down, or that its person's first key has removed, and only if the actor
-   * is an admin, who can grant a role to another person.
+   * writes. A new grant keeps those. Only an admin can grant a role to another person, so the actor must be one.
    */
   keptFormerDevices(): PubKey[] {
     const { system, roster } = this.#root;
@@ -163,6 +166,8 @@ export class RevocationPlan {
     const isKeptDevice = (key: PubKey, firstKey: PubKey): boolean => {
       if (!isDevice(system, key) || isUnconfirmed(system, key) || this.#isTarget(key)) return false;
       const { terms } = system.standingOf(key)!;
+      // The device must stay out, so its old removal must end the new grant too. Two kinds are sure to: the device's
+      // own *step down*, and a removal by the first key, which is admitted again earlier and so outranks it.
       const isOwnRemoval = ({ by, role }: weaver.Revocation): boolean =>
         role === Role.UNSPECIFIED && includesBytes([firstKey, key], by);
       const couldWrite = terms.some(({ role }) => role >= Role.WRITER);
@@ -209,8 +214,8 @@ export class RevocationPlan {
   }
 
   /**
-   * This node writes the withdrawals with its own key, even if the actor is another one. An invite that is withdrawn
-   * already, or `revoked`, needs no second one.
+   * These ops are not among the steps, because this node signs them even if the actor is another key. It is this node's
+   * right to withdraw that `mayCloseLater` checks. `revoked` says that an invite is withdrawn already.
    */
   withdrawals(): weaver.SystemOp["op"][] {
     return this.#invitesToEnd()
@@ -295,14 +300,16 @@ export class RevocationPlan {
   }
 
   /**
-   * If the key's cut grant was a readmission, returns the names of the revocations that it has lifted. A new grant must
-   * lift them too, unless all revocations of the key are cut.
+   * If the key's cut grant was a readmission, returns the names of the revocations that it has lifted, joined into one
+   * array. A new grant must lift them too, unless all revocations of the key are cut.
    */
   #revocationsToLift(key: PubKey): Uint8Array | undefined {
     const { system } = this.#root;
     const { terms } = system.standingOf(key)!;
     if (terms.every(({ revocations }) => revocations.every((each) => this.#isCut(each)))) return undefined;
 
+    // The caller passes only keys that lose all these grants, so no test for the cut is needed. The last is the newest,
+    // and names the revocations that its author had seen.
     const grant = this.#lastingGrants(key).at(-1);
     const op = grant && system.op(grant.id as IntentionId)?.op?.op;
     return op?.oneofKind === "admit" ? op.admit.after : undefined;
@@ -321,12 +328,13 @@ export class RevocationPlan {
 
   /**
    * Follows a grant up through invites and the keys of its own person, to the grant that a target or another person has
-   * made. Each step goes to an earlier grant, so this ends.
+   * made. Ids sort by time, and each step goes to an earlier grant, so this ends.
    */
   #sourceOf(key: PubKey, term: weaver.Term): weaver.Term {
     const { system } = this.#root;
     const by = term.by as PubKey;
     const isPassedOn = !equalBytes(by, key) && (system.isTicket(by) || isSamePerson(system, by, key));
+    // `terms[0]` is the oldest grant, which has brought that key in. A later promotion or readmission is not followed.
     const above = isPassedOn && !this.#isTarget(by) ? system.standingOf(by)?.terms[0] : undefined;
     return above === undefined || compareBytes(above.id, term.id) >= 0 ? term : this.#sourceOf(by, above);
   }

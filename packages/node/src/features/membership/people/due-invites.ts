@@ -4,7 +4,7 @@
  * From level 3 on, an invite is a key, with which any holder of its token could backdate a use. A *closing* is the
  * revocation that ends that. It keeps only the uses that its author has seen, so closing too early would evict an
  * honest newcomer. Therefore a node mostly closes right after a sync. A *ticket* is such an invite from level 4 on, and
- * a `Term` is one grant of a role to a key.
+ * a `Term` is one grant of a role to a key. An invite's *maker*, or inviter, is the key that has admitted it.
  */
 import type { Store } from "@lattice/kernel";
 import { compareBytes, defined, equalBytes, type PubKey } from "@lattice/model";
@@ -76,7 +76,8 @@ function isTicketDue(root: Store, facts: Facts, { lacksKeeper }: { lacksKeeper: 
   const isTime = (isOwn && isUsedUp) || (isSynced && isOver);
   if (!isTime) return false;
 
-  // A new device is confirmed only by a closing from its own person, even if an admin has closed the ticket already.
+  // A new device may be a stranger's until a closing from its own person *confirms* it. So that person owes a closing,
+  // even if an admin has closed the ticket already. `needsClosing` asks only whether the ticket is still open.
   const confirmsDevice = (term: weaver.Term): boolean =>
     owesClosing(root, term) && mayEndGrant(system, author, key, term);
   return ticketTermsOf(system, key).some(confirmsDevice) || needsClosing(system, { key, closer: author });
@@ -90,26 +91,28 @@ function isLevel3InviteDue({ system, roster, author }: Store, facts: Facts): boo
   const { invite, key, isOwn, isUsedUp, isSynced, isLongExpired } = facts;
   const hasInviterGone = !roster.can(invite.inviter as PubKey, "read");
   const isTime = isOwn ? isUsedUp || isLongExpired : isLongExpired && (isUsedUp || hasInviterGone);
-  // Once the store has tickets, any synced node closes an invite that is withdrawn, or whose maker has lost its role.
-  // Otherwise a thief could go on admitting devices with an invite that a replaced recovery phrase has made.
-  const isAbandoned = isSynced && system.hasTickets() && (invite.revoked || hasLostMaker(system, key));
+  // A thief could go on admitting devices with an invite that a replaced recovery phrase has made. So any synced node
+  // closes an invite that is withdrawn, or whose maker has lost its role. It waits for nobody, despite the risk of two
+  // closings. Phrases can be replaced only from level 4 on, which `hasTickets` tests, so lower levels keep the rule
+  // above.
+  const isAbandoned = isSynced && system.hasTickets() && (invite.revoked || hasMakerLostRole(system, key));
   return (isTime || isAbandoned) && needsClosing(system, { key, closer: author });
 }
 
 /**
- * Whether the key that has made the invite no longer has the invite's role. `revoked` shows that only for an unused
- * invite, and a thief can keep the role of a used one. A thief can also make further invites with it, so this follows
- * the makers back.
+ * Whether the key that has made the invite no longer has the invite's role. An unused invite then shows as `revoked`,
+ * but a used one never does, although a thief can keep it open. A thief can also make further invites with it, so this
+ * follows the makers back.
  */
-function hasLostMaker(system: SystemState, invite: PubKey): boolean {
+function hasMakerLostRole(system: SystemState, invite: PubKey): boolean {
   const grant = system.standingOf(invite)!.terms[0];
   // If the invite's admission is cut, it has no role to take.
   if (grant === undefined) return false;
   const maker = grant.by as PubKey;
   if (system.roleNow(maker) < grant.role) return true;
 
-  // Going only to older grants ends the recursion, even if invites have admitted each other.
+  // Ids sort by time. Going only to older grants ends the recursion, even if invites have admitted each other.
   const makerGrant = defined(system.standingOf(maker)?.terms[0], "a key with a role has a grant");
   const isMakerOlder = compareBytes(makerGrant.id, grant.id) < 0;
-  return isMakerOlder && system.kindOf(maker) === KeyKind.INVITE && hasLostMaker(system, maker);
+  return isMakerOlder && system.kindOf(maker) === KeyKind.INVITE && hasMakerLostRole(system, maker);
 }

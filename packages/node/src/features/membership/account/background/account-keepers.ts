@@ -88,8 +88,8 @@ export class AccountKeepers {
   }
 
   /**
-   * Whether a keeper has a token for the account, or holds one of its teams. For a team that this device lacks, only
-   * the account's link to it can show that.
+   * Whether the account was given to a keeper with a token, or that keeper holds one of its teams. For a team that this
+   * device lacks, only the account's link to it can show that.
    */
   isWanted(keeper: PubKey): boolean {
     const isMissing = (copy: Store | undefined): boolean => copy === undefined;
@@ -101,8 +101,9 @@ export class AccountKeepers {
   }
 
   /**
-   * Whether the account's best link to a team names the keeper. Only teams whose copy on this device passes the test
-   * count.
+   * Whether the account's best link to a team names the keeper. A link's `members` are the nodes to ask, including
+   * keepers. The first listing has the best link: the most current one, preferably not from a removed device. Only
+   * teams whose copy on this device passes the test count.
    */
   #isInLinkOfTeam(keeper: PubKey, test: (copy: Store | undefined) => boolean): boolean {
     const own = this.#own;
@@ -145,8 +146,8 @@ export class AccountKeepers {
     // A live session of the account shows that the keeper's copy has this device. That must hold when the request
     // arrives, so it is read first. A session that begins later proves nothing about this request.
     const knewThisDevice = ports.connector.session(root, identity)?.isLive === true;
-    // `name` also writes the keeper's addresses to the account. Teams may know one keeper by different addresses, which
-    // must not turn each request into a write.
+    // Both branches ask the keeper, but `keepers.name` also writes its addresses to the account. Teams may know one
+    // keeper by different addresses, which must not turn each request into a write.
     if (this.#hasAddressOf(root, host.keeper)) await askKeeper(root, choice, ports);
     else await encryption.keepers.name(root, choice);
 
@@ -158,7 +159,8 @@ export class AccountKeepers {
 
   #assertSupportsAccounts({ team, keeper: { identity } }: Host): void {
     const { upgrades, membership } = this.#own.ports;
-    // Accounts need the level of tickets. "waiting" says that the keeper's software is known to be below it.
+    // Accounts need protocol level 4, which brought tickets. "waiting" says that the keeper's software is known to be
+    // below it. A keeper whose level is unknown is asked anyway.
     const isOutdated = upgrades.levelOf(identity, TICKET_LEVEL) === "waiting";
     if (!isOutdated) return;
     const keeper = membership.labelOf(team, identity);
@@ -185,13 +187,15 @@ export class AccountKeepers {
     );
     if (unwanted.length === 0) return;
 
-    // Unwanted keepers are better than none. They stay, unless they fill all places while a team's keeper waits for
-    // one.
+    // Unwanted keepers are better than none. They stay, unless the account has `KEEPERS_MAX` of them while a team's
+    // keeper waits to be added.
     const isNoneWanted = unwanted.length === all.length;
     const isPlaceNeeded = (): boolean => all.length >= KEEPERS_MAX && this.#hosts().length > 0;
     if (isNoneWanted && !isPlaceNeeded()) return;
 
     for (const keeper of unwanted) {
+      // The report says which holders have the whole account, and does not depend on `keeper`. Repeating it in each
+      // pass only makes it fresher. `refresh` first gives the keepers a moment to confirm recent writes.
       await ports.custody.refresh(root);
       const { standings } = await ports.custody.report(root);
       const hasReplacement = standings
@@ -208,8 +212,8 @@ export class AccountKeepers {
 
   /**
    * Another device may still be in a team that this one is out of. It would add that team's keeper again after each
-   * removal, so the keeper stays. One that no longer has the account goes anyway, because adding or removing a device
-   * would wait for it in vain.
+   * removal, so the keeper stays. One that no longer has the account (`isAbsent`) goes anyway, because adding or
+   * removing a device would wait for it in vain.
    */
   #mayServeOtherDevice(root: Store, keeper: PubKey): boolean {
     const own = this.#own;
@@ -218,7 +222,10 @@ export class AccountKeepers {
   }
 }
 
-/** The name of the setting with the time of the last request for this host. */
+/**
+ * The name of the setting with the time of the last request for this host. Settings that start with `keeperKey` are
+ * deleted together with the store.
+ */
 function requestTimeSetting(root: Store, { team, keeper }: Host): string {
   return `${keeperKey(root.id)}host/${toHex(team.id)}/${toHex(keeper.identity)}`;
 }

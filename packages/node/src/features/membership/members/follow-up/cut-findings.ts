@@ -5,7 +5,11 @@
  * honest ones that the revoker had not seen, and the admissions and removals among them. No rule can tell those from a
  * thief's, so a person must decide. Admins hear of members that are out or in by accident, and of writes that they
  * could keep. A member that still has a role, or has one again, hears of its own writes that are cut. Most of these
- * findings end after seven days. `findings` are shown in the status of a store, and `warnings` with each reply.
+ * findings end after `CUT_WARNING_MS`, which is seven days. `findings` are shown in the status of a store, and
+ * `warnings` with each reply.
+ *
+ * The last argument of `advice` names the member for a command. Commands accept a name, a key or the start of a key, and
+ * the choice below follows no rule. A name reads better, but can be ambiguous.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -86,7 +90,8 @@ export class CutFindings implements NodeFeature {
     const { system } = root;
     if (!isAdminOf(root)) return [];
     return system.formerMembers().flatMap(({ key }) => {
-      // If the member has a revocation of its own, somebody has decided already.
+      // For a cut admission, `by` is the key that has admitted the member. If the member has a revocation of its own,
+      // somebody has decided already.
       const { kind, by } = system.lastChangeOf(key)!;
       if (kind !== "cut" || system.standingOf(key)!.revocations.length > 0) return [];
 
@@ -95,6 +100,7 @@ export class CutFindings implements NodeFeature {
       const fact = isInvite(system, by)
         ? `${name} has joined with an invite that was used or closed`
         : `${admitter} admitted ${name} after its own role was revoked`;
+      // No text shows the key of this advice, so it is not shortened.
       const text = reason`${fact}: ${advice("readmit-or-revoke", "readmit or revoke it", toHex(key))}`;
       return coded("admission-cut", { member: name }, text);
     });
@@ -133,8 +139,9 @@ export class CutFindings implements NodeFeature {
   }
 
   /**
-   * Warns of writes that are cut only because the revoker had not seen them. Admins hear of them, and so do the other
-   * devices of the writes' author. The author itself is left out, because `#cutWritesOf` tells it.
+   * Warns of writes that are cut only because the revoker ("its author" in the text) had not seen them. Admins hear of
+   * them, and so do the other devices of the writes' author. The author itself is left out, because `#cutWritesOf`
+   * tells it.
    */
   #missedWritesOf(store: Store): Reason[] {
     const members = this.#membership.of(store);
@@ -152,7 +159,10 @@ export class CutFindings implements NodeFeature {
     });
   }
 
-  /** Warns of members that are back, because their remover was revoked by somebody who had not seen that removal. */
+  /**
+   * Warns of members that are back, because their remover was revoked by somebody who had not seen that removal. The
+   * code `member-doubtful` covers any member that is in despite a removal, so blind grants have it too.
+   */
   #missedRemovalsOf(root: Store): Reason[] {
     if (!isAdminOf(root)) return [];
     return missedRemovals(root).flatMap(({ id, member }) => {
@@ -167,9 +177,9 @@ export class CutFindings implements NodeFeature {
   }
 
   /**
-   * Warns of members whose admission is cut, but that a concurrent promotion has kept in. Everybody hears of such a
-   * device until it is removed, which happens unasked. Only admins hear of a whole person, which stays unless they
-   * remove it.
+   * Warns of members whose admission is cut, but that a concurrent promotion has kept in. That *blind* grant is `term`.
+   * `isOfDevice` says that it has kept only a device of a rightful member. Everybody hears of such a device until
+   * `revokeBlindDevices` removes it. Only admins hear of a whole person, which stays unless they remove it.
    */
   #blindGrantsOf(root: Store): Reason[] {
     const { system } = root;
@@ -220,6 +230,8 @@ export class CutFindings implements NodeFeature {
   #mayHaveRecentCut({ system, roster, history, author }: Store): boolean {
     if (!system.hasLevelOps() || !roster.can(author, "read")) return false;
     if (system.standingOf(author)?.revocations.length === 0) return false;
+    // `wallMs` is when this node received the op. The fallback is only defensive, because a root is never pruned. In a
+    // damaged log, the op counts as old here, whereas `writeOf` throws.
     const heardMs = history.local.get(system.lastChangeOf(author)!.id)?.wallMs ?? 0;
     return this.#clock.now() - heardMs < CUT_WARNING_MS;
   }
