@@ -1,7 +1,7 @@
 /**
- * Imports one JSON Lines or CSV file into the selected store, and prints the summary. In a store with tables,
- * the lines become rows of one table. Otherwise they become keys and values. Both check all lines before they
- * write the first.
+ * Imports one *plain* file, which is JSON Lines or CSV and not a signed export, into the selected store, and prints the
+ * summary. In a store with tables, the lines become rows of one table. Otherwise they become keys and values. Both
+ * check all lines before they write the first.
  */
 import { counted } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
@@ -24,12 +24,15 @@ export async function importPlain(
 ): Promise<void> {
   const { output } = context;
   const calls = await StoreCalls.open(context);
+  // Without `--table`, the table is named like the file. This also refuses the flags of the other kind of store, so
+  // `--delete-others` occurs only with a table.
   const table = Table.find(calls, args, file.path);
   const report = new ImportReport(output, { fileName: file.name, skipsInvalid: args.has("skip-invalid") });
   const job = { context, args, file, format, report };
 
   const importing =
     table === undefined ? importEntries(job, new KeyValueStore(calls)) : importRows(job, table);
+  // `named` puts the file's name before the message of an error. Only an import of rows returns a `deletedCount`.
   const { writtenCount, deletedCount = 0 } = await file.named(importing);
 
   if (!output.json) return output.line(escapeText(summaryOf(job, table, deletedCount)));
@@ -37,6 +40,7 @@ export async function importPlain(
     file: file.path,
     format,
     store: calls.id,
+    // The total leaves out the invalid lines. After a dry run, `written_count` is 0.
     total_count: report.validCount,
     written_count: writtenCount,
     invalid_count: report.invalidCount,

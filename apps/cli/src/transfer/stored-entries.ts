@@ -1,8 +1,9 @@
 /**
- * Finds out how many rows of a file a key-value store already holds. An interrupted import uses it before it
- * resumes, because somebody may have changed the imported keys since.
+ * Finds the line up to which a key-value store already holds the *rows* of a file, which are its parsed lines. An
+ * interrupted import uses it before it resumes, because somebody may have changed the imported keys since.
  *
- * It keeps only an 8-byte hash of each entry, in a sorted array, so that a large store fits into memory.
+ * It keeps only an 8-byte hash of each entry, in a sorted array, so that a large store fits into memory. A collision
+ * would make a missing entry count as stored, but is very unlikely.
  */
 import { createHash } from "node:crypto";
 import { partitionPoint } from "@lattice/model/internal/partition-point";
@@ -37,7 +38,8 @@ export class StoredEntries {
 
   /**
    * Returns the last line, at most `lineMax`, up to which the store holds every valid row. Returns 0 if there is none.
-   * The import writes all later rows again, even those that the store has.
+   * `lineMax` is the progress that the interrupted import has saved. The import writes all later rows again, even those
+   * that the store has.
    */
   async lastMatchingLine(rows: AsyncIterable<readonly Row[]>, lineMax: number): Promise<number> {
     let line = 0;

@@ -1,7 +1,9 @@
 /**
  * The public entry for running a *keeper*: a server that stores and syncs the encrypted stores of many teams, without
  * being able to read them. `openKeeper` starts one, and `keeperToken` makes the tokens with which admins add it to
- * their teams. The rest is for its operator. docs/run/start-a-keeper.md has the steps.
+ * their teams. The rest is for its operator: `reachKeeper` controls a running keeper, and `exportKeeper` and
+ * `importKeeper` move one. An "account" here is a customer with a quota, and not a person's account.
+ * docs/run/start-a-keeper.md has the steps.
  */
 export type { AccountFigures, BackupReport, TeamProblem } from "@lattice/keeper";
 export type { FleetOptions, KeeperEngines, MoveOptions } from "./fleet/fleet-options.ts";

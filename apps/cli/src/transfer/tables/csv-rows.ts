@@ -55,6 +55,7 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
   const isExport = LAST_COLUMNS.every((name) => names.includes(name));
   const textColumns = new Set(args.values("text").map((name) => file.column(name)));
   const dataColumns = names.filter((name) => name !== key && !LAST_COLUMNS.includes(name));
+  // These are the kinds of values that each field of the table has so far.
   const kinds = await table.kinds();
   const storedRows = await table.rows();
 
@@ -62,6 +63,7 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
     const cell = cells[key] ?? "";
     return isExport ? idOfExported(cell, kindsOfCell(cells["$kinds"])?.["id"]) : cell;
   };
+  // The reader gets the columns that it must interpret, and what the table already has for them.
   const target = {
     names: dataColumns.filter((name) => !textColumns.has(name)),
     // A null fits any column, and says nothing about its kind.
@@ -74,6 +76,8 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
     : findColumnTypes(file, args, target));
   const plan = { isExport, firstColumn: names[0]!, dataColumns, textColumns, reader, idOf, storedRows };
 
+  // `isField` is false for "id" and for names that start with `$`, which describe the row itself. Such cells stay in a
+  // row's `fields`, but are neither columns of the table nor removed when empty.
   const columns = dataColumns.map(nameOfCell).filter(isField);
   // A line without an id is matched with a row by its values. The `added` columns are new to the table, and are left
   // out of that comparison. That is safe only if the file has all fields of the table, and the table has some.
@@ -85,9 +89,8 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
     columns,
     added: hasAllFields ? columns.filter((name) => !kinds.has(name)) : [],
     isExport,
-    // In the `guessed` columns, a cell that is read as text does not replace the table's equal number. An export has
-    // none, because it states its kinds. With `--decimal keep` there are none either, because it asks for the cells as
-    // written.
+    // A guess can be wrong, so in the `guessed` columns the text "12" does not replace the table's number 12. Nothing
+    // is guessed in an export, which states its kinds, or with `--decimal keep`, which asks for the cells as written.
     guessed: isExport || args.value("decimal") === "keep" ? [] : target.names.map(nameOfCell),
     async *lines(activity) {
       for await (const lines of file.lines(activity))
@@ -97,6 +100,7 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
 }
 
 function rowOf(line: CsvLine, plan: Plan): RowLine {
+  // `written` has the cells as in the file, and `cells` has them after `--missing` and decimal signs are applied.
   const { cells, written } = line;
   const { isExport, dataColumns } = plan;
   const id = plan.idOf(line);
@@ -110,6 +114,7 @@ function rowOf(line: CsvLine, plan: Plan): RowLine {
       ({ field, value }) => value === undefined && isField(field) && fieldOf(stored, field) !== undefined,
     )
     .map(({ field }) => field);
+  // Both become notes for the user: a remark says how a cell was treated, and a caveat that the line may be misread.
   const remarks = readings.flatMap(({ remark }) => remark ?? []);
   if (emptied.length > 0) remarks.push(isExport ? REMOVED_REMARK : KEPT_REMARK);
   const totalsCaveat = TOTALS_LABEL.test(cells[plan.firstColumn]!) ? TOTALS_CAVEAT : undefined;

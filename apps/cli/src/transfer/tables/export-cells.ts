@@ -26,8 +26,8 @@ export const LAST_COLUMNS: readonly string[] = ["$created", "$kinds"];
 const SHORT_NUMBER = /^(0|[1-9]\d{0,10})$/;
 
 /**
- * Returns the cells of a row. `$kinds` must be the last of `names`, because the other cells add their hints to it.
- * With `guards`, no cell can run as a formula.
+ * Returns the cells of a row. `$kinds` must be the last of `names`, because the other cells add their hints to it. If
+ * `guards` is true, no cell can run as a formula.
  */
 export function cellsOfRow(row: StoredRow, names: readonly string[], guards: boolean): string[] {
   const kinds = new Map(Object.entries((row["$kinds"] ?? {}) as StoredRow));
@@ -37,8 +37,9 @@ export function cellsOfRow(row: StoredRow, names: readonly string[], guards: boo
     if (value === undefined) return "";
     if (typeof value !== "string") return jsonText(value);
 
-    // The quotes of JSON escape control characters, and keep a formula from running. An import removes them without a
-    // hint.
+    // The quotes of JSON escape control characters, and keep a formula from running. They need no hint, because an
+    // import reads such a cell as JSON. A text is printable if it survives encoding as UTF-8, and has no character that
+    // needs an escape.
     const isPrintable = decodePrintable(Buffer.from(value)) === value;
     if (!isPrintable || (guards && isFormula(value))) return jsonText(value);
     return cellOfText(value, name, kinds);
@@ -50,8 +51,8 @@ export function cellsOfRow(row: StoredRow, names: readonly string[], guards: boo
  */
 function cellOfText(text: string, name: string, kinds: Map<string, Json>): string {
   if (name === "id") {
-    // A spreadsheet rewrites what looks like a number or a date, and may drop a leading apostrophe. A changed id would
-    // make a new row, so the hint has the id itself.
+    // A spreadsheet rewrites what looks like a number, a date or a boolean (`looksTyped`), and may drop a leading
+    // apostrophe. A changed id would make a new row, so the hint has the id itself.
     const mayBeRespelled = (looksTyped(text) || text.startsWith("'")) && !SHORT_NUMBER.test(text);
     if (mayBeRespelled) kinds.set(name, text);
     return quotedUnlessReadAs(text, textOf(text));
@@ -65,14 +66,14 @@ function cellOfText(text: string, name: string, kinds: Map<string, Json>): strin
 }
 
 /**
- * `read` is what an import would make of the bare text. A blank text always gets quotes, or it would look like no
- * value.
+ * `read` is what an import would make of the bare text. The callers cannot use the hint "empty", so a blank text gets
+ * quotes, or it would look like no value.
  */
 function quotedUnlessReadAs(text: string, read: Json | undefined): string {
   return read === text && text.trim() !== "" ? text : jsonText(text);
 }
 
-/** Whether an import could take the text for JSON, a number or an amount. */
+/** Whether an import could take the text for JSON, a number, or an amount such as `12%`. */
 function looksLikeValue(text: string): boolean {
   return valueOfCell(text) !== text || !Number.isNaN(Number(text)) || amountOf(text) !== undefined;
 }
@@ -86,8 +87,8 @@ export function valueOfExported(cell: string, kind: Json | undefined): Json | un
 }
 
 /**
- * Returns the id in the hint if the cell only spells it as a spreadsheet does. Any other cell was edited, and
- * counts.
+ * Returns the id in the hint if the cell only spells it as a spreadsheet does. Any other cell was edited, so the cell
+ * itself is the id.
  */
 export function idOfExported(cell: string, hint: Json | undefined): string {
   // The file's order of day and month is not known here, so an id that looks like a date may match in either.
@@ -111,6 +112,7 @@ function isHint(kind: Json | undefined): boolean {
 
 /** Removes the quotes of JSON, if the cell has them. Other JSON, such as `12`, stays text. */
 function textOf(cell: string): string {
+  // `jsonOfWord` parses a text that is JSON, and returns undefined for any other.
   const json = jsonOfWord(cell);
   return typeof json === "string" ? json : cell;
 }

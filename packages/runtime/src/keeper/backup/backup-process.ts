@@ -44,8 +44,8 @@ export class BackupProcess {
   readonly exited: Promise<unknown>;
 
   /**
-   * `onFault` is called once if the child hangs or ends by itself. It gets words that continue "the backup …", and
-   * returns the error for all calls.
+   * `onFault` is called once if the child hangs or ends by itself. It gets the end of a sentence about the backup, such
+   * as "does not answer", and returns the error for all calls.
    */
   constructor(onFault: (why: string) => LatticeError) {
     // The flags of a program that embeds a keeper, such as its loaders, are not meant for this process.
@@ -58,6 +58,7 @@ export class BackupProcess {
       env,
       // Calls include bytes and `undefined`, which JSON would not keep.
       serialization: "advanced",
+      // The child has no output of its own, and reports errors over the channel. Only the trace of a crash is lost.
       stdio: ["ignore", "ignore", "ignore", "ipc"],
     });
     this.#child.on("message", (report: Report) => this.#receive(report));
@@ -79,7 +80,8 @@ export class BackupProcess {
     if (this.#endError === undefined) this.#pendingById.set(id, result);
     else result.reject(this.#endError);
 
-    // If sending fails, the end of the process rejects the call. Without a callback, Node would emit an error.
+    // A killed child may still count as connected, but runs no further call. If sending fails, the end of the process
+    // rejects the call. Without a callback, Node would emit an error.
     if (this.#child.connected) this.#child.send({ id, name, args }, () => undefined);
     return result.promise as ReturnType<BackupCalls[Name]>;
   }
@@ -115,7 +117,7 @@ export class BackupProcess {
     this.#endError ??= error;
     clearInterval(this.#timer);
     this.#child.kill("SIGKILL");
-    // A child that its disk still holds must not keep the keeper from exiting.
+    // A killed child can stay stuck in a call on the disk. It must not keep the keeper from exiting.
     this.#child.unref();
     this.#child.channel?.unref();
 
@@ -137,7 +139,8 @@ export class BackupProcess {
       case "progress":
         break;
       case "hold":
-        // A report can still arrive after the child was killed.
+        // The child asks the keeper to *hold* a database: to keep it unchanged for a copy. That request can still
+        // arrive after the child was killed.
         if (this.#endError === undefined) void this.#holdAndCopy(report);
         break;
       case "result":

@@ -34,7 +34,7 @@ export type Download = (file: FileRef, options?: TransferOptions) => Promise<Blo
 const PASSIVE_TYPE =
   /^(image\/(png|jpeg|gif|webp|avif|bmp)|(audio|video)\/[\w.-]+|text\/plain|application\/pdf)$/i;
 
-/** `place` names the row in errors. A file that was just uploaded has none. */
+/** `place` names the file's table and row in errors. A file that was just uploaded has none. */
 export function storedFileOf(
   { name, type, size, hash }: Omit<rowsV1.FileField, "field">,
   download: Download,
@@ -60,8 +60,8 @@ export function storedFileOf(
 }
 
 /**
- * Returns undefined unless `given` is a `StoredFile`, or a copy of its plain data. `field` is the stored name of the
- * field.
+ * Returns undefined unless `given` is a `StoredFile`, or a copy of its plain data. `field` is the name by which nodes
+ * know the field.
  */
 export function fileFieldOf(field: string, given: unknown): rowsV1.FileField | undefined {
   const { name, type, size, hash } = (given ?? {}) as Partial<StoredFile>;

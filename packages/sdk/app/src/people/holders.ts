@@ -1,10 +1,10 @@
 /**
  * Computes `row.$heldBy`: which other members and keepers have the current state of a row on their disks.
  *
- * The node reports one *holding* for each of them: for each author, the sequence number up to which it has
- * that author's writes. A row lists its latest writes as `tips`, and whoever has those has the whole row. The
- * content of files travels apart from the writes, so the node is asked separately who has it. That answer
- * comes later, and `onChange` then has the queries read again.
+ * The node reports one *holding* for each of them: for each author, the sequence number up to which it has that
+ * author's writes. Its `member` can be a keeper too. A row lists its latest writes as `tips`, and whoever has those has
+ * the whole row. The content of files travels apart from the writes, so the node is asked separately who has it. That
+ * answer comes later, and `onChange` then has the queries read again.
  */
 import type { Holding } from "@lattice/handle";
 import { toHex, type FileRef } from "@lattice/model";
@@ -40,6 +40,7 @@ export class Holders {
    * the holdings again when the holders of a file change. That begins a new round, so no answer stays outdated.
    */
   #round = 0;
+  /** Has each file that was ever asked about. Entries are never removed. */
   readonly #fileByHash = new Map<string, KnownFile>();
   readonly #filesToAsk: FileRef[] = [];
   #version = 0;
@@ -60,8 +61,8 @@ export class Holders {
   }
 
   /**
-   * Returns the keys of the holders of a row. A member is left out until it is known to have the row's files
-   * too.
+   * Returns the keys of the holders of a row. A member is left out until it is known to have the row's files too, and
+   * this call may start a request about those.
    */
   of(row: rowsV1.Row): string[] {
     const { tips } = row;

@@ -36,23 +36,28 @@ export interface Selection {
 export const BUILT_IN_FIELDS: readonly string[] = ["id", "$created", "$updated"];
 const QUERY_OPTIONS = ["where", "orderBy", "limit", "filter"];
 
-const isText = (value: unknown): boolean => typeof value === "string";
+const isString = (value: unknown): boolean => typeof value === "string";
 /** Whether a value can be the bound of a range, as for `gt`. */
-export const isBound = (value: unknown): boolean => isText(value) || Number.isFinite(value);
+export const isBound = (value: unknown): boolean => isString(value) || Number.isFinite(value);
 export const isScalar = (value: unknown): boolean =>
   isBound(value) || typeof value === "boolean" || value === null;
-/** The operators of conditions, each with the test of its operand. */
+/**
+ * The operators of conditions, each with the test of its operand. `contains` finds a part of a text, `search` also
+ * ignores accents, and `words` searches for each word.
+ */
 const OPERATORS = new Map<string, (operand: unknown) => boolean>([
   ["in", (operand) => Array.isArray(operand) && operand.every(isScalar)],
   ["not", isScalar],
   ["has", isScalar],
-  ...["contains", "search", "words"].map((name) => [name, isText] as const),
+  ...["contains", "search", "words"].map((name) => [name, isString] as const),
   ...["gt", "gte", "lt", "lte"].map((name) => [name, isBound] as const),
 ]);
 
 /** Throws `invalid-argument` if the query is invalid. */
 export function selectionOf(schema: TableSchema, query: Query<Fields>): Selection {
   const what = `a query of ${schema.name}`;
+  // The first check is for types, and the second for unknown names. `orderBy` can be a text or a list, so it is checked
+  // below.
   checkOptions(what, query, { where: "object?", limit: "number?", filter: "function?" });
   checkOptionNames(what, query, QUERY_OPTIONS);
   const { where = {}, orderBy = "$created", limit } = query;
@@ -77,7 +82,10 @@ function fieldOfOrderTerm(term: string): string {
   return term.replace(/^-/, "");
 }
 
-/** Replaces the name in a term by the stored one, and keeps the `-`. */
+/**
+ * Replaces the name in a term by the stored one, and keeps the `-`. The flag `s` makes the match reach the end of any
+ * name.
+ */
 function storedOrderTerm(schema: TableSchema, term: string): string {
   return term.replace(/[^-].*/s, (name) => schema.storedField(name));
 }
@@ -102,8 +110,8 @@ export function needsNewNode({ relations }: TableSchema, { where }: Selection): 
 }
 
 /**
- * Adds the keys of their devices to the people in `$author` conditions. An app names people, but most rows
- * name only a device.
+ * Adds the keys of their devices to the people in `$author` conditions. An app names people, but a row names the device
+ * that has inserted it. Only under the write rule `author` does it name a person.
  */
 export function withDevices(selection: Selection, people: People): Selection {
   return { ...selection, where: withAuthors(selection.where, (id) => people.authorsOf(id)) };

@@ -4,7 +4,8 @@
  * reads.
  *
  * A table and its fields have two names each. The app uses those of its schema, and nodes the *stored* ones. They
- * differ after `storedAs`, and the stored name of a table also includes its write rule.
+ * differ after `storedAs`, and the stored name of a table also includes its *write rule*, which limits who may change a
+ * row.
  */
 import { didYouMean, LatticeError } from "@lattice/model";
 import {
@@ -63,7 +64,7 @@ export class TableSchema {
   /** It takes all tables of the app, because refs name other tables, and two tables must not share a stored name. */
   constructor(name: string, tables: Tables) {
     const definition = tables[name]!;
-    // Only the name in the data reaches nodes, so only that must be valid.
+    // Only the name in the data reaches nodes, so only that must be valid. `nameInData` accepts any definition.
     checkTableName(nameInData(name, definition));
     // An app without types can pass anything as a table, even undefined.
     if (!isPlainObject((definition as Partial<TableDefinition> | undefined)?.fields))
@@ -108,8 +109,9 @@ export class TableSchema {
   }
 
   /**
-   * Validates a stored row, given a function that reads its fields by their stored names. Returns the values and sets
-   * that the app sees, or as a text the problem of the first field that fails. Files and rich texts are not included.
+   * Validates a stored row, given a function that reads its fields by their stored names, and supplies their defaults.
+   * Returns the values and sets that the app sees, or as a text the problem of the first field that fails. Files and
+   * rich texts are not included.
    */
   read(readStored: (name: string) => Json | undefined): Record<string, unknown> | string {
     const values: Record<string, unknown> = {};
@@ -130,8 +132,9 @@ export class TableSchema {
     // Rows and patches are objects, so one that lacks a field such as `constructor` would still seem to have it.
     if (name in Object.prototype) throw invalid(`${path}: every object has that name; use another`);
     const field = fieldSchemaOf(path, definition, tables);
-    // Nodes refuse this too. An edit that breaks the rule has no effect, but Yjs keeps its letters as deleted ones. So
-    // a member who may not write the row could blank the letters that its author types next.
+    // A rule cannot protect a rich text, so nodes refuse this too. Such a text is a Yjs document, in which each letter
+    // has an id. An edit that breaks the rule still uses up its ids, as deleted letters. So any member could take the
+    // ids that the author will use next, and the author's letters would then count as deleted.
     if (field.kind === "text" && this.rule !== undefined)
       throw invalid(`${path}: a table with a write rule cannot have a rich text; use a plain text`);
 
@@ -153,7 +156,7 @@ export class TableSchema {
     // an optional one without a default gives undefined.
     const verdict = validateToStore(field.schema, undefined);
     if (verdict.problem !== undefined || verdict.value === undefined) return;
-    // The default of an order is a new rank each time, but all devices must sort the older rows alike.
+    // The default of an order is a new *rank*, or sort key, each time, but all devices must sort the older rows alike.
     this.defaults.set(stored, field.isOrder ? MISSING_RANK : (verdict.value as Json));
     this.#unusedDefaults.add(stored);
   }
@@ -161,11 +164,13 @@ export class TableSchema {
   /**
    * An insert stores the defaults, so only rows from before the field was added lack it. This asks the schema for the
    * default a second time. If that differs from `value`, as for a random id, each device shows something else in those
-   * rows. An order always differs here, and gets a warning of its own: all those rows have the same rank.
+   * rows. An order always differs here, and gets a warning of its own: all those rows have the same rank. An update
+   * with `undefined` stores the default, which is a new rank.
    */
   #warnIfDefaultVaries(stored: string, value: Json | undefined): void {
     const name = this.fieldCalled(stored)!;
     const verdictNow = validateToStore((this.fields.get(name) as Validated).schema, undefined);
+    // A verdict without a problem is just `{ value }`.
     if (JSON.stringify(verdictNow) === JSON.stringify({ value })) return;
 
     const trouble =
@@ -178,8 +183,8 @@ export class TableSchema {
 }
 
 /**
- * The app must not change a value in place: no query would show that, and `$set` would take a changed set for the
- * stored one.
+ * The app must not change a value in place: no query would show that, and the row's method `$set` would take a changed
+ * set for the stored one.
  */
 function deepFreeze(value: unknown): unknown {
   if (!Array.isArray(value) && !isPlainObject(value)) return value;

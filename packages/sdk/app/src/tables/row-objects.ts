@@ -4,9 +4,9 @@
  * Frameworks compare rows by identity. So a row stays the same object until something that it shows has
  * changed: its stored state, the name of a person, or the members that hold a copy of it.
  *
- * Only the id, the values and the files are own properties, so that a row copies, compares and prints as its
- * plain data. The members that start with `$`, and the rich texts, are getters of a prototype that all rows
- * of the table share. Each is computed at its first use, because `of` runs for every row of every query.
+ * Only the id, the values and the files are own properties, so that a row copies, compares and prints as its plain
+ * data. The properties that start with `$`, and the rich texts, are getters of a prototype that all rows of the table
+ * share. Each is computed at its first use, because `of` runs for every row of every query.
  */
 import { authorIn, rowsV1 } from "@lattice/rows/client";
 import { storedFileOf } from "../content/stored-file.ts";
@@ -27,6 +27,10 @@ export interface RowServices extends VersionServices {
 /** A row object, with what it was made from. */
 interface CachedRow {
   readonly row: Row;
+  /**
+   * Its `message` is the row as the node sends it. `fields` has the values by their *stored* names, which nodes use.
+   * `values` has them validated, and by the app's names.
+   */
   readonly stored: StoredRow;
   /** The keys of the other members and keepers that have this state of the row on disk. */
   readonly heldBy: readonly string[];
@@ -56,7 +60,7 @@ export class RowObjects {
     this.#defineRichTexts();
   }
 
-  /** `stored` must pass the schema. */
+  /** `stored` must pass the schema. It never changes: a changed row is a new `StoredRow`, and so misses the cache. */
   of(stored: StoredRow): Row {
     const { people, holders } = this.#services;
     const known = this.#cachedByStored.get(stored);
@@ -90,11 +94,13 @@ export class RowObjects {
       // this version lacks, or that has another kind here.
       const name = schema.fieldCalled(file.field);
       if (name !== undefined && schema.field(name).kind === "file")
+        // The table only goes into errors for the app, so this is the app's name for it, and not the stored one.
         row[name] = storedFileOf(file, this.#services.download, { table: schema.name, row: stored.id });
     }
     return Object.freeze(row) as unknown as Row;
   }
 
+  /** Defines the getters that describe a row, such as its author and its times. */
   #defineFacts(): void {
     const { people } = this.#services;
     const versions = new RowVersions(this.#schema, this.#services);
@@ -116,8 +122,9 @@ export class RowObjects {
     const schema = this.#schema;
     const { writer } = this.#services;
     this.#defineGetter("$set", ({ stored }) => {
-      // Apps call `$set` for each keystroke, so it uses `type`, which throttles such writes. If the page closes first,
-      // its next start writes the typing, but only to fields that still have their value from `stored.fields`.
+      // Apps call `$set` for each keystroke, so it uses `writer.type`, which delays and merges such writes. If the page
+      // closes before they are written, its next start writes them, but only to fields that still have their value from
+      // `stored.fields`.
       return (patch: unknown) => writer.type(updateOf(schema, stored, patch), stored.fields);
     });
     this.#defineGetter("$check", ({ stored }) => {
@@ -155,7 +162,10 @@ export class RowObjects {
   }
 }
 
-/** The first test is only for speed: `of` usually passes the same array twice. */
+/**
+ * The first test is only for speed: `of` usually passes the same array twice. Keys are hex, so `join` is unambiguous.
+ * Another order counts as a change, which only costs a new row object.
+ */
 function areSameKeys(a: readonly string[], b: readonly string[]): boolean {
   return a === b || a.join() === b.join();
 }

@@ -3,7 +3,7 @@
  *
  * It has the last row of a page as a JSON array in UTF-8: the id, and then its value for each field of the order. For
  * example, `["a1","todo",3]`. So the next page starts at the right place even if that row has changed or is deleted by
- * then.
+ * then. The exception is a long text that has changed, because the cursor has only its start.
  */
 import { LatticeError, utf8 } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
@@ -18,6 +18,7 @@ import { decodeUtf8 } from "../utf8.ts";
 const TEXT_LENGTH_MAX = 256;
 
 export function encodeCursor(row: StoredRow, selection: Selection): Uint8Array {
+  // `orderedField` drops the "-" that reverses an order.
   const values = selection.orderBy.map(orderedField).map(readerOf(row, selection));
   return utf8(JSON.stringify([row.id, ...values.map(shortened)]));
 }
@@ -28,21 +29,22 @@ export function encodeCursor(row: StoredRow, selection: Selection): Uint8Array {
  */
 export function decodeCursor(read: StateReader, selection: Selection, cursor: Uint8Array): FieldReader {
   const text = decodeUtf8(cursor);
-  // `isCanonical` also ensures that the JSON is valid, and not nested too deeply.
+  // Invalid UTF-8 decodes to replacement characters. `isCanonical` says that `JSON.stringify` would write this text, so
+  // it is valid JSON. It also refuses deep nesting.
   if (text[0] !== "[" || !isCanonical(text)) throw invalidCursor();
   const [id, ...values] = JSON.parse(text) as Json[];
   if (typeof id !== "string" || idProblem(id) !== undefined || values.length !== selection.orderBy.length)
     throw invalidCursor();
 
   // A shortened text sorts at another place, which could repeat or skip rows. So the whole text is taken from the
-  // stored row, if it still starts the same. A deleted row keeps its values too. `existence` is undefined only for a
-  // row that was never written, whose values cannot be read.
+  // stored row, if it still starts the same. A deleted row keeps its values too. `existence`, which records insertions
+  // and deletions, is undefined only for a row that was never written, whose values cannot be read.
   const row = new StoredRow(read, { table: selection.table, id });
   const valueByField = new Map<string, Json>();
   for (const [at, field] of selection.orderBy.map(orderedField).entries()) {
     const stored = row.existence === undefined ? undefined : row.value(field);
-    const hasWholeText = typeof stored === "string" && shortened(stored) === values[at];
-    valueByField.set(field, hasWholeText ? stored : values[at]!);
+    const startsTheSame = typeof stored === "string" && shortened(stored) === values[at];
+    valueByField.set(field, startsTheSame ? stored : values[at]!);
   }
   return (name) => (name === "id" ? id : valueByField.get(name));
 }

@@ -2,10 +2,11 @@
  * A fast path of `apply`, which saves most of the work of an import. It exists only for speed, and must store the same
  * bytes as the general path. A property test compares the two. Core; no I/O.
  *
- * In layout 2, a row is one *record* that packs its *cells*: its existence, its birth and its fields. The general path
- * merges each cell as a multi-value register, and reads the row before and after for the indexes. But if a row has no
- * record yet, no write has counted for it, so there is nothing to merge with. This write becomes the only one of each
- * cell, and the record and its index entries follow from the op alone.
+ * The *layout* is the version of the state's format. In layout 2, a row is one *record* that packs its *cells*: its
+ * existence, its birth and its fields. The *birth* has the row's `generation`, which counts the insertions over a
+ * deleted row of the same id. The general path merges each cell as a multi-value register, and reads the row before and
+ * after for the indexes. But if a row has no record yet, no write has counted for it, so there is nothing to merge
+ * with. This write becomes the only one of each cell, and the record and its index entries follow from the op alone.
  */
 import { compareBytes, utf8 } from "@lattice/model";
 import type { Op, StateTx } from "@lattice/store";
@@ -30,7 +31,7 @@ interface Shape {
   readonly order: readonly number[];
   /** The names of all cells of the record, in its order. */
   readonly names: readonly Uint8Array[];
-  /** The keys in the index of counts. */
+  /** The keys in the index that counts the rows for each table, field and kind of value. */
   readonly counts: readonly string[];
 }
 
@@ -65,11 +66,11 @@ export class NewRows {
     this.#tx.table(CELLS).put(key, encodeNewRecord(this.#op, shape.names, contents));
 
     const counts = [...shape.counts];
-    // The index also counts the ids with *wide* letters, such as emoji,
-    // because keys and queries sort those differently.
+    // The index also counts the ids with *wide* letters, such as emoji, because keys and queries sort those
+    // differently. `WIDE_IDS` is a reserved field name for that count.
     if (WIDE_LETTER.test(id)) counts.push(countKey(table, WIDE_IDS, "string"));
-    // The general path counts the row's rich texts, so this does too. That is only defensive: a write that stores a
-    // text also stores the record.
+    // This write has no rich texts, but the general path also counts those that are stored already, so this does too.
+    // That is only defensive: a write that stores a text also stores the record.
     for (const field of textFieldsOf(this.#tx, { table, id, generation: birth!.generation }))
       counts.push(countKey(table, field, "text"));
     return { counts, files: [] };
@@ -87,7 +88,10 @@ function isSimpleInsertion({ isDeleted, supersedes, birth, cells, texts }: RowWr
   return cells.length + BUILT_IN_CELL_COUNT <= RECORD_CELL_COUNT_MAX && cells.every(isSmallNewValue);
 }
 
-/** Elements of sets are never in a record. A file has an empty `value`, like a removal, so it fails this test too. */
+/**
+ * `value` is JSON. Elements of sets are never in a record. A file has an empty `value`, like a removal, so it fails
+ * this test too.
+ */
 function isSmallNewValue({ element, value, supersedes }: CellWrite): boolean {
   return (
     element === NO_ELEMENT &&
