@@ -8,8 +8,8 @@
  * findings end after `CUT_WARNING_MS`, which is seven days. `findings` are shown in the status of a store, and
  * `warnings` with each reply.
  *
- * The last argument of `advice` names the member for a command. Commands accept a name, a key or the start of a key, and
- * the choice below follows no rule. A name reads better, but can be ambiguous.
+ * The last argument of `advice` names the member for a command. Commands accept a name, a key or the start of a key.
+ * The choice below follows no rule. A name reads better, but can be ambiguous.
  */
 import type { Store } from "@lattice/kernel";
 import {
