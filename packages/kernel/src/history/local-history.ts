@@ -31,7 +31,7 @@ import type { Unsent } from "./unsent.ts";
 export interface HistoryRecord {
   readonly intention: Intention;
   readonly wallMs: number;
-  /** Counts the writes in the order of their arrival, from 1. It is only shown to people: no method takes it. */
+  /** Counts the writes in the order of their arrival on this node, from 1. Other nodes count differently, so no method takes it. */
   readonly ordinal: number;
 }
 
