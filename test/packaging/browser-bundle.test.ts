@@ -64,7 +64,7 @@ it.each([
 ])("loads no more classes than it needs at once, in the entry %s", (entry, needed) => {
   const text = firstScript(entry);
   const classes = ["Tab", ...MEMBER, "Node", "Relay"];
-  expect(classes.filter((name) => new RegExp(`^var ${name} = class`, "m").test(text))).toEqual(needed);
+  expect(classes.filter((name) => new RegExp(`(^var|,) ${name} = class`, "m").test(text))).toEqual(needed);
 });
 
 it("gives a page the findings of the node", () => {
