@@ -66,11 +66,11 @@ function cellOfText(text: string, name: string, kinds: Map<string, Json>): strin
 }
 
 /**
- * `read` is what an import would make of the bare text. The callers cannot use the hint "empty", so a blank text gets
- * quotes, or it would look like no value.
+ * `imported` is what an import would make of the bare text. The callers cannot use the hint "empty", so a blank text
+ * gets quotes, or it would look like no value.
  */
-function quotedUnlessReadAs(text: string, read: Json | undefined): string {
-  return read === text && text.trim() !== "" ? text : jsonText(text);
+function quotedUnlessReadAs(text: string, imported: Json | undefined): string {
+  return imported === text && text.trim() !== "" ? text : jsonText(text);
 }
 
 /** Whether an import could take the text for JSON, a number, or an amount such as `12%`. */
