@@ -67,6 +67,17 @@ it.each([
   expect(classes.filter((name) => new RegExp(`(^var|,) ${name} = class`, "m").test(text))).toEqual(needed);
 });
 
+it("gives the bundler of an app nothing to warn of", async () => {
+  const { warnings } = await build({
+    entryPoints: [join(ROOT, "packages/sdk/browser/dist/page/index.js")],
+    bundle: true,
+    format: "esm",
+    write: false,
+    logLevel: "silent",
+  });
+  expect(warnings.map(({ text }) => text)).toEqual([]);
+});
+
 it("gives a page the findings of the node", () => {
   expect(firstScript("worker")).toContain("it has the same writes but a different state");
 });

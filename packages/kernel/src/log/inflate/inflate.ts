@@ -8,7 +8,10 @@ const STEP_BYTES = 8 << 10;
 
 /** The library decides on all that is not exactly one valid stream, so that all platforms agree. */
 export function inflate(deflated: Uint8Array): Uint8Array {
-  return inflateNatively(deflated, EXPANDED_PART_BYTES_MAX) ?? inflateAnywhere(deflated);
+  const inflated = inflateNatively(deflated, EXPANDED_PART_BYTES_MAX);
+  // In a page this is always undefined, so the bundlers of apps would warn of a `??` here.
+  if (inflated !== undefined) return inflated;
+  return inflateAnywhere(deflated);
 }
 
 export function inflateAnywhere(deflated: Uint8Array): Uint8Array {
