@@ -33,7 +33,10 @@ const LOG_CALL = /^( +)(?=(?:this\.)?log(?:\??\.(?:trace|error)|(?:Local|Remote|
 /** A page passes yamux the same constants as a node, which does check them. */
 const CONFIG_CHECK = /^( +)(?=verifyConfig\()/gm;
 /** Only the command line and a node's HTTP server and page read these options. */
-const NODE_OPTION = /"lattice\.options\.v1\.(?:summary|help|values|paired_device)": "(?:[^"\\]|\\.)*",? ?/g;
+const NODE_OPTION =
+  /"lattice\.options\.v1\.(?:summary|help|values|named|brief|paired_device)": (?:true|"(?:[^"\\]|\\.)*"),? ?/g;
+/** What is left of a field's or a method's options without those. */
+const EMPTY_OPTIONS = /, options: \{ *\}/g;
 
 /** Without these methods, protobuf-ts reads and writes a message by reflection, with the same bytes. */
 const GENERATED_METHOD =
@@ -83,7 +86,8 @@ export const slimPage: Plugin = {
       text
         .replace(GENERATED_METHOD, "")
         .replace(BARE_MESSAGE, "export const $1 = new MessageType$2")
-        .replace(NODE_OPTION, ""),
+        .replace(NODE_OPTION, "")
+        .replace(EMPTY_OPTIONS, ""),
     );
     change(LABELLING, (text) => text.replace(/^import \{ multiaddr \} .*/m, LABEL));
     change("@libp2p/(noise/dist/src/proto/payload|crypto/dist/src/keys/keys).js", (text) =>
