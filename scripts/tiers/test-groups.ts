@@ -24,7 +24,8 @@ export interface TestGroup {
 export const TEST_GROUPS: readonly TestGroup[] = [
   { name: "soak", tier: "soak", files: Object.keys(SOAK_ONLY) },
   {
-    // These files replace a module, use the process's only tracer, or search the whole heap, which is large in a shared worker.
+    // These files replace a module or the global timers, use the process's only tracer, or search the whole heap.
+    // A shared worker has a large heap, and timers that earlier files have left running.
     name: "alone",
     tier: "ci",
     isIsolated: true,
@@ -32,6 +33,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
       "packages/wire/grpc-front/test/native-call.test.ts",
       "packages/consensus/mvcc/test/key-counts.test.ts",
       "packages/net/test/frame-inbox.test.ts",
+      "packages/proof/sim/test/year.test.ts",
       "packages/runtime/test/open-tracing.test.ts",
       "packages/storage/test/sync.test.ts",
     ],
