@@ -139,6 +139,7 @@ export class KeeperProcess {
     // All queries ignore expired leases, so this only tidies up, and nothing depends on the hour.
     await database.query("delete from lattice.processes where expires < now() - interval '1 hour'");
     // A process with a wrong clock may have dated a team's last maintenance in the future, and so put off the next.
+    // Clocks always differ a little, so a date counts as wrong only if it is more than a whole interval ahead.
     await database.query("update lattice.teams set tended_ms = 0 where tended_ms > $1", [
       clock.now() + MAINTENANCE_MS,
     ]);
@@ -167,6 +168,7 @@ export class KeeperProcess {
     );
 
     // The lease ends first, because a team that ends without a lease needs no statement of its own to be released.
+    // `end` gives the lease up at once, and only its promise waits for the database. Teams must not write meanwhile.
     const endingLease = lease.end();
     ownedTeams.endAll("the process stops");
     await endingLease;

@@ -90,8 +90,11 @@ function pagePortsFrom(port: number): PagePorts {
 /** A port was taken if the transport listens on one that was not asked for. */
 function findTakenPort(wanted: readonly ListenAddress[], { traversal }: Transport): Reason | undefined {
   const ports = new Set(wanted.map(({ port }) => port));
-  // An address whose port cannot be read counts as wanted.
-  const isWanted = (address: string): boolean => ports.has(parseEndpoint(address)?.port ?? wanted[0]!.port);
+  const isWanted = (address: string): boolean => {
+    const endpoint = parseEndpoint(address);
+    // Only plain addresses of QUIC and TCP can be parsed. Any other is no proof that a port was taken.
+    return endpoint === undefined || ports.has(endpoint.port);
+  };
   // If one address may have any port, no port is unexpected. `traversal` has the addresses on which the transport
   // listens, and is optional only for other kinds of transports.
   if (ports.has(ANY_PORT) || traversal!.listening.every(isWanted)) return undefined;

@@ -1,7 +1,7 @@
 /**
  * Implements `store import --dry-run` for signed exports (.lattice), with which people test their backups. It
- * prints what each file contains, in the order of a real import, and fails if that import would. It changes
- * nothing.
+ * prints what each file contains, in the order of a real import, and fails at each fault that shows without
+ * importing. It changes nothing.
  */
 import { shortForm } from "@lattice/model/internal/short-form";
 import type { daemon } from "@lattice/proto";

@@ -81,7 +81,10 @@ const DECISIVE_PROBLEMS = [
   "keeper-restored",
 ];
 
-/** Resolves with the answer of the member that has agreed, and with the channel to it, which is closed by then. */
+/**
+ * Resolves with the answer of the member that has agreed. The channel to it is closed by then, but still tells who that
+ * member is, and from where it has answered.
+ */
 export async function askAdmins(
   contacts: Contacts,
   options: AskOptions,
@@ -129,7 +132,7 @@ function dialContacts(
   const helpers = contacts.helpers?.filter(({ peer }) => !equalBytes(peer, self)) ?? [];
   const admins = helpers.filter(({ admits }) => admits);
   const others = helpers.filter(({ admits }) => !admits);
-  // All helpers are offered as relays, and are tried in this order. The join works with any order.
+  // All helpers are offered as relays, and are tried in this order. That only affects how soon one is found.
   const relays = [...others, ...admins];
   const dial = async (member: Named): Promise<Channel> =>
     await dialler.openInvited(member, JOIN_PROTOCOL, {
@@ -205,7 +208,7 @@ function whyNobodyAdmits(contacts: Contacts, failures: Failures): Reason {
   }
 
   // A browser may forbid every dial, as when a page lacks the permission for the local network. The usual advice to
-  // wait for a member would then be wrong.
+  // wait for a member would then be wrong. Only a direct dial fails like that, so its `way` is an address.
   const attempts = errors.flatMap((error) => (error instanceof UnreachableError ? error.attempts : []));
   const [first] = attempts;
   if (first !== undefined && attempts.every(({ failure }) => failure === "no-permission"))

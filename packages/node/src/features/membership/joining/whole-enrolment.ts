@@ -55,7 +55,8 @@ interface Step {
  *   d  admits the newcomer's device  s  the invite steps down
  *
  * A capital is the *use* of a ticket: an admission that the admitted key has signed too. A ticket is an invite from
- * level 4 on. An invite for a device adds no recovery key and no name, because its person exists already.
+ * level 4 on. It can sign nothing but admissions, so it never steps down, and only the new recovery key can add a name.
+ * An invite for a device adds no recovery key and no name, because its person exists already.
  */
 const SHAPES = {
   ticket: /^(D|Rdn?)$/,
@@ -82,6 +83,7 @@ export function isWholeEnrolment(
   const shape = shapeFor(system, enrolling);
   const first = steps[0]!;
   // A `term` is a grant of a role. This is the one that has made the key an invite, or the first one of a recovery key.
+  // The key could write nothing before it.
   const grant = system.inviteTermOf(key) ?? system.standingOf(key)?.terms[0];
   assert(grant !== undefined, "only a key with a grant enrols a newcomer");
   // An op has no effect if it is dated before the grant of its author. Ids sort by time.
@@ -152,6 +154,7 @@ function letterOf(root: Store, { intention, op }: Step, enrolling: Enrolling): s
   if (op.oneofKind === "setMemberName") return "n";
   if (op.oneofKind === "stepDown") {
     const { member, role, nonce } = op.stepDown;
+    // The store would ignore a step down whose nonce has another length, and the invite would stay open.
     const endsInvite = equalBytes(member, key) && role === Role.UNSPECIFIED && nonce.length === NONCE_BYTES;
     return endsInvite ? "s" : INVALID;
   }

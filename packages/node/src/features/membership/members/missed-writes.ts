@@ -123,11 +123,11 @@ function cutsFor(
   });
   const cutsAgainst = (id: IntentionId): Cut[] =>
     presentCuts.filter(({ tips }) => !isWithinCut(store, id, tips));
-  // A readmission covers only later writes, so no cut of this grant can keep an earlier one.
+  // A readmission covers only later writes, so no cut of this grant can keep an earlier one. Ids sort by time.
   const isBeforeReturn = (id: IntentionId): boolean => term.isReturn && compareBytes(id, term.id) < 0;
 
   // A member has several tips if it has forked. Each branch is followed back to a write that all cuts keep, or to the
-  // genesis, whose `seq` is 0.
+  // genesis, whose `seq` is 0. `history.local` has all that this node holds, with the time at which each write arrived.
   const tips: IntentionId[] = [];
   for (const tip of tipsBefore(store, member, limitMs)) {
     let hasMissedWrite = false;
