@@ -22,8 +22,8 @@ const LONG = { timeout: 600_000 };
 /** Each later recovery retires a device. Without that, the 30th would find no room. */
 const ROOMY_COUNT = 27;
 const NAMES = Array.from({ length: effort(31, 42) }, (_, at) => `browser ${at + 1}`);
-/** A person retires their own devices, so an owner takes the same steps as a writer. */
-const WAYS = ["a writer's account", "a writer's link", ...effort([], ["an owner's account"])];
+/** A person retires their own devices, whatever their role, and however they have found the team. */
+const WAYS = ["a writer's account", ...effort([], ["a writer's link", "an owner's account"])];
 
 it.each(WAYS)(`recovers ${NAMES.length} times with %s`, LONG, async (way) => {
   await using mesh = new Mesh();
