@@ -1,13 +1,12 @@
 /** `lattice keeper` with many small teams. The active ones are real. A closed team costs only its record, so the others are only that. */
 import { randomBytes } from "node:crypto";
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { sizeText, utf8 } from "@lattice/model";
 import { DAY_MS } from "@lattice/model/internal/time-units";
 import type { Runtime } from "@lattice/runtime";
 import { keeperToken } from "@lattice/runtime/keeper";
 import type { Page } from "playwright-core";
-import { readSealed, sealedText } from "../../packages/keeper/src/disk/sealed-file.ts";
 import { KeeperDaemon } from "../../test/harness/daemons/keeper-daemon.ts";
 import { timedIn, withPage } from "../member-page.ts";
 import { median, report, timed } from "../report.ts";
@@ -109,13 +108,16 @@ async function addTeam({ node }: Runtime, token: string): Promise<void> {
 }
 
 function addClosedTeams(teams: string): void {
-  const record = readSealed(join(teams, readdirSync(teams)[0]!, "team.json")).value;
+  const record = JSON.parse(readFileSync(join(teams, readdirSync(teams)[0]!, "team.json"), "utf8")) as object;
   for (let count = ACTIVE_COUNT + PAGE_TEAM_COUNT; count < TEAM_COUNT; count++) {
     const stores = [randomBytes(32), randomBytes(32)].map((hash) => hash.toString("hex"));
     const passes = Array.from({ length: 15 }, () => randomBytes(8).toString("hex"));
     mkdirSync(join(teams, stores[0]!));
-    const text = sealedText({ ...record, id: stores[0], stores, passes });
-    for (const name of ["team.json", "team.json.spare"]) writeFileSync(join(teams, stores[0]!, name), text);
+    writeFileSync(
+      join(teams, stores[0]!, "team.json"),
+      // The original's checksum would not fit. A keeper also accepts a record without one.
+      JSON.stringify({ ...record, sum: undefined, id: stores[0], stores, passes }),
+    );
   }
 }
 
