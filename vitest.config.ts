@@ -14,12 +14,8 @@ process.env["LATTICE_DISCOVERY"] = process.env["LATTICE_PORT_MAPPING"] = "off";
 
 const groupsByFile = testFiles();
 
-/**
- * Most time of a small test goes into loading the packages, so test files share their workers. Node loads the sources
- * itself, because Vite turns each use of an import into the call of a getter.
- */
-const shared = {
-  isolate: false,
+/** Node loads the sources itself, because Vite turns each use of an import into the call of a getter. */
+const withoutVite = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
   execArgv: [
     "--conditions=@lattice/source",
@@ -46,7 +42,9 @@ export default defineConfig({
       test: {
         name: group.name,
         include: [...groupsByFile.keys()].filter((file) => groupsByFile.get(file) === group),
-        ...(group.isIsolated !== true && shared),
+        // Most time of a small test goes into loading the packages, so test files share their workers.
+        isolate: group.isIsolated === true,
+        ...(group.usesVite !== true && withoutVite),
       },
     })),
   },

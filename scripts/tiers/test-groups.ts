@@ -19,24 +19,33 @@ export interface TestGroup {
   readonly except?: readonly string[];
   /** Gives each file a process of its own. */
   readonly isIsolated?: boolean;
+  /** Lets Vite load the sources instead of Node, so that a test can replace a module. */
+  readonly usesVite?: boolean;
 }
 
 export const TEST_GROUPS: readonly TestGroup[] = [
   { name: "soak", tier: "soak", files: Object.keys(SOAK_ONLY) },
   {
-    // These files replace a module or the global timers, use the process's only tracer, or search the whole heap.
-    // A shared worker has a large heap, and timers that earlier files have left running.
+    // These files replace a module, use the process's only tracer, or search the whole heap, which is large in a shared worker.
     name: "alone",
     tier: "ci",
     isIsolated: true,
+    usesVite: true,
     files: [
       "packages/wire/grpc-front/test/native-call.test.ts",
       "packages/consensus/mvcc/test/key-counts.test.ts",
       "packages/net/test/frame-inbox.test.ts",
-      "packages/proof/sim/test/year.test.ts",
       "packages/runtime/test/open-tracing.test.ts",
       "packages/storage/test/sync.test.ts",
     ],
+  },
+  {
+    // These files replace the global timers, and compare two runs. Timers that another file has left running would join
+    // the simulation, and so would the real time that Vite takes for an `import()`.
+    name: "deterministic",
+    tier: "ci",
+    isIsolated: true,
+    files: ["packages/proof/sim/test/year.test.ts"],
   },
   { name: "quick", tier: "verify", files: QUICK, except: NOT_QUICK },
   // Vitest starts groups in alphabetical order, so CI ends with the shorter tests of the packages.
