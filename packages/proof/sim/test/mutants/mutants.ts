@@ -49,9 +49,9 @@ export const MUTANTS: readonly Mutant[] = [
   {
     world: "year",
     about: "an account counts as saved although a team is not",
-    file: "packages/node/src/features/membership/account/account-status.ts",
-    find: "liveTeams.every(({ isSaved }) => isSaved)",
-    replace: "true",
+    file: "packages/node/src/features/membership/account/recovery-gaps.ts",
+    find: "...ofTeams.flat(),",
+    replace: "",
   },
   {
     world: "year",

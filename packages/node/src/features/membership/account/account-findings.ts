@@ -44,7 +44,7 @@ export function accountFindings(parts: AccountParts): Reason[] {
  * A keeper holds an account only as the *guest* of a team that it holds, unless the account has a token of its own. The
  * keeper is *wanted* while either is true.
  */
-function keeperFindings({ own, keepers }: AccountParts, root: Store): Reason[] {
+export function keeperFindings({ own, keepers }: AccountParts, root: Store): Reason[] {
   const present = own.ports.membership.keepersOf(root);
   const withToken = advice("keep-account", "give the account a token of its own");
   if (present.some((each) => keepers.isWanted(each))) return [];
@@ -63,7 +63,7 @@ function keeperFindings({ own, keepers }: AccountParts, root: Store): Reason[] {
   return [coded("account-not-kept", {}, reason`no keeper has the account (${why}): ${withToken}`)];
 }
 
-function teamMissing({ joiner }: AccountParts, listed: ListedTeam): Reason {
+export function teamMissing({ joiner }: AccountParts, listed: ListedTeam): Reason {
   const team = listed.name;
   const why = joiner.whyMissing(listed) || "it has not been fetched";
   const text = reason`team "${team}" is not on this device (${why}): start a device that has it, and ${advice("recover-account", "enter with the phrase")} if it stays away; if you are no longer in it, ${advice("leave-team", "leave it", team)}`;
@@ -143,7 +143,7 @@ function addedByRemovedDevice(own: OwnAccount, root: Store): Reason[] {
  * A phrase *covers* a team if it has a recovery key there. A phrase can be added late from level 4 on, which
  * `hasTickets` tests, so an older team must be upgraded first.
  */
-function notCoveredByPhrase(own: OwnAccount, root: Store): Reason[] {
+export function notCoveredByPhrase(own: OwnAccount, root: Store): Reason[] {
   const { phraseKey } = own.notes;
   // The phrase key is unknown while this node cannot decrypt the account's notes.
   if (phraseKey === undefined || isCovered(root, phraseKey)) return [];

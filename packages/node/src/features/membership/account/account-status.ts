@@ -1,27 +1,20 @@
 /**
  * Says which teams and devices an account has, and whether it is *saved*: whether the recovery phrase and a keeper
- * would bring all of it back after the loss of every device. Commands and apps show this status, and a sign-out relies
- * on it (accounts.md).
+ * would bring all of it back after the loss of every device. `recoveryGaps` judges that, and commands and apps show this
+ * status (accounts.md).
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, hlcToMs, idTimestamp, type Hash, type PubKey, type Reason } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { passkeyBoxes } from "../passkeys/stored-boxes.ts";
-import { freePlaces } from "../people/grants.ts";
-import { isCovered } from "../people/phrases.ts";
 import type { ListedTeam } from "./account-notes.ts";
 import type { AccountParts } from "./account-parts.ts";
 import type { OwnAccount } from "./own-account.ts";
-import { devicesWithAll, isOnKeeper } from "./sources/holders.ts";
+import { recoveryGaps, type Gap } from "./recovery-gaps.ts";
+import { devicesWithAll } from "./sources/holders.ts";
 import { writtenAddress } from "./sources/written-address.ts";
-import {
-  absentFileWarnings,
-  cutCheckpointWarnings,
-  isAboutToBeListed,
-  statusWarnings,
-} from "./status-warnings.ts";
+import { absentFileWarnings, isAboutToBeListed, statusWarnings } from "./status-warnings.ts";
 import { usableCopyOf } from "./teams/team-copies.ts";
-import { isListingCurrent } from "./teams/team-listing.ts";
 
 export interface AccountTeam {
   readonly genesisHash: Hash;
@@ -34,6 +27,8 @@ export interface AccountTeam {
   /** The other devices that have confirmed all its writes and files. */
   readonly copies: readonly PubKey[];
 }
+
+type TeamFacts = Omit<AccountTeam, "isSaved">;
 
 export interface AccountDevice {
   readonly key: PubKey;
@@ -66,11 +61,14 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   const { own } = parts;
   // A team *is gone* once the person has left or destroyed it, and the status then leaves it out.
   const listed = [...own.notes.teams.values()].filter(({ isGone }) => !isGone);
-  // A team that is being created or joined is not in `listed` yet, so nothing here would show that it is unsaved.
+  // A team that is being created or joined is not in `listed` yet, so nothing here would show who lacks it.
   const listsAllTeams = !own.otherRoots().some((root) => isAboutToBeListed(own, root));
 
-  const teams = await Promise.all(listed.map((team) => teamStatus(own, team)));
-  const isKept = await isAccountKept(parts);
+  const [gaps, listedTeams] = await Promise.all([
+    recoveryGaps(parts),
+    Promise.all(listed.map((team) => teamStatus(own, team))),
+  ]);
+  const teams = listedTeams.map((team): AccountTeam => ({ ...team, isSaved: isTeamSaved(team, gaps) }));
   // A saved team has all its files on a keeper, so only the others are searched for absent ones.
   const fileWarnings = await Promise.all(
     unsavedRoots(own, teams).map((root) => absentFileWarnings(own, root)),
@@ -83,19 +81,15 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   // the waits.
   const { root, whyEnded, unsavedPhrase } = own;
   const isPhraseSaved = root !== undefined && unsavedPhrase === undefined;
-  // A recovery adds a device, and a person can have only so many. `freePlaces` is how many more fit.
-  const isRecoverable = isPhraseSaved && !whyEnded && isKept && freePlaces(root) > 0;
   // A team that has ended has nothing that a recovery could bring back.
   const liveTeams = teams.filter(({ state }) => state !== "ended");
-  // While this device moves here from another account, that account's teams may not be listed here yet.
-  const areTeamsSaved = listsAllTeams && !own.isMoving && liveTeams.every(({ isSaved }) => isSaved);
   const copiesOfEachRoot = [accountCopies, ...liveTeams.map(({ copies }) => copies)];
   return {
     state: stateOf(own),
     name: own.ports.people.name,
     isPhraseSaved,
     passkeyCount: root ? passkeyBoxes(root).length : 0,
-    isSaved: isRecoverable && areTeamsSaved,
+    isSaved: isPhraseSaved && whyEnded === undefined && gaps.length === 0,
     // The order is only for display. It goes by code units, and nothing relies on that.
     teams: teams.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name))),
     devices: own.devices.map((key) => ({
@@ -110,53 +104,29 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   };
 }
 
-/**
- * Whether a keeper has all of the account, and will go on holding it. `isWanted` checks the latter: a keeper deletes an
- * account after 30 days unless it holds one of its teams, or was added with a token from its operator.
- */
-export async function isAccountKept({ own, keepers }: AccountParts): Promise<boolean> {
-  const { root } = own;
-  return root !== undefined && (await isOnKeeper(own, root, (keeper) => keepers.isWanted(keeper)));
-}
-
 function stateOf({ root, whyEnded }: OwnAccount): AccountStatus["state"] {
   if (root === undefined) return "none";
   return whyEnded === undefined ? "active" : "ended";
 }
 
-async function teamStatus(own: OwnAccount, listed: ListedTeam): Promise<AccountTeam> {
+async function teamStatus(own: OwnAccount, listed: ListedTeam): Promise<TeamFacts> {
   const root = usableCopyOf(own, listed);
   const base = {
     genesisHash: listed.genesisHash,
     name: root?.system.name() || listed.name,
     role: Role.UNSPECIFIED,
-    isSaved: false,
     copies: [],
   };
   if (root === undefined) return { ...base, state: "missing" };
   if (!own.isActive(root)) return { ...base, state: "ended" };
 
   const role = root.roster.roleOf();
-  const isSaved = couldRecoveryEnter(own, root) && (await isOnKeeper(own, root));
   const copies = await devicesWithAll(own, root);
-  return { ...base, state: "member", role, isSaved, copies };
+  return { ...base, state: "member", role, copies };
 }
 
-/**
- * Whether a new device could find the team through the account, admit itself with the phrase, and then get all data.
- * `isCovered` says that the phrase opens a recovery key of the team. The account's listing must lead to the present
- * keepers, and the person must have room for another device. A new device refuses a checkpoint that a revocation has
- * cut, and would lack the writes before it.
- */
-function couldRecoveryEnter(own: OwnAccount, root: Store): boolean {
-  const { phraseKey } = own.notes;
-  return (
-    phraseKey !== undefined &&
-    isCovered(root, phraseKey) &&
-    isListingCurrent(own, root) &&
-    freePlaces(root) > 0 &&
-    cutCheckpointWarnings(own, root).length === 0
-  );
+function isTeamSaved({ state, genesisHash }: TeamFacts, gaps: readonly Gap[]): boolean {
+  return state === "member" && !gaps.some(({ team }) => team !== undefined && equalBytes(team, genesisHash));
 }
 
 function unsavedRoots(own: OwnAccount, teams: readonly AccountTeam[]): Store[] {

@@ -10,13 +10,12 @@
  *   ended    The account is deleted, or has removed this device. Its private rows must have been sent.
  */
 import type { Store } from "@lattice/kernel";
-import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
+import { advice, coded, LatticeError, reason } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
 import type { AccountParts } from "../account-parts.ts";
-import { accountStatus, isAccountKept } from "../account-status.ts";
+import { confirmedGaps } from "../confirmed-gaps.ts";
 import { hasNoData } from "../data-store.ts";
 import type { OwnAccount } from "../own-account.ts";
-import { PHRASE_UNSAVED } from "../phrase-errors.ts";
 import { usableCopyOf } from "../teams/team-copies.ts";
 
 type AccountState = { kind: "unused" } | { kind: "active" | "leaving" | "ended"; root: Store };
@@ -60,13 +59,12 @@ function assertPrivateRowsSent({ ports: { catalog, holdings } }: OwnAccount, roo
 
 async function leaveAll(parts: AccountParts, roots: readonly Store[], signal: AbortSignal): Promise<void> {
   const { own } = parts;
-  const { custody, departures } = own.ports;
-  // The keepers first get this device's writes, and a moment to confirm them.
-  await Promise.all(roots.map((root) => custody.catchUp(root, signal).then(() => custody.refresh(root))));
-
-  const why = await whyUnsaved(parts);
-  if (why !== undefined) {
-    const text = reason`the phrase would not bring everything back, because ${why}; or ${advice("force", "force it")}`;
+  const { departures } = own.ports;
+  const gaps = await confirmedGaps(parts, signal);
+  // This device has nothing to lose of a team that it lacks.
+  const gap = gaps.find(({ kind }) => kind !== "missing");
+  if (gap !== undefined) {
+    const text = reason`the phrase would not bring everything back, because ${gap.reason}; or ${advice("force", "force it")}`;
     throw new LatticeError("failed-precondition", text);
   }
   assertNoTeamHasRemovedDevice(own);
@@ -75,38 +73,6 @@ async function leaveAll(parts: AccountParts, roots: readonly Store[], signal: Ab
   // the waits above.
   const leaving = roots.filter((root) => own.isActive(root) && !root.roster.isLastOwner(root.author));
   await Promise.all(leaving.map((root) => departures.leave(root, { signal })));
-}
-
-/**
- * Undefined if the phrase and a keeper would bring back all that this device has. Otherwise returns the most specific
- * reason.
- */
-async function whyUnsaved(parts: AccountParts): Promise<Reason | undefined> {
-  const { own } = parts;
-  const { teams, isSaved, warnings } = await accountStatus(parts);
-  if (own.unsavedPhrase !== undefined) return PHRASE_UNSAVED;
-
-  const unlisted = own.otherRoots().find((root) => !own.hasTeam(root));
-  if (unlisted !== undefined) {
-    const team = teamName(unlisted);
-    const text = reason`"${team}" is not in the account: ${advice("save-account", "save the account")}`;
-    return coded("team-not-in-account", { team }, text);
-  }
-
-  const team = teams.find((each) => each.state === "member" && !each.isSaved)?.name;
-  if (team !== undefined) return coded("team-not-kept", { team }, unconfirmed(`all of "${team}"`));
-
-  if (isSaved) return undefined;
-  // A team that this device lacks keeps the status unsaved, although the device has nothing of it to lose.
-  const lacksTeam = teams.some(({ state }) => state === "missing");
-  if (lacksTeam && (await isAccountKept(parts))) return undefined;
-  // The teams on this device are saved, so the problem is with the account itself. Its warnings come first in the
-  // status.
-  return coded("account-not-kept", {}, warnings[0] ?? unconfirmed("the account"));
-}
-
-function unconfirmed(what: string): Reason {
-  return reason`no keeper has confirmed ${what}: ${advice("retry", "try again")} when one is online`;
 }
 
 /**

@@ -1,0 +1,164 @@
+/**
+ * Lists what the recovery phrase and a keeper would not bring back after the loss of every device (accounts.md). Each
+ * such thing is a *gap*, and an account without one is *saved*.
+ *
+ * This is the only judge of that question. The status, a sign-out, a backup and a move only choose the kinds of gaps
+ * that matter to them.
+ */
+import type { Store } from "@lattice/kernel";
+import { advice, coded, reason, type Hash, type PubKey, type Reason } from "@lattice/model";
+import { teamName } from "../../../stores/store-name.ts";
+import { freePlaces } from "../people/grants.ts";
+import { keeperFindings, notCoveredByPhrase, teamMissing } from "./account-findings.ts";
+import type { AccountParts } from "./account-parts.ts";
+import { MOVE_UNFINISHED } from "./move/move-findings.ts";
+import type { OwnAccount } from "./own-account.ts";
+import { PHRASE_UNSAVED } from "./phrase-errors.ts";
+import { isOnKeeper } from "./sources/holders.ts";
+import { absentFileWarnings, cutCheckpointWarnings } from "./status-warnings.ts";
+import { missingTeams, usableCopyOf } from "./teams/team-copies.ts";
+import { isListingCurrent } from "./teams/team-listing.ts";
+
+export type GapKind =
+  /** The user may not have the phrase. */
+  | "phrase"
+  /** The account has ended or is not open, or this device is still moving into it. */
+  | "account"
+  /** The account does not list a store of this device, so a recovery would not find it. */
+  | "unlisted"
+  /** The phrase has no key in a team. */
+  | "uncovered"
+  /** A new device could not enter the account or a team, or would not get all its data. */
+  | "blocked"
+  /** No keeper has confirmed all of the account or a team. */
+  | "unkept"
+  /** A team is not on this device, which therefore cannot judge it, and has nothing of it to lose. */
+  | "missing";
+
+export interface Gap {
+  readonly kind: GapKind;
+  /** The genesis hash of the team. Undefined if the gap concerns the account itself. */
+  readonly team?: Hash;
+  /** Says what is wrong, and what to do. */
+  readonly reason: Reason;
+}
+
+/** Whether a keeper's receipts for a root and its children count as evidence. */
+export type KeeperTest = (root: Store, keeper: PubKey) => boolean;
+
+/**
+ * Returns the gaps in the order in which the user should close them. By default, it relies on the receipts that this
+ * node has, which may be old. A step that gives up data must use `confirmedGaps` instead.
+ */
+export async function recoveryGaps(parts: AccountParts, counts: KeeperTest = () => true): Promise<Gap[]> {
+  const { own } = parts;
+  const teams = own.teams().filter((root) => usableCopyOf(own, own.listed(root)!) !== undefined);
+  // These are read before the waits, like `teams`. A team that gets listed meanwhile would otherwise be in neither list.
+  const unlisted = own.otherRoots().filter((root) => !own.hasTeam(root));
+  const missing = missingTeams(own);
+
+  const ofTeams = await Promise.all(teams.map((root) => teamGaps(own, root, counts)));
+  const ofAccountRoot = await accountRootGaps(parts, counts);
+  return [
+    ...phraseGaps(own),
+    ...stateGaps(own),
+    ...unlisted.map(unlistedGap),
+    ...ofTeams.flat(),
+    ...ofAccountRoot,
+    ...missing.map(
+      (team): Gap => ({ kind: "missing", team: team.genesisHash, reason: teamMissing(parts, team) }),
+    ),
+  ];
+}
+
+function phraseGaps(own: OwnAccount): Gap[] {
+  const gaps: Gap[] = [];
+  if (own.unsavedPhrase !== undefined) gaps.push({ kind: "phrase", reason: PHRASE_UNSAVED });
+  return gaps;
+}
+
+function stateGaps(own: OwnAccount): Gap[] {
+  // While this device moves here from another account, that account's teams may not be listed here yet.
+  const why = own.whyClosed ?? own.whyEnded ?? (own.isMoving ? MOVE_UNFINISHED : undefined);
+  return why === undefined ? [] : [{ kind: "account", reason: why }];
+}
+
+function unlistedGap(root: Store): Gap {
+  const team = teamName(root);
+  const text = reason`"${team}" is not in the account: ${advice("save-account", "save the account")}`;
+  return { kind: "unlisted", team: root.genesisHash, reason: coded("team-not-in-account", { team }, text) };
+}
+
+async function teamGaps(own: OwnAccount, root: Store, counts: KeeperTest): Promise<Gap[]> {
+  const name = teamName(root);
+  const gapOf = (kind: GapKind, why: Reason): Gap => ({ kind, team: root.genesisHash, reason: why });
+  const named = (why: Reason): Reason => reason`${name}: ${why}`;
+
+  const [uncovered] = notCoveredByPhrase(own, root);
+  if (uncovered !== undefined) return [gapOf("uncovered", named(uncovered))];
+  // A new device refuses a checkpoint that a revocation has cut, and would lack the writes before it.
+  const [blocker] = [...noRoom(own, root), ...cutCheckpointWarnings(own, root)];
+  if (blocker !== undefined) return [gapOf("blocked", named(blocker))];
+
+  // The account's listing must lead to the present keepers. Devices renew it by themselves.
+  const isFindable = own.notes.phraseKey !== undefined && isListingCurrent(own, root);
+  if (isFindable && (await isOnKeeper(own, root, (keeper) => counts(root, keeper)))) return [];
+  // The root may have closed during the wait.
+  const cause = root.isOpen ? await whyTeamIsUnkept(own, root) : undefined;
+  return [gapOf("unkept", coded("team-not-kept", { team: name }, cause ?? unconfirmed(`all of "${name}"`)))];
+}
+
+/** Undefined if no keeper has answered, or if a keeper only needs more time. */
+async function whyTeamIsUnkept(own: OwnAccount, root: Store): Promise<Reason | undefined> {
+  const name = teamName(root);
+  if (own.ports.membership.keepersOf(root).length === 0)
+    return reason`"${name}" has no keeper: an admin can ${advice("add-keeper", "add a keeper")}`;
+  const [trouble] = keeperTroubles(own, root);
+  if (trouble !== undefined) return reason`${name}: ${trouble}`;
+  const [absentFiles] = await absentFileWarnings(own, root);
+  return absentFiles;
+}
+
+async function accountRootGaps(parts: AccountParts, counts: KeeperTest): Promise<Gap[]> {
+  const { own, keepers } = parts;
+  const { root } = own;
+  if (root === undefined) return [];
+  const [blocker] = noRoom(own, root);
+  if (blocker !== undefined) return [{ kind: "blocked", reason: blocker }];
+
+  // A keeper deletes an account after 30 days unless it holds one of its teams, or has a token for the account itself.
+  // `isWanted` checks that.
+  if (await isOnKeeper(own, root, (keeper) => keepers.isWanted(keeper) && counts(root, keeper))) return [];
+  const cause = root.isOpen ? whyAccountIsUnkept(parts, root) : undefined;
+  return [{ kind: "unkept", reason: coded("account-not-kept", {}, cause ?? unconfirmed("the account")) }];
+}
+
+/** Like `whyTeamIsUnkept`. */
+function whyAccountIsUnkept(parts: AccountParts, root: Store): Reason | undefined {
+  const { own } = parts;
+  const [trouble] = [...keeperFindings(parts, root), ...keeperTroubles(own, root)];
+  if (trouble !== undefined || own.ports.membership.keepersOf(root).length > 0) return trouble;
+  return reason`no keeper has the account: ${advice("keep-account", "give the account a token of its own")}`;
+}
+
+/** A recovery adds a device, and a person can have only so many. */
+function noRoom(own: OwnAccount, root: Store): Reason[] {
+  if (freePlaces(root) > 0) return [];
+  const text = reason`a recovery has no room for another device: ${advice("remove-from-account", "remove one that you no longer use")}`;
+  const count = root.system.devicesOf(root.author).length;
+  return [own.ports.retirements.crowding(root)[0] ?? coded("many-devices", { count }, text)];
+}
+
+/** Why a keeper that answers does not take everything: it refuses the root, or has no room. */
+function keeperTroubles({ encryption: { keepers }, ports }: OwnAccount, root: Store): Reason[] {
+  const stores = [root, ...ports.catalog.below(root)];
+  return [
+    ...keepers.losses(root),
+    ...keepers.identitiesOf(root).flatMap((keeper) => keepers.outdated(root, keeper)),
+    ...stores.flatMap((store) => keepers.quotas.warnings(store)),
+  ];
+}
+
+function unconfirmed(what: string): Reason {
+  return reason`no keeper has confirmed ${what}: ${advice("retry", "try again")} when one is online`;
+}
