@@ -41,6 +41,67 @@ describe("an admin that keeps only some children", () => {
   );
 });
 
+describe("a keeper that has just come back", () => {
+  /** It has confirmed a write that its backup lacks. */
+  async function confirmed(mesh: Mesh) {
+    const { ann, recover } = await founded(mesh);
+    await onKeeper(ann);
+    const restore = await backUpKeeper(mesh);
+    await put(ann, "rent");
+    await onKeeper(ann);
+    const contentOnKeeper = async (): Promise<unknown> => {
+      mesh.cut(ann, mesh.keeper());
+      await ann.stop();
+      return await contentOf(await recover());
+    };
+    return { ann, restore, contentOnKeeper };
+  }
+
+  async function isPromised({ client }: Device): Promise<boolean> {
+    const { keepers } = await client.store.listKeepers(TEAM);
+    return keepers.some(({ live, summary }) => live && summary === "has everything");
+  }
+
+  it.each<[string, (ann: Device) => Promise<boolean>]>([
+    ["the list of keepers", isPromised],
+    ["a wait", (ann) => onKeeper(ann).then(() => true)],
+    [
+      "the list of receipts",
+      async ({ client }) =>
+        (await client.store.receipts({ ...TEAM, refresh: true })).members[0]!.verdict === "complete",
+    ],
+  ])("has a lost write again when %s says so", async (_, saysSo) => {
+    await using mesh = new Mesh();
+    const { ann, restore, contentOnKeeper } = await confirmed(mesh);
+    mesh.cut(ann, mesh.keeper());
+    await restore();
+    mesh.network.delay("keeper", ann.name, 400);
+    mesh.heal(ann, mesh.keeper());
+    await mesh.until(async () => (await ann.client.store.receipts(TEAM)).members[0]!.live);
+    await mesh.until(() => saysSo(ann));
+    expect(await contentOnKeeper()).toEqual({ rent: "v" });
+  });
+
+  it("is dialled by a wait that depends on it", async () => {
+    await using mesh = new Mesh();
+    const { ann, restore, contentOnKeeper } = await confirmed(mesh);
+    await mesh.keeper().stop();
+    await mesh.pass(SLOW_MS);
+    await restore();
+    await onKeeper(ann);
+    expect(await contentOnKeeper()).toEqual({ rent: "v" });
+  });
+
+  it("is not online through a session whose end has gone unnoticed", async () => {
+    await using mesh = new Mesh();
+    const { ann, restore, contentOnKeeper } = await confirmed(mesh);
+    mesh.network.lose("keeper", { machine: true });
+    await restore();
+    await mesh.until(() => isPromised(ann), SLOW_MS);
+    expect(await contentOnKeeper()).toEqual({ rent: "v" });
+  });
+});
+
 describe("a restored keeper on a rival checkpoint", () => {
   /** Ben was away. He and the keeper have gone on from the start, and Ann has no archive of that any more. */
   async function split(mesh: Mesh) {

@@ -71,7 +71,7 @@ export const RECEIPTS_SAVE_MS = 5_000;
 export const RECEIPTS_REFRESH_MS = 250;
 /** A receipt that is this much younger than a write of its own member names that write, unless the member has lost it. */
 export const RECEIPT_LAG_MS = 1_000;
-/** How long a node that gives up a copy waits for receipts, and then for the members to answer. */
+/** How long a node that gives up a copy waits for receipts, and then for the members to answer. A stale receipt gets as long. */
 export const CONFIRM_MS = 3_000;
 /** How long a node syncs before it writes a cut. After that, it acts as if it were offline. */
 export const CUT_SYNC_MS = 15_000;

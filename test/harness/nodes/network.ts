@@ -1,6 +1,7 @@
 /** The simulated network, on which two identities can also be parted at once. */
 import { toHex, type PubKey } from "../../../packages/model/src/index.ts";
 import { failedAttempt, UnreachableError } from "../../../packages/net/src/index.ts";
+import { GOOD_CONDITIONS } from "../../../packages/proof/sim/src/network/conditions.ts";
 import { SimNetwork } from "../../../packages/proof/sim/src/network/sim-network.ts";
 import type { SimTransport } from "../../../packages/proof/sim/src/network/sim-transport.ts";
 import type { Prng } from "../../../packages/proof/sim/src/prng.ts";
@@ -50,6 +51,11 @@ export class Network extends SimNetwork {
     transport.open = (peer, protocol, options) =>
       open(peer, protocol, { ...options, addresses: [this.places.addressOf(this.#hostOf(peer))] });
     return transport;
+  }
+
+  /** Slows one direction between two hosts. */
+  delay(from: string, to: string, latencyMs: number): void {
+    this.setConditions(from, to, { ...GOOD_CONDITIONS, latencyMs });
   }
 
   part(a: PubKey, b: PubKey): void {

@@ -111,3 +111,45 @@ describe("who holds what", () => {
     expect(confirmedSeq(cid)).toBe(sharedSeq);
   });
 });
+
+describe("the receipt of a member from an earlier session", () => {
+  /** Bob is connected again, but nothing of him has arrived yet. */
+  async function reconnected(mesh: Mesh) {
+    const [ann, bob] = [await mesh.node("ann"), await mesh.node("bob")];
+    const store = await createRoot(ann);
+    await share(ann, store, bob);
+    await put(store, "a", "1");
+    await heldCount(ann, store);
+    await mesh.pass(5_000);
+    const isOnline = (): boolean => ann.holdings.of(store).members[0]!.isOnline;
+    const unsavedCounts = new Set<number>();
+    const look = (): void => void unsavedCounts.add(ann.holdings.unconfirmedCount(store));
+    ann.custody.listen(store, look);
+    mesh.network.delay("ann", "bob", 400);
+    mesh.network.delay("bob", "ann", 400);
+    mesh.network.reset("ann", "bob");
+    await mesh.until(() => !isOnline());
+    await mesh.until(isOnline);
+    look();
+    return { ann, store, unsavedCounts };
+  }
+
+  it("keeps a write saved during a reconnect, but ends no wait", async () => {
+    await using mesh = new Mesh();
+    const { ann, store, unsavedCounts } = await reconnected(mesh);
+    expect(await heldCount(ann, store, { timeoutMs: 0 })).toBe(1);
+    await ann.holdings.refresh(store);
+    expect(await heldCount(ann, store, { timeoutMs: 0 })).toBe(2);
+    expect([...unsavedCounts]).toEqual([0]);
+  });
+
+  it("stops counting if the member does not answer, until it does", async () => {
+    await using mesh = new Mesh();
+    const { ann, store } = await reconnected(mesh);
+    mesh.network.cut("bob", "ann");
+    await ann.holdings.refresh(store);
+    expect(ann.holdings.of(store).members).toMatchObject([{ isOnline: true, hasOwnWrites: false }]);
+    mesh.network.heal("bob", "ann");
+    await mesh.until(() => ann.holdings.unconfirmedCount(store) === 0);
+  });
+});

@@ -41,7 +41,7 @@ export interface ReceiptExchangeOptions extends ReceiptBookOptions {
   /** Called with each new receipt of another member. */
   readonly onReceipt: (receipt: Receipt) => void;
   /** Called after each frame of receipts, even if none was new. */
-  readonly onFrame?: () => void;
+  readonly onFrame?: (peer: PubKey) => void;
 }
 
 export class ReceiptExchange {
@@ -123,7 +123,7 @@ export class ReceiptExchange {
     if (asks === true) recipient.noteAsked();
     if (hurryHops > 0) this.#hurry(Math.min(hurryHops, HURRY_HOPS_MAX) - 1, recipient);
     if (this.#cancelTimer === undefined && (asks === true || recipient.hasNews)) this.#schedule();
-    this.#options.onFrame?.();
+    this.#options.onFrame?.(recipient.peer);
   }
 
   #noteCompared(recipient: ReceiptRecipient, isSame: boolean): void {
@@ -142,6 +142,14 @@ export class ReceiptExchange {
   /** The receipt that a peer has sent of itself in its present session, so not an old one. */
   presentReceipt(peer: PubKey): Receipt | undefined {
     return this.#recipients.values().find((recipient) => equalBytes(recipient.peer, peer))?.peerReceipt;
+  }
+
+  /** Whether a peer has confirmed, in its present session, the tips of its receipt in the book. */
+  isFresh(peer: PubKey): boolean {
+    const present = this.presentReceipt(peer);
+    const kept = this.book.others.get(bytesKey(peer));
+    if (present === undefined || kept === undefined) return false;
+    return present === kept || equalTips(present.tips, kept.tips);
   }
 
   /** Asks the members to send receipts without delay for a short time. */

@@ -12,6 +12,8 @@ export async function untilConfirmed(host: Host, id: string, signal: AbortSignal
   for (;;) {
     const store = openedStore(host, id);
     await Promise.all(node.familyOf(store).open.map(async (part) => part.store.state?.rebuilt()));
+    // A member that has just come back may have lost what it has confirmed before.
+    await Promise.all(node.familyOf(store).open.map((part) => node.holdings.renewStale(part.store, signal)));
     const { unconfirmedCount, onlyHereFileCount, closed, parts: open } = await node.custody.report(store);
     const uncounted = open.map(({ path, filesProblem }) => ({ path, problem: filesProblem }));
     const failed = [...failedAmong(node, closed), ...uncounted].find(({ problem }) => problem !== "");

@@ -214,7 +214,8 @@ export class Custody {
     const { clock, repairs } = this.#options;
     const endMs = steadyNow(clock) + wish.timeoutMs;
     return await repairs.acrossSwitches(first, async (store) => {
-      if (wish.scope === "family") await this.#meetAfterSwitch(store, wish);
+      if (wish.scope === "family")
+        await Promise.all([this.#meetAfterSwitch(store, wish), this.#dialKeepers(store, wish)]);
       const waited = await new CopyWait(
         store,
         { ...wish, timeoutMs: endMs - steadyNow(clock) },
@@ -225,6 +226,21 @@ export class Custody {
         throw new LatticeError("closed", "the store was closed during the wait: wait again");
       return { ...waited, store };
     });
+  }
+
+  /** A keeper that the wait depends on may be back from a restore, and the next dial may be a minute away. */
+  async #dialKeepers(store: Store, { shortfall, timeoutMs, signal }: WaitOptions): Promise<void> {
+    const { clock, connector, membership } = this.#options;
+    const away = membership.keepersOf(store).filter((key) => connector.session(store, key) === undefined);
+    if (away.length === 0) return;
+    const holders = membership.holdersOf(store).map(({ key }) => key);
+    const otherHolders = holders.filter((key) => !away.some((each) => equalBytes(each, key)));
+    if (shortfall(otherHolders) === 0) return;
+
+    connector.retrySoon(store);
+    await withTimeout({ clock, timeoutMs: Math.min(timeoutMs / 2, CONFIRM_MS), signal }, (over) =>
+      Promise.all(away.map((keeper) => connector.attempt(store, keeper, over))),
+    );
   }
 
   /** Receipts do not name a checkpoint. Only a session shows that a connected holder has yet to get this one. */

@@ -3,6 +3,10 @@
  *
  * Every write has a node that answers for its second copy. That is its author, as long as the author holds it. After that,
  * it is every node that has the write. These are a node's *entrusted* writes.
+ *
+ * A member may come back with less than it has confirmed. So its receipt is *stale* from when it connects until it has
+ * repeated or replaced it. A stale receipt still shows, or "saved" would flicker at each reconnect. But `wait` and
+ * `refresh` do not rely on it.
  */
 import {
   bytesFromKey,
@@ -19,7 +23,7 @@ import type { Store, Tip } from "@lattice/kernel";
 import { fitTips, type Receipt } from "@lattice/sync";
 import type { Member } from "@lattice/systemstore";
 import type { Inventory } from "../../../stores/inventory.ts";
-import { AWAY_MS, RECEIPT_LAG_MS, RECEIPTS_REFRESH_MS } from "../../../limits.ts";
+import { AWAY_MS, CONFIRM_MS, RECEIPT_LAG_MS, RECEIPTS_REFRESH_MS } from "../../../limits.ts";
 import { commonFrontier, confirmedSeqs, confirms, lackedCount, unconfirmedCount } from "./receipt-counts.ts";
 import type { WaitLimit } from "./receipts.ts";
 import { isRelease01 } from "../../../compat/old-releases.ts";
@@ -207,7 +211,9 @@ export class Holdings {
   }
 
   /** Gives connected members a moment to confirm recent writes, because receipts are usually delayed. */
-  refresh(store: Store): Promise<void> {
+  async refresh(store: Store): Promise<void> {
+    await this.renewStale(store);
+    if (!store.isOpen) return;
     const { receipts, connector } = this.#options;
     const peers = connector.sessions(store).map(({ peer }) => peer);
     const isCurrent = (peer: PubKey): boolean => {
@@ -217,7 +223,20 @@ export class Holdings {
         ? this.#isOutdated(store, peer)
         : lackedCount(store.history.local, receipt) === 0;
     };
-    return receipts.until(store, () => peers.every(isCurrent), { timeoutMs: RECEIPTS_REFRESH_MS });
+    await receipts.until(store, () => peers.every(isCurrent), { timeoutMs: RECEIPTS_REFRESH_MS });
+  }
+
+  /** Waits until no receipt is stale. Those that stay so stop counting. */
+  async renewStale(store: Store, signal?: AbortSignal): Promise<void> {
+    const { receipts, connector } = this.#options;
+    const staleMembers = (): PubKey[] =>
+      store.isOpen ? this.#heardFrom(store).filter((key) => this.#isStale(store, key)) : [];
+    if (staleMembers().length === 0) return;
+
+    // A member that is connected about the root may have no session about this store yet.
+    connector.retrySoon(store);
+    await receipts.until(store, () => staleMembers().length === 0, { timeoutMs: CONFIRM_MS, signal });
+    for (const member of staleMembers()) receipts.doubt(store, member);
   }
 
   /**
@@ -234,7 +253,9 @@ export class Holdings {
     let holders = [author];
     const isDone = (): boolean => {
       const writes = entrusted();
-      holders = [author, ...this.#heardFrom(store).filter((key) => this.#confirms(store, key, writes))];
+      const holds = (key: PubKey): boolean =>
+        this.#confirms(store, key, writes) && !this.#isStale(store, key);
+      holders = [author, ...this.#heardFrom(store).filter(holds)];
       return isEnough(holders);
     };
     const { connector, receipts } = this.#options;
@@ -245,15 +266,27 @@ export class Holdings {
 
   #holding(store: Store, member: Member, writes: readonly Tip[]): Omit<MemberHolding, "isAway"> {
     const { key } = member;
-    const { catalog, connector } = this.#options;
-    const root = catalog.rootOf(store)?.store ?? store;
     return {
       ...member,
       ...this.#copy(store, key, writes),
       isOutdated: this.#isOutdated(store, key),
-      isOnline: [store, root].some((each) => connector.session(each, key) !== undefined),
+      isOnline: this.#isOnline(store, key),
       activeMs: this.activeMs(store, key),
     };
+  }
+
+  #isStale(store: Store, member: PubKey): boolean {
+    return (
+      this.#isOnline(store, member) &&
+      this.#receipt(store, member) !== undefined &&
+      !this.#options.receipts.exchangeOf(store).isFresh(member)
+    );
+  }
+
+  #isOnline(store: Store, member: PubKey): boolean {
+    const { catalog, connector } = this.#options;
+    const root = catalog.rootOf(store)?.store ?? store;
+    return [store, root].some((each) => connector.session(each, member) !== undefined);
   }
 
   #copy(store: Store, member: PubKey, writes: readonly Tip[]): Copy {
@@ -287,7 +320,7 @@ export class Holdings {
     const { receipts } = this.#options;
     const isVoid = this.#isOutdated(store, member) || receipts.isAbsent(store, member);
     const receipt = isVoid ? undefined : receipts.of(store, member);
-    return receipt && receipts.isStale(receipt) ? undefined : receipt;
+    return receipt && receipts.isDoubted(receipt) ? undefined : receipt;
   }
 
   /** A member that went back to release 0.1 cannot replace its last receipt, so that one does not count. */

@@ -55,8 +55,8 @@ export class Receipts implements NodeFeature {
   readonly #refusals = new WeakMap<Store, Map<string, number>>();
   /** The stores of each running `withdraw`. */
   readonly #withdrawals = new Set<ReadonlySet<Store>>();
-  /** See `isStale`. */
-  readonly #stale = new WeakSet<Receipt>();
+  /** See `isDoubted`. */
+  readonly #doubted = new WeakSet<Receipt>();
   readonly #waiters = new Set<Waiter>();
   /** These stores get no more receipts, although they stay open until all features have let go of them. */
   readonly #detached = new WeakSet<Store>();
@@ -73,23 +73,49 @@ export class Receipts implements NodeFeature {
   onHello({ store, peer, apart }: SyncSession): void {
     this.#noteAnswer(store, peer, "accepted");
     const receipt = apart && this.of(store, peer);
-    if (receipt === undefined || isWithdrawal(receipt) || this.#stale.has(receipt)) return;
-    this.#stale.add(receipt);
+    if (receipt === undefined || isWithdrawal(receipt)) return;
     this.#saved.remove(store.id, peer);
+    this.doubt(store, peer);
+  }
+
+  /** The member's receipt stops counting until the member repeats or replaces it. */
+  doubt(store: Store, member: PubKey): void {
+    const receipt = this.of(store, member);
+    if (receipt === undefined || this.#doubted.has(receipt)) return;
+    this.#doubted.add(receipt);
+    this.#options.holderChanges.note(store, "writes");
+    this.#checkWaiters(store);
+  }
+
+  #endDoubtIfRepeated(store: Store, member: PubKey): void {
+    const receipt = this.of(store, member);
+    if (receipt === undefined || !this.#doubted.has(receipt)) return;
+    if (!this.exchangeOf(store).isFresh(member)) return;
+    this.#doubted.delete(receipt);
+    this.#saved.add(store.id, receipt);
     this.#options.holderChanges.note(store, "writes");
   }
 
   /**
-   * Whether the member of a receipt has since shown up on another checkpoint. It may have been restored from a backup, and such a session brings no
-   * new receipt that would say so.
+   * Whether the member of a receipt has come back without repeating it: on another checkpoint, or silent when asked. It
+   * may have been restored from a backup.
    */
-  isStale(receipt: Receipt): boolean {
-    return this.#stale.has(receipt);
+  isDoubted(receipt: Receipt): boolean {
+    return this.#doubted.has(receipt);
   }
 
   /** A member that has deleted a store can only refuse. */
   onRefused({ store, peer }: SyncSession): void {
     this.#noteAnswer(store, peer, "refused");
+  }
+
+  /** A receipt is stale only while its member is connected, so the end of a session may end a wait. */
+  onSessionEnded({ store }: SyncSession): void {
+    const { catalog } = this.#options;
+    for (const waiter of this.#waiters) {
+      const isAffected = waiter.store === store || catalog.rootOf(waiter.store)?.store === store;
+      if (isAffected && waiter.store.isOpen) waiter.check();
+    }
   }
 
   onMembersChanged(root: Store): void {
@@ -116,8 +142,9 @@ export class Receipts implements NodeFeature {
         this.#saved.save();
         void this.#options.features.emit("onAbsent", store, receipt.member);
       },
-      onFrame: () => {
-        for (const waiter of this.#waiters) if (waiter.store === store) waiter.check();
+      onFrame: (peer) => {
+        this.#endDoubtIfRepeated(store, peer);
+        this.#checkWaiters(store);
       },
     });
     this.#exchanges.set(store, exchange);
@@ -205,7 +232,10 @@ export class Receipts implements NodeFeature {
     return this.#saved.signedMs(receipt);
   }
 
-  /** Asks for receipts, and calls `isDone` after each one. Also resolves when the time is up or the store closes. */
+  /**
+   * Asks for receipts, and calls `isDone` after each one, and after the end of a session. Also resolves when the time is
+   * up or the store closes.
+   */
   async until(store: Store, isDone: () => boolean, { timeoutMs, signal }: WaitLimit): Promise<void> {
     if (signal?.aborted === true) throw LatticeError.from(signal.reason);
     if (isDone()) return;
@@ -231,6 +261,10 @@ export class Receipts implements NodeFeature {
       this.#waiters.delete(waiter);
       signal?.removeEventListener("abort", abort);
     });
+  }
+
+  #checkWaiters(store: Store): void {
+    for (const waiter of this.#waiters) if (waiter.store === store) waiter.check();
   }
 
   /** In a large store, members send receipts only while they are asked. Returns a function that stops asking. */

@@ -1,7 +1,8 @@
 /** Asks the keepers what they hold of a root and all stores below it. */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, withTimeout, type PubKey } from "@lattice/model";
-import { KEEPER_WAIT_MS } from "../../../limits.ts";
+import { equalBytes, nextAbort, withTimeout } from "@lattice/model";
+import { peerDigest, type SyncSession } from "@lattice/sync";
+import { KEEPER_WAIT_MS, SYNC_ATTEMPTS_MAX } from "../../../limits.ts";
 import type { Custody } from "../../copies/custody/custody.ts";
 import type { Standing } from "../../copies/custody/standing.ts";
 import type { NamedKeeper } from "../../../stores/keeper-list.ts";
@@ -31,16 +32,19 @@ export async function keeperStatuses(
   { clock, catalog, connector, custody, quotas }: KeeperStatusPorts & { readonly quotas: Quotas },
 ): Promise<KeeperStatus[]> {
   const limit = { clock, timeoutMs: KEEPER_WAIT_MS };
-  const reach = async (store: Store, keeper: PubKey): Promise<boolean> => {
-    connector.retrySoon(store);
-    return (await withTimeout(limit, (over) => connector.attempt(store, keeper, over))) !== undefined;
+  const reach = async ({ identity }: NamedKeeper): Promise<SyncSession | undefined> => {
+    const connect = (store: Store, signal: AbortSignal): Promise<SyncSession | undefined> => {
+      connector.retrySoon(store);
+      return connector.attempt(store, identity, signal);
+    };
+    const session = await withTimeout(limit, (over) => answering(() => connect(root, over), over));
+    if (session !== undefined)
+      await Promise.all(
+        catalog.below(root).map((child) => withTimeout(limit, (over) => connect(child, over))),
+      );
+    return session;
   };
-  const reachAll = async ({ identity }: NamedKeeper): Promise<boolean> => {
-    if (!(await reach(root, identity))) return false;
-    await Promise.all(catalog.below(root).map((child) => reach(child, identity)));
-    return true;
-  };
-  const areOnline = await Promise.all(keepers.map(reachAll));
+  const sessions = await Promise.all(keepers.map(reach));
   await custody.refresh(root);
   const { standings, parts } = await custody.report(root);
   return keepers.flatMap((keeper, at) => {
@@ -54,15 +58,35 @@ export async function keeperStatuses(
       )
       .at(-1);
     const quota = latest && { usedBytes: latest.usedBytes, quotaBytes: latest.quotaBytes, isFull };
+    const session = sessions[at];
     const { identity, addresses } = keeper;
     return {
       identity,
       addresses,
-      isOnline: areOnline[at]!,
+      // The session may have ended during the refresh. A keeper that refuses the root has answered too.
+      isOnline: session !== undefined && (standing.isOnline || session.end?.kind === "refused"),
       quota,
       standing,
       lackedWriteCount,
       lackedFileCount,
     };
   });
+}
+
+/** Returns a session in which the keeper says something now. A session outlasts a crash of its peer by some seconds. */
+async function answering(
+  connect: () => Promise<SyncSession | undefined>,
+  signal: AbortSignal,
+): Promise<SyncSession | undefined> {
+  for (let attempt = 1; attempt <= SYNC_ATTEMPTS_MAX && !signal.aborted; attempt++) {
+    const session = await connect();
+    if (session === undefined || signal.aborted) break;
+    const { lastHeardMs } = session;
+    // The request fails only if the session ends, and `end` says why.
+    await Promise.race([peerDigest(session).catch(() => undefined), nextAbort(signal)]);
+    // During a long upload, the answer waits behind the writes, but receipts arrive.
+    const isHeard = !signal.aborted || session.lastHeardMs !== lastHeardMs;
+    if (session.end === undefined ? isHeard : session.end.kind === "refused") return session;
+  }
+  return undefined;
 }
