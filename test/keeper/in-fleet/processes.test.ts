@@ -235,7 +235,8 @@ describe("a commit", () => {
     };
     await put(root, "first", "1");
     await mesh.until(() => a.fleetFigures().lostCount === 1);
-    expect(await lacked(ann, root)).toEqual({ writes: 1, files: 0 });
+    // `lacked` would wait for the keeper's answer, and so until it has taken the team and the write again.
+    expect(ann.holdings.unconfirmedCount(root)).toBe(1);
     await mesh.until(() => a.fleetFigures().takenCount === 2);
     expect((await late?.()) ?? []).toEqual([]);
     await put(root, "second", "2");
