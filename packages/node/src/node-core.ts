@@ -252,9 +252,7 @@ export class NodeCore implements AsyncDisposable {
 
   /** Returns the child whose id follows from its name and type, and creates it if necessary. Admins who do that while apart get one store. */
   async ensureChild(options: NewStore & { readonly parent: Store }): Promise<Entry> {
-    const entry = await this.#parts.factory.ensureChild(options);
-    if (entry.store !== undefined) await this.#parts.features.emit("onCreated", entry.store);
-    return entry;
+    return await this.#parts.factory.ensureChild(options);
   }
 
   /** Resolves when this node has the children that a store lists. It would create them in a moment anyway. */

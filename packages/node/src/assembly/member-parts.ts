@@ -91,6 +91,7 @@ export function makeMemberParts(
     upgrades,
     name,
     people,
+    features,
     clockRepair,
     clockWarnings,
     // Encryption founds teams with the factory, which needs it for each encrypted store.

@@ -252,14 +252,10 @@ export class OwnAccount {
 
   /** Returns the child of the account with this type, and creates it if necessary. */
   async privateStore(type: string): Promise<Entry> {
-    const { factory, features } = this.ports;
     const parent = this.activeRootOrThrow();
     // Private tables keep their history for as long as the data of a team does.
     const wanted = { parent, name: dataChildName(type), type, windowMs: TEAM_WINDOW_MS };
-    const entry = await factory.ensureChild(wanted);
-    // The factory does not say whether the child is new, so the features get this event either way.
-    if (entry.store !== undefined) await features.emit("onCreated", entry.store);
-    return entry;
+    return await this.ports.factory.ensureChild(wanted);
   }
 
   /** The genesis of the account that belongs to a phrase. */

@@ -31,6 +31,7 @@ import { createGenesis, type Offered, type Store } from "@lattice/kernel";
 import { weaver } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
 import { describeVoid } from "@lattice/systemstore";
+import type { Features } from "../../../feature.ts";
 import type { ClockRepair } from "../../health/clocks/clock-repair.ts";
 import { foundWithPhrase, type Founding, type Newcomer } from "../people/enrolment.ts";
 import type { Adoption } from "../../../stores/adoption.ts";
@@ -75,6 +76,7 @@ export interface StoreFactoryOptions {
     found(root: Store): Promise<void>;
   };
   readonly account: { isRoot(store: Store): boolean };
+  readonly features: Features;
   readonly clockRepair: ClockRepair;
   readonly clockWarnings: ClockWarnings;
 }
@@ -108,7 +110,7 @@ export class StoreFactory {
    * admin.
    */
   async ensureChild({ name, type: typeName, parent, windowMs }: NewChild): Promise<Entry> {
-    const { adoption, upgrades, clockRepair } = this.#options;
+    const { adoption, upgrades, clockRepair, features } = this.#options;
     checkStoreName(name);
     parent.gate.assert("use");
     // If the clock of this machine has been set, the node must deal with that before it dates a write.
@@ -135,6 +137,8 @@ export class StoreFactory {
     const { store } = entry;
     const mayUpgrade = isNew && store !== undefined && !store.gate.check("system-write");
     if (mayUpgrade && !upgrades.needsFirstLayout(parent, type)) await upgrades.raiseLayout(store);
+    // The features take a created store for one without earlier writes, and write to it without waiting for a sync.
+    if (isNew && store !== undefined) await features.emit("onCreated", store);
     return entry;
   }
 
