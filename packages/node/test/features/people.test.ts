@@ -350,6 +350,12 @@ describe("a phrase", () => {
     await expect(removeDevice(fresh, ann, { phrase: ann.phrase, force: false })).rejects.toThrow(
       "comes from a backup",
     );
+    const restored = fresh.open("notes");
+    const request = { member: ben.self, phrase: ann.phrase, signal };
+    await expect(fresh.roles.change(restored, { ...request, role: Role.READER })).rejects.toThrow(
+      "comes from a backup",
+    );
+    await expect(fresh.roles.handOver(restored, request)).rejects.toThrow("comes from a backup");
     await putAll(fresh, "new");
     const desk = await mesh.node("desk");
     await recover(fresh, desk, ann.phrase);
@@ -359,6 +365,22 @@ describe("a phrase", () => {
       [true, true],
       [true, true],
     ]);
+  });
+
+  it("and a backup do not let a person leave before a sync, which would cut their later writes", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await team(mesh);
+    const file = await exported(ben);
+    await putAll(ben, "later");
+    await syncAll(ben, ann);
+    await Promise.all([ann.close(), ben.close()]);
+    const fresh = await device(mesh, "new");
+    await imported(fresh, file);
+    await recover(fresh, fresh, ben.phrase);
+    const request = { phrase: ben.phrase, force: false, signal };
+    await expect(fresh.roles.removeOwnKeys(fresh.open("notes"), request)).rejects.toThrow(
+      "comes from a backup",
+    );
   });
 
   it("brings back a device that has left, without the warning of an earlier refusal", async () => {

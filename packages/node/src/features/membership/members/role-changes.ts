@@ -64,6 +64,9 @@ export type RoleChangesOptions = RevokerOptions &
     readonly account: { seniorPhrase(root: Store, phrase: string): string };
   };
 
+const SYNC_FIRST = "sync with another member first";
+const SYNC_OR_FORCE = reason`${SYNC_FIRST}, or ${advice("force", "force it")}`;
+
 export class RoleChanges {
   readonly #options: RoleChangesOptions;
   readonly #revoker: Revoker;
@@ -86,6 +89,8 @@ export class RoleChanges {
     // If this node is its person's only key, it just steps down, which cuts nothing.
     const mayCut = takesRole && root.system.keysOf(member).some((key) => !equalBytes(key, root.author));
     const isSynced = !mayCut || (await this.#sync(root, request));
+    const cutsBlindly = mayCut && !isSynced && request.force !== true && request.isDryRun !== true;
+    if (cutsBlindly && this.#isRestored(root, [])) throw restoredCopy(SYNC_FIRST);
     return await this.#change(root, { ...request, actor, isSynced });
   }
 
@@ -101,7 +106,7 @@ export class RoleChanges {
       ...rest
     }: Omit<RoleRequest, "role" | "signal"> & { readonly force: boolean; readonly signal: AbortSignal },
   ): Promise<RoleOutcome> {
-    const { catalog, membership, features, account } = this.#options;
+    const { catalog, features, account } = this.#options;
     const root = catalog.openRootOf(store);
     const actor = this.#actorOf(root, rest.phrase);
     const isSynced = await this.#sync(root, { ...rest, force, signal });
@@ -120,14 +125,7 @@ export class RoleChanges {
     // Only devices hold data, so there is nothing to fetch if none goes.
     if (force || members.length === 0) return await this.#change(root, request);
 
-    // A copy that was restored from a backup lacks later writes. The refusal advises a sync, so it applies only if the
-    // store has other peers than those that go. A store without people runs the same risk, but is not checked.
-    const mayBeOutdated = root.system.hasPeople() && root.gate.find("restored");
-    if (mayBeOutdated && membership.peersOf(root).length > members.length)
-      throw new LatticeError(
-        "failed-precondition",
-        reason`this copy comes from a backup, so the removal would cut all writes since then: sync with another member first, or ${advice("force", "force it")}`,
-      );
+    if (this.#isRestored(root, members)) throw restoredCopy(SYNC_OR_FORCE);
 
     // The rescue calls back only if nothing is left at risk.
     const rescued = await this.#rescue.run(root, { members, signal }, async () => {
@@ -206,6 +204,8 @@ export class RoleChanges {
     const root = this.#options.catalog.openRootOf(store);
     const isSynced = await this.#sync(root, request);
     const actor = this.#actorOf(root, request.phrase);
+    const cutsBlindly = !isSynced && request.isDryRun !== true;
+    if (cutsBlindly && this.#isRestored(root, [])) throw restoredCopy(SYNC_FIRST);
     return await handOver(
       root,
       { ...request, isSynced, actor },
@@ -248,8 +248,19 @@ export class RoleChanges {
     if (targets.length > 0) await this.#revoker.revoke(root, { ...revocation, isDryRun: true });
     const members = devicesAmong(root, targets);
     if (request.force || members.length === 0) return await remove();
+    if (this.#isRestored(root, members)) throw restoredCopy(SYNC_OR_FORCE);
     const rescued = await this.#rescue.run(root, { ...request, members }, remove);
     assertNoRisk(rescued, this.#namesOf(root, members));
+  }
+
+  /**
+   * Whether this copy comes from a backup and lacks later writes, which a cut would take. A sync is the remedy, so this
+   * is false if the store has no other peers than the `leaving` ones. A store without people runs the same risk, but is
+   * not checked.
+   */
+  #isRestored(root: Store, leaving: readonly PubKey[]): boolean {
+    const mayBeOutdated = root.system.hasPeople() && root.gate.find("restored") !== undefined;
+    return mayBeOutdated && this.#options.membership.peersOf(root).length > leaving.length;
   }
 
   #actorOf(root: Store, phrase: string | undefined): Actor {
@@ -439,4 +450,9 @@ function cannotRemoveItself(): LatticeError {
     "invalid-argument",
     reason`this node cannot revoke itself: ${advice("leave", "leave the store instead")}`,
   );
+}
+
+function restoredCopy(remedy: Reason): LatticeError {
+  const text = reason`this copy comes from a backup, so this change would cut all writes since then: ${remedy}`;
+  return new LatticeError("failed-precondition", text);
 }
