@@ -141,7 +141,11 @@ async function recover(access: AccountAccess, options: RecoverOptions): Promise<
     if (!bringTeams) return await access.request("recoverAccount", recovery, signal);
     await saveEdits(options);
     const moved = await access.operate("recoverAccount", { ...recovery, bringTeams, oldPhrase }, signal);
-    return moved.account!.warnings;
+    // A team that has failed is in the warnings too, but only while this device has no copy of it.
+    const repeatsFailure = ({ code, data }: Problem): boolean =>
+      code === "team-missing" &&
+      moved.failures.some((failure) => failure.code === code && failure.data.team === data.team);
+    return [...moved.failures, ...moved.account!.warnings.filter((warning) => !repeatsFailure(warning))];
   };
   const device = await access.device();
   const { onProgress } = options;
