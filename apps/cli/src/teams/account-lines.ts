@@ -10,7 +10,7 @@ export function teamLines({ teams, devices }: daemon.Account, paint: Paint): str
   const rows = teams.map((team) => [
     oneLine(team.name),
     shortHex(team.id),
-    team.role || "-",
+    team.roleUnconfirmed === true ? `${team.role} (unconfirmed)` : team.role || "-",
     copyText(team, devices),
   ]);
   return rows.length === 0 ? [] : alignRows([head, ...rows]);

@@ -17,6 +17,10 @@ import { assertConfirmed } from "./team-steps.ts";
 import { confirmMove, withMove } from "./with-move.ts";
 import { withPhrase } from "./with-phrase.ts";
 
+/** A backup has the account of the phrase that its device had at that time. */
+const EARLIER_BACKUPS =
+  'earlier backups of this device open only with its old phrase: make a new one with "account backup"';
+
 export async function showStatus(context: Context): Promise<void> {
   const { client, output, signal } = context;
   const account = await (await client()).node.getAccount({ refresh: true }, { signal }).catch(explainOldNode);
@@ -100,6 +104,7 @@ export async function joinAccount(context: Context, args: CommandArguments): Pro
   );
   output.show("LinkedDevice", linked, () => teamLines(linked.account!, output.paint));
   warnOfNamesakes(context, linked.account!);
+  if (args.has("bring-teams")) output.note(EARLIER_BACKUPS);
   reportLink(context, linked, "the rest follows when the other device is online");
 }
 
@@ -125,10 +130,11 @@ export async function recover(context: Context, args: CommandArguments): Promise
     node.recoverAccount({ ...request, ...move }, { signal }),
   );
   output.show("RecoverAccountReply", reply, () => teamLines(reply.account!, output.paint));
-  for (const text of reply.failures.length > 0 && !args.has("bring-teams")
-    ? reply.failures
-    : reply.account!.warnings)
-    output.warn(text);
+  for (const text of reply.failures) output.warn(text);
+  // The account's warnings would repeat the failures, but those of a move show only this once.
+  if (reply.failures.length === 0 || args.has("bring-teams"))
+    for (const text of reply.account!.warnings) output.warn(text);
+  if (args.has("bring-teams")) output.note(EARLIER_BACKUPS);
   warnOfNamesakes(context, reply.account!);
   if (reply.account!.devices.length > 1)
     output.note(
@@ -163,6 +169,7 @@ export async function newPhrase(context: Context, args: CommandArguments): Promi
   deliveryOf(context, args.value("save-phrase"));
   const account = await node.renewAccount({ force: args.has("force") }, { signal }).catch(explainOldNode);
   await showWithPhrase(context, args, account);
+  context.output.note(EARLIER_BACKUPS);
 }
 
 /** Keeps the warnings that only the call has given. */

@@ -36,6 +36,7 @@ export async function backUpAccount(context: Context, args: CommandArguments): P
     if (accountOfFile(path) !== undefined)
       output.note(`${path} belongs to another phrase: it stays, and a restore with yours skips it`);
     else output.warn(`${path} is not from this backup: move it away, unless a restore should import it too`);
+  for (const gap of account.backupGaps) output.warn(gap);
   if (!account.phraseSaved)
     output.warn('a restore needs the recovery phrase, which is only on this device: run "account phrase"');
   if (failed.length > 0)
@@ -43,7 +44,13 @@ export async function backUpAccount(context: Context, args: CommandArguments): P
       "unavailable",
       `the backup lacks all or part of ${oneLine(failed.join(", "))}: follow the warnings, and repeat it with --force`,
     );
-  output.note('"account restore" brings it back, with your recovery phrase');
+  const opensAll = account.backupGaps.length === 0;
+  if (!opensAll && !args.has("accept-incomplete"))
+    throw new LatticeError(
+      "failed-precondition",
+      "the backup is written, but your phrase would not bring all of it back: follow the warnings, and repeat it with --force; or add --accept-incomplete",
+    );
+  output.note(`"account restore" brings ${opensAll ? "it" : "the rest"} back, with your recovery phrase`);
 }
 
 /** The account comes first, because a recovery refuses a team that is older than its listing there. */

@@ -93,7 +93,7 @@ async function enterAccount(
   }
   throw new LatticeError(
     "not-found",
-    'the backup has no account with this phrase: check each word; if the file of the account is lost, run "store import --phrase" with the others',
+    'the backup has no account with this phrase: it needs the phrase that you had when you made it, so check each word, or give an earlier phrase; if the file of the account is lost, run "store import --phrase" with the others',
   );
 }
 

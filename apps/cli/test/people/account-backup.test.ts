@@ -146,6 +146,27 @@ it("says what is wrong with a backup, and restores its intact part", async () =>
   expect(err).toContain(files[1]);
 });
 
+it("fails for an encrypted store that the phrase cannot open, until the account is saved", async () => {
+  const laptop = await started("laptop");
+  const paper = join(temporaryDirectory(), "paper");
+  const backUp = ["account", "backup", temporaryDirectory(), "--force"];
+  await laptop.answer("store", "create", "diary", "--encrypt");
+  await laptop.answer("put", "mood", "fine", "--store", "diary");
+  await laptop.answer("store", "create", "scratch");
+  await laptop.answer("account", "phrase", "--save-phrase", paper);
+  const { code, err } = await laptop.run(backUp);
+  expect([code, err]).toEqual([1, expect.stringMatching(/diary: .* does not cover .*"account save"/)]);
+  expect(err).not.toContain("scratch: ");
+  await laptop.answer(...backUp, "--accept-incomplete");
+
+  await laptop.answer("account", "save");
+  await laptop.answer(...backUp);
+  await laptop.stop();
+  const next = await started("next");
+  await next.answer("account", "restore", backUp[2]!, "--phrase-file", paper);
+  expect(await next.answer("get", "mood", "--store", "diary")).toBe("fine");
+});
+
 it("recovers from another device, names it as a copy, and does not warn the pair", async () => {
   const { laptop, phrase } = await household();
   const desktop = await started("desktop");
@@ -172,7 +193,8 @@ it("recovers from another device, names it as a copy, and does not warn the pair
 it("restores after a new phrase, and says what remains of the older device", async () => {
   const { laptop, backup, files } = await household("app-tables");
   const paper = join(temporaryDirectory(), "paper");
-  await laptop.answer("account", "new-phrase", "--save-phrase", paper);
+  const renewal = await laptop.run(["account", "new-phrase", "--save-phrase", paper]);
+  expect([renewal.code, renewal.err]).toEqual([0, expect.stringContaining("only with its old phrase")]);
   expect((await laptop.run(["account", "backup", backup, "--force"])).err).not.toContain("warning");
   expect(readdirSync(backup)).toHaveLength(files.length + 1);
   await laptop.stop();

@@ -79,6 +79,7 @@ export const account: Operations<"account"> = {
             devices: [],
             warnings: [],
             keepers: [],
+            backupGaps: [],
           },
   },
   showPhrase: {
@@ -210,16 +211,18 @@ async function withNotes(own: Account, notes: readonly Reason[]): Promise<WithRe
 }
 
 async function toAccount(own: Account, isFresh = false): Promise<WithReasons<daemon.Account>> {
-  const { state, name, isPhraseSaved, isSaved, teams, devices, keepers, warnings } = await own.status({
-    isFresh,
-  });
+  const status = await own.status({ isFresh });
+  const { state, name, isPhraseSaved, isSaved, gaps, teams, devices, keepers, warnings } = status;
+  // A backup needs no keeper, and also has the stores that the account does not list.
+  const backupGaps = gaps.filter(({ kind }) => kind === "uncovered" || kind === "blocked");
   return {
     state,
     name,
     phraseSaved: isPhraseSaved,
     saved: isSaved,
-    teams: teams.map(({ genesisHash, role, isSaved: saved, ...team }) => ({
+    teams: teams.map(({ genesisHash, role, isSaved: saved, isRoleUnconfirmed, ...team }) => ({
       ...team,
+      ...(isRoleUnconfirmed && { roleUnconfirmed: true }),
       id: storeIdOf(genesisHash),
       role: roleName(role),
       saved,
@@ -232,6 +235,7 @@ async function toAccount(own: Account, isFresh = false): Promise<WithReasons<dae
       ...(hasEverything && { hasEverything }),
     })),
     keepers: [...keepers],
+    backupGaps: backupGaps.map((gap) => gap.reason),
     warnings: [...warnings],
   };
 }

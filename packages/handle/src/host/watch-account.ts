@@ -39,12 +39,14 @@ export async function* watchAccount(host: Host, signal: AbortSignal): AsyncItera
 }
 
 async function statusOf(account: Account): Promise<AccountStatus> {
-  const { teams, devices, warnings, keepers: _keepers, ...facts } = await account.status();
+  const { teams, devices, warnings, keepers: _keepers, gaps: _gaps, ...facts } = await account.status();
   return {
     ...facts,
-    teams: teams.map(({ genesisHash, role, copies: _copies, ...team }) => ({
+    teams: teams.map(({ genesisHash, role, name, state, isSaved }) => ({
       id: idText(storeIdOf(genesisHash)),
-      ...team,
+      name,
+      state,
+      isSaved,
       role: ROLES[role],
     })),
     devices: devices.map(({ key, name, isSelf, addedMs, hasEverything }) => ({

@@ -39,6 +39,7 @@ export interface ProblemData {
   "phrase-needed": Nothing;
   "phrase-unsaved": Nothing;
   "phrase-wrong": Nothing;
+  "role-unconfirmed": { team: string };
   "team-doubtful": { team: string };
   "team-ended": { team: string };
   "team-missing": { team: string };

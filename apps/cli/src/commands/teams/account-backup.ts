@@ -14,7 +14,7 @@ export const accountBackupCommands: readonly Command[] = [
       { name: "accept-ahead", help: "go on even if unsent writes are dated ahead" },
       {
         name: "accept-incomplete",
-        help: "succeed even if this device lacks a team, a child store or a file",
+        help: "succeed even if a team, child store or file is missing, or the phrase cannot open it",
       },
     ],
     run: async (context, args) =>

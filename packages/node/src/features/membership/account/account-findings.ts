@@ -24,6 +24,7 @@ import type { OwnAccount } from "./own-account.ts";
 import { PHRASE_UNSAVED } from "./phrase-errors.ts";
 import { strangersIn, wasRemoved } from "./removal/device-history.ts";
 import { missingTeams } from "./teams/team-copies.ts";
+import { isRoleUnconfirmed } from "./teams/unconfirmed-role.ts";
 
 export function accountFindings(parts: AccountParts): Reason[] {
   const { own } = parts;
@@ -101,6 +102,7 @@ export function teamFindings(own: OwnAccount, root: Store): Reason[] {
     ...newerPhraseFindings(own, root),
     ...addedByRemovedDevice(own, root),
     ...notCoveredByPhrase(own, root),
+    ...(isRoleUnconfirmed(own, root) ? [roleUnconfirmed(root)] : []),
   ];
 }
 
@@ -137,6 +139,11 @@ function addedByRemovedDevice(own: OwnAccount, root: Store): Reason[] {
   const team = teamName(root);
   const text = reason`a removed device has added this team to the account: ${advice("leave-team", "leave it", team)}, or ${advice("save-account", "save the account")} if you know it`;
   return [coded("team-doubtful", { team }, text)];
+}
+
+function roleUnconfirmed(root: Store): Reason {
+  const text = reason`no keeper and no other person has confirmed your role since the recovery: ${advice("sync", "sync")} when one is online; if they refuse this device, you were probably removed, and your writes do not count`;
+  return coded("role-unconfirmed", { team: teamName(root) }, text);
 }
 
 /**

@@ -15,6 +15,7 @@ import { devicesWithAll } from "./sources/holders.ts";
 import { writtenAddress } from "./sources/written-address.ts";
 import { absentFileWarnings, isAboutToBeListed, statusWarnings } from "./status-warnings.ts";
 import { usableCopyOf } from "./teams/team-copies.ts";
+import { isRoleUnconfirmed } from "./teams/unconfirmed-role.ts";
 
 export interface AccountTeam {
   readonly genesisHash: Hash;
@@ -22,6 +23,8 @@ export interface AccountTeam {
   /** `missing`: it is not on this device. `ended`: it was destroyed, or has removed this device. */
   readonly state: "member" | "missing" | "ended";
   readonly role: Role;
+  /** Whether a recovery has given this role, and no keeper or other person has synced with this device since. */
+  readonly isRoleUnconfirmed: boolean;
   /** Whether a keeper has all of it, and a new device could find and enter it with the phrase. */
   readonly isSaved: boolean;
   /** The other devices that have confirmed all its writes and files. */
@@ -50,6 +53,8 @@ export interface AccountStatus {
   readonly passkeyCount: number;
   /** Whether the phrase and a keeper's address bring back all teams and the private tables as they are now. */
   readonly isSaved: boolean;
+  /** What keeps the account from being saved. */
+  readonly gaps: readonly Gap[];
   readonly teams: readonly AccountTeam[];
   readonly devices: readonly AccountDevice[];
   /** One address for each keeper of the account. A recovery needs one of them. */
@@ -90,6 +95,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
     isPhraseSaved,
     passkeyCount: root ? passkeyBoxes(root).length : 0,
     isSaved: isPhraseSaved && whyEnded === undefined && gaps.length === 0,
+    gaps,
     // The order is only for display. It goes by code units, and nothing relies on that.
     teams: teams.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name))),
     devices: own.devices.map((key) => ({
@@ -115,14 +121,16 @@ async function teamStatus(own: OwnAccount, listed: ListedTeam): Promise<TeamFact
     genesisHash: listed.genesisHash,
     name: root?.system.name() || listed.name,
     role: Role.UNSPECIFIED,
+    isRoleUnconfirmed: false,
     copies: [],
   };
   if (root === undefined) return { ...base, state: "missing" };
   if (!own.isActive(root)) return { ...base, state: "ended" };
 
   const role = root.roster.roleOf();
+  const isUnconfirmed = isRoleUnconfirmed(own, root);
   const copies = await devicesWithAll(own, root);
-  return { ...base, state: "member", role, copies };
+  return { ...base, state: "member", role, isRoleUnconfirmed: isUnconfirmed, copies };
 }
 
 function isTeamSaved({ state, genesisHash }: TeamFacts, gaps: readonly Gap[]): boolean {

@@ -36,5 +36,7 @@ async function askKeepers(own: OwnAccount, root: Store, signal: AbortSignal): Pr
   // The sync may have switched the root, or closed it.
   const current = own.storeOf(genesisHash);
   const statuses = current === undefined ? [] : await own.encryption.keepers.status(current);
-  return statuses.filter(({ isOnline }) => isOnline).map(({ identity }) => ({ genesisHash, keeper: identity }));
+  return statuses
+    .filter(({ isOnline }) => isOnline)
+    .map(({ identity }) => ({ genesisHash, keeper: identity }));
 }

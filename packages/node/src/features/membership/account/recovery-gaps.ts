@@ -6,6 +6,7 @@
  * that matter to them.
  */
 import type { Store } from "@lattice/kernel";
+import { cipherOf } from "@lattice/kernel/internal";
 import { advice, coded, reason, type Hash, type PubKey, type Reason } from "@lattice/model";
 import { teamName } from "../../../stores/store-name.ts";
 import { freePlaces } from "../people/grants.ts";
@@ -26,7 +27,7 @@ export type GapKind =
   | "account"
   /** The account does not list a store of this device, so a recovery would not find it. */
   | "unlisted"
-  /** The phrase has no key in a team. */
+  /** The phrase has no key in a team, or in an encrypted store that is not listed. */
   | "uncovered"
   /** A new device could not enter the account or a team, or would not get all its data. */
   | "blocked"
@@ -55,6 +56,7 @@ export async function recoveryGaps(parts: AccountParts, counts: KeeperTest = () 
   const teams = own.teams().filter((root) => usableCopyOf(own, own.listed(root)!) !== undefined);
   // These are read before the waits, like `teams`. A team that gets listed meanwhile would otherwise be in neither list.
   const unlisted = own.otherRoots().filter((root) => !own.hasTeam(root));
+  const ofUnlisted = unlisted.flatMap((root) => unlistedGaps(own, root));
   const missing = missingTeams(own);
 
   const ofTeams = await Promise.all(teams.map((root) => teamGaps(own, root, counts)));
@@ -62,12 +64,14 @@ export async function recoveryGaps(parts: AccountParts, counts: KeeperTest = () 
   return [
     ...phraseGaps(own),
     ...stateGaps(own),
-    ...unlisted.map(unlistedGap),
+    ...ofUnlisted,
     ...ofTeams.flat(),
     ...ofAccountRoot,
-    ...missing.map(
-      (team): Gap => ({ kind: "missing", team: team.genesisHash, reason: teamMissing(parts, team) }),
-    ),
+    ...missing.map((team): Gap => ({
+      kind: "missing",
+      team: team.genesisHash,
+      reason: teamMissing(parts, team),
+    })),
   ];
 }
 
@@ -83,22 +87,32 @@ function stateGaps(own: OwnAccount): Gap[] {
   return why === undefined ? [] : [{ kind: "account", reason: why }];
 }
 
-function unlistedGap(root: Store): Gap {
+function unlistedGaps(own: OwnAccount, root: Store): Gap[] {
   const team = teamName(root);
   const text = reason`"${team}" is not in the account: ${advice("save-account", "save the account")}`;
-  return { kind: "unlisted", team: root.genesisHash, reason: coded("team-not-in-account", { team }, text) };
+  const why = coded("team-not-in-account", { team }, text);
+  // A copy of a store that is not encrypted can be read without the phrase.
+  const uncovered = cipherOf(root) === undefined ? [] : uncoveredGaps(own, root);
+  return [{ kind: "unlisted", team: root.genesisHash, reason: why }, ...uncovered];
+}
+
+function uncoveredGaps(own: OwnAccount, root: Store): Gap[] {
+  return notCoveredByPhrase(own, root).map((why) => ({
+    kind: "uncovered",
+    team: root.genesisHash,
+    reason: reason`${teamName(root)}: ${why}`,
+  }));
 }
 
 async function teamGaps(own: OwnAccount, root: Store, counts: KeeperTest): Promise<Gap[]> {
   const name = teamName(root);
   const gapOf = (kind: GapKind, why: Reason): Gap => ({ kind, team: root.genesisHash, reason: why });
-  const named = (why: Reason): Reason => reason`${name}: ${why}`;
 
-  const [uncovered] = notCoveredByPhrase(own, root);
-  if (uncovered !== undefined) return [gapOf("uncovered", named(uncovered))];
+  const uncovered = uncoveredGaps(own, root);
+  if (uncovered.length > 0) return uncovered;
   // A new device refuses a checkpoint that a revocation has cut, and would lack the writes before it.
   const [blocker] = [...noRoom(own, root), ...cutCheckpointWarnings(own, root)];
-  if (blocker !== undefined) return [gapOf("blocked", named(blocker))];
+  if (blocker !== undefined) return [gapOf("blocked", reason`${name}: ${blocker}`)];
 
   // The account's listing must lead to the present keepers. Devices renew it by themselves.
   const isFindable = own.notes.phraseKey !== undefined && isListingCurrent(own, root);

@@ -366,6 +366,12 @@ export interface Account {
      * @generated from protobuf field: repeated string keepers = 8
      */
     keepers: string[];
+    /**
+     * Why the phrase would not open all of a backup that is made now. A team that this node lacks shows in `teams` instead.
+     *
+     * @generated from protobuf field: repeated string backup_gaps = 9
+     */
+    backupGaps: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.AccountTeam
@@ -401,6 +407,12 @@ export interface AccountTeam {
      * @generated from protobuf field: repeated bytes copies = 6
      */
     copies: Uint8Array[];
+    /**
+     * Set after a recovery, until a keeper or another person has synced. The person may have been removed, or have a lower role.
+     *
+     * @generated from protobuf field: optional bool role_unconfirmed = 7
+     */
+    roleUnconfirmed?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.AccountDevice
@@ -5458,7 +5470,8 @@ class Account$Type extends MessageType<Account> {
             { no: 5, name: "teams", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AccountTeam },
             { no: 6, name: "devices", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AccountDevice },
             { no: 7, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
-            { no: 8, name: "keepers", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 8, name: "keepers", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 9, name: "backup_gaps", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -5475,7 +5488,8 @@ class AccountTeam$Type extends MessageType<AccountTeam> {
             { no: 3, name: "state", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 4, name: "role", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 5, name: "saved", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 6, name: "copies", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+            { no: 6, name: "copies", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 7, name: "role_unconfirmed", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }

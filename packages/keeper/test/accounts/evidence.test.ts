@@ -1,0 +1,151 @@
+/** An account counts as saved, and a recovered role as valid, only as far as somebody else has confirmed it. */
+import { codeIn, reasonOf, say } from "@lattice/model";
+import { describe, expect, it } from "vitest";
+import type { Device } from "../../../../test/harness/nodes/device.ts";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { createRoot, put } from "../../../../test/harness/nodes/steps.ts";
+import { backUpKeeper, started } from "../scene.ts";
+import {
+  accountOf,
+  dataOf,
+  findingsOf,
+  founder,
+  invited,
+  linked,
+  read,
+  savePhrase,
+  teamsOf,
+  write,
+} from "./account-scene.ts";
+
+const { signal } = new AbortController();
+
+/** Resolves with the code and the text of the refusal, or with "signed out". */
+async function signOut({ node }: Device): Promise<string> {
+  const account = await node.account();
+  const why = await account.signOut(signal).then(() => undefined, reasonOf);
+  return why === undefined ? "signed out" : `${codeIn(why)?.code}: ${say(why)}`;
+}
+
+describe("a sign-out", () => {
+  it("does not count the receipt of a keeper that is down, even beside a second device", async () => {
+    await using mesh = new Mesh();
+    const { laptop } = await founder(mesh);
+    const phone = await linked(mesh, laptop, "phone");
+    await mesh.until(async () => (await accountOf(phone)).saved);
+    await mesh.keeper().stop();
+    expect(await signOut(phone)).toMatch(/^team-not-kept: .*no keeper has confirmed all of "flat"/);
+    mesh.keeper().start();
+    expect(await signOut(phone)).toBe("signed out");
+  });
+
+  it("gives a keeper that was restored unnoticed what it has lost", async () => {
+    await using mesh = new Mesh();
+    const { laptop, recover } = await founder(mesh);
+    const restore = await backUpKeeper(mesh);
+    await write(laptop, "flat", "rent", "900");
+    mesh.network.lose("keeper", { machine: true });
+    await restore();
+    await mesh.until(async () => (await signOut(laptop)) === "signed out", 120_000);
+    await laptop.stop();
+    expect(await read(await recover(), "flat", "rent")).toBe("900");
+  });
+
+  it("says that a team has no keeper, and does not advise waiting for one", async () => {
+    await using mesh = new Mesh();
+    const { laptop } = await founder(mesh);
+    await laptop.client.node.createTeam({ name: "diary" });
+    expect(await signOut(laptop)).toMatch(/^team-not-kept: .*"diary" has no keeper: an admin can add/);
+  });
+
+  it("says that a keeper is full", async () => {
+    await using mesh = new Mesh();
+    const { laptop } = await founder(mesh, ["flat"], { quotaBytes: 200_000 });
+    for (const key of "abc") await put(dataOf(laptop, "flat"), key, mesh.random.bytes(150_000));
+    await mesh.until(() => expect(findingsOf(laptop)).toContain("its quota is full"));
+    expect(await signOut(laptop)).toContain("its quota is full");
+  });
+
+  it("does not wait for a team that the device has never had", async () => {
+    await using mesh = new Mesh();
+    const { laptop } = await founder(mesh);
+    await (await linked(mesh, laptop, "phone")).stop();
+    await laptop.client.node.createTeam({ name: "diary" });
+    await laptop.stop();
+    const phone = await started(mesh, "phone");
+    await mesh.until(async () => expect(await teamsOf(phone)).toContain("diary: missing"));
+    expect(await signOut(phone)).toBe("signed out");
+  });
+});
+
+it("does not call an account saved that lacks a store of the device", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  await mesh.until(async () => (await accountOf(laptop)).saved);
+  await createRoot(laptop.node, "notes");
+  expect(await accountOf(laptop)).toMatchObject({ saved: false, teams: [{ name: "flat", saved: true }] });
+});
+
+describe("a role that a recovery has taken from another device", () => {
+  /** Ben's phone has heard nothing of `change`, and his tablet recovers from it while Ann and the keeper are away. */
+  async function recovered(mesh: Mesh, change: (ann: Device) => Promise<unknown>) {
+    const { laptop: ann } = await founder(mesh);
+    const phone = await invited(mesh, ann, "flat", "ben");
+    const phrase = await savePhrase(phone);
+    await mesh.until(async () => (await accountOf(phone)).saved);
+    await phone.stop();
+    await change(ann);
+    await Promise.all([ann.stop(), mesh.keeper().stop()]);
+    const { node } = await started(mesh, "ben");
+    const tablet = await started(mesh, "tablet");
+    const { account } = await tablet.client.node.recoverAccount({
+      phrase,
+      keeper: node.link(node.open("flat")),
+    });
+    expect(account).toMatchObject({ teams: [{ role: "writer", roleUnconfirmed: true }] });
+    expect(account!.warnings.join()).toContain("has confirmed your role");
+    return tablet;
+  }
+
+  it("is confirmed by the keeper, and stays so after a restart without it", async () => {
+    await using mesh = new Mesh();
+    const tablet = await recovered(mesh, async () => undefined);
+    mesh.keeper().start();
+    await mesh.until(async () =>
+      expect(await accountOf(tablet)).toMatchObject({ saved: true, warnings: [] }),
+    );
+    await Promise.all([tablet.stop(), mesh.keeper().stop()]);
+    expect((await accountOf(await started(mesh, "tablet"))).teams[0]).not.toHaveProperty("roleUnconfirmed");
+  });
+
+  it("is corrected by another person", async () => {
+    await using mesh = new Mesh();
+    const tablet = await recovered(mesh, (ann) =>
+      ann.client.store.setRole({ store: "flat", member: "ben", role: "reader" }),
+    );
+    await started(mesh, "laptop");
+    await mesh.until(async () => (await accountOf(tablet)).teams[0]!.roleUnconfirmed !== true, 120_000);
+    expect((await accountOf(tablet)).teams).toMatchObject([{ role: "reader" }]);
+  });
+
+  it("is never confirmed for a person who was removed", async () => {
+    await using mesh = new Mesh();
+    const tablet = await recovered(mesh, (ann) =>
+      ann.client.store.revoke({ store: "flat", member: "ben", force: true }),
+    );
+    mesh.keeper().start();
+    await started(mesh, "laptop");
+    await mesh.pass(120_000);
+    const { teams } = await accountOf(tablet);
+    expect(teams).toMatchObject([{ saved: false, roleUnconfirmed: true }]);
+  });
+
+  it("needs no confirmation if nobody outranks the person", async () => {
+    await using mesh = new Mesh();
+    const { laptop, recover } = await founder(mesh);
+    await (await invited(mesh, laptop, "flat", "ben", "admin")).stop();
+    await mesh.keeper().stop();
+    const tablet = await recover("tablet", laptop.node.link(laptop.node.open("flat")));
+    expect((await accountOf(tablet)).teams[0]).not.toHaveProperty("roleUnconfirmed");
+  });
+});
