@@ -16,7 +16,8 @@ export async function main(
   let color: ColorChoice = "auto";
   try {
     const isTerminal = world.input.isTTY === true;
-    const invocation = readInvocation(world.argv, { env: world.env, isTerminal });
+    const logsToTerminal = world.errors.isTTY === true;
+    const invocation = readInvocation(world.argv, { env: world.env, isTerminal, logsToTerminal });
     ({ color } = invocation);
     const code = await run(world, invocation);
     await logs.flushLogs();

@@ -101,6 +101,8 @@ export interface Invocation {
 export interface InvocationOptions {
   readonly env: Environment;
   readonly isTerminal: boolean;
+  /** Whether standard error, which gets the log, is a terminal. */
+  readonly logsToTerminal?: boolean;
 }
 
 /**
@@ -141,6 +143,9 @@ export function readInvocation(typed: readonly string[], options: InvocationOpti
       "--endpoints needs --daemon, --embedded, or a cluster command such as lattice cluster status",
     );
   }
+  const hasLog = mode === "daemon" || given.values.has("log-level");
+  // After `lattice --daemon &`, the log would interrupt the user's next commands, and their questions.
+  const isQuiet = options.logsToTerminal === true;
   return {
     mode,
     words: mode === "one-shot" ? commandWords(given) : [],
@@ -149,7 +154,7 @@ export function readInvocation(typed: readonly string[], options: InvocationOpti
     hasOwnDataDirectory: data !== undefined,
     network: networkSettings(given, { env, hasNode: mode === "daemon" || embedded }),
     types: [...(given.values.get("types") ?? []), ...envTypes(env)],
-    log: mode === "daemon" || given.values.has("log-level") ? logSettings(given, env) : undefined,
+    log: hasLog ? logSettings(given, env, { isQuiet }) : undefined,
     web: webSettings(given, { env, isDaemon: mode === "daemon" }),
     clusters: mode === "daemon" || embedded ? clusterSettings(given, env) : undefined,
     store: given.values.get("store")?.[0] ?? nonEmpty(env["LATTICE_STORE"]),

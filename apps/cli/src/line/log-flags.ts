@@ -9,11 +9,17 @@ export const LOG_FLAGS: readonly Flag[] = [
   { name: "log-format", value: "FORMAT", help: "text or json (text in a terminal, otherwise json)" },
 ];
 
-export function logSettings({ values }: Pick<FlagValues, "values">, env: Environment): LogOptions {
+/** `isQuiet` logs only errors, unless the user has chosen a level or a format. */
+export function logSettings(
+  { values }: Pick<FlagValues, "values">,
+  env: Environment,
+  { isQuiet = false } = {},
+): LogOptions {
   const level = values.get("log-level")?.[0] ?? (env["LATTICE_LOG_LEVEL"] || undefined);
   const format = values.get("log-format")?.[0] ?? (env["LATTICE_LOG_FORMAT"] || undefined);
+  const defaultLevel = isQuiet && format === undefined ? "error" : "info";
   return {
-    level: oneOf(LOG_LEVELS, level, "log level") ?? "info",
+    level: oneOf(LOG_LEVELS, level, "log level") ?? defaultLevel,
     format: oneOf(LOG_FORMATS, format, "log format"),
   };
 }

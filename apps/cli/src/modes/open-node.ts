@@ -19,8 +19,10 @@ export async function openNode(world: World, invocation: Invocation): Promise<Ru
     ...(clusters === undefined ? {} : { clusters }),
   });
   const console = streamConsole(world, invocation.color);
+  // A terminal's log has only errors by default, but its user must still hear of a problem at the start.
+  const isQuietTerminal = world.errors.isTTY === true && invocation.log?.level === "error";
   for (const warning of node.warnings) {
-    if (log !== undefined) log("warn", "warning", { text: warning });
+    if (log !== undefined && !isQuietTerminal) log("warn", "warning", { text: warning });
     else console.err(`${console.paintError("warning", "warning:")} ${oneLine(warning)}`);
   }
   return node;
