@@ -17,6 +17,7 @@ import { isUnfinished, joinLines, splitWords, tokenize } from "../line/tokenizer
 import type { World } from "../world.ts";
 import { hasSecret } from "../line/pasted-secrets.ts";
 import { isPastedToken, isWrapped } from "../line/pasted-words.ts";
+import { ConnectedPeers } from "./connected-peers.ts";
 import type { ReplConsole } from "./repl-console.ts";
 
 const PROMPT_DIGITS = 4;
@@ -180,9 +181,11 @@ async function printEvents(options: {
 }): Promise<void> {
   const { client, session, signal } = options;
   const { console } = session.options;
+  const peers = new ConnectedPeers();
   try {
-    for await (const { kind, text } of itemsUntilAborted(client.node.events({}, { signal }), signal)) {
-      if (!SILENT_EVENTS.has(kind)) console.err(console.paintError("faint", `* ${oneLine(text)}`));
+    for await (const event of itemsUntilAborted(client.node.events({}, { signal }), signal)) {
+      if (!SILENT_EVENTS.has(event.kind) && peers.isNews(event))
+        console.err(console.paintError("faint", `* ${oneLine(event.text)}`));
     }
     if (!signal.aborted) console.err("* the node has stopped");
   } catch (error) {

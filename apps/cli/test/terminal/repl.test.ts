@@ -142,6 +142,22 @@ describe("background output", () => {
     await leave(run);
   });
 
+  test("says once that a peer has come or gone, however many stores it shares", async () => {
+    const run = await open();
+    const { PEER_CONNECTED, PEER_DISCONNECTED, DISK_FULL } = daemon.NodeEvent_Kind;
+    const peer = Uint8Array.of(1);
+    for (const kind of [PEER_CONNECTED, PEER_DISCONNECTED])
+      for (const store of [1, 2])
+        run.node.emit({ kind, peer, storeId: Uint8Array.of(store), text: `${kind} in ${store}` });
+    run.node.emit({ kind: DISK_FULL, text: "the disk is full" });
+    await run.output.until((text) => text.includes("* the disk is full"));
+    expect(run.output.text.match(/\d in \d/g)).toEqual([
+      `${PEER_CONNECTED} in 1`,
+      `${PEER_DISCONNECTED} in 2`,
+    ]);
+    await leave(run);
+  });
+
   test("does not include frequent events", async () => {
     const run = await open();
     run.node.emit({ kind: daemon.NodeEvent_Kind.SYNCED, text: "synced" });
