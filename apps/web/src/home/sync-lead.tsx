@@ -58,7 +58,7 @@ function answerOf({ attention, state, stores }: SyncLeadProps): LeadProps {
   if (aloneCount > 0 && aloneCount === rootCount)
     return {
       children: "Your data exists only on this device",
-      note: "For a second copy, invite another device or download a backup.",
+      note: "For a second copy, add a device or a member, or download a backup.",
     };
   if (aloneCount > 0 && aloneCount + inSyncRoots.length === rootCount)
     return {

@@ -101,8 +101,8 @@ export function JoinDialog({ isRecovery, onClose }: JoinDialogProps): ReactNode 
           />
           <p className="field-help">
             {phrase === undefined
-              ? "Ask an admin to choose Invite under Members. If you are a member already, choose Add a device there on your other device."
-              : "The keeper of any of your teams brings back all of them. So does another device of yours: give its address, or the link from its “Link a device”. For a store outside your account, ask a member for the “Link for returning members”."}
+              ? "Ask an admin to choose Invite under Members. If you are a member already, choose “Link a device” on the home page of your other device, or “Add a device” under Members for one store."
+              : "The keeper of any of your teams brings back your account, and each team that has a reachable copy. So does another device of yours: give its address, or the link from its “Link a device”. For a store outside your account, ask a member for the “Link for returning members”."}
           </p>
         </div>
         {isAccountLink(token) && !isDone ? (

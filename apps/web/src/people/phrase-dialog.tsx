@@ -62,7 +62,7 @@ export function PhraseDialog({ isKnown, onClose }: PhraseDialogProps): ReactNode
           onSubmit={draw}
           other={<Button onClick={() => setStep({ kind: "enter" })}>I already have a phrase</Button>}
         >
-          <Explanation isReplacing={isReplacing} />
+          <Explanation isReplacing={isReplacing} isUnsaved={isUnsaved} />
           <TextField
             label="Your name"
             value={name}
@@ -96,15 +96,22 @@ async function hasPhraseInStores(): Promise<boolean> {
   return lists.some(({ peers }) => peers.some(({ self, person }) => self && person?.hasPhrase === true));
 }
 
-function Explanation({ isReplacing }: { readonly isReplacing: boolean }): ReactNode {
+interface ExplanationProps {
+  readonly isReplacing: boolean;
+  /** The phrase came with the account, so it covers the account's teams already. */
+  readonly isUnsaved: boolean;
+}
+
+function Explanation({ isReplacing, isUnsaved }: ExplanationProps): ReactNode {
   const hasStores = (useStores().data?.length ?? 0) > 0;
   return (
     <>
       <p>
         A recovery phrase is twelve words that you keep on paper. With it, you can remove a stolen device, and
-        return to your teams after you have lost all devices.
+        return to your teams after you have lost all devices. It holds no data: that comes from a keeper, a
+        backup or another member.
       </p>
-      {isReplacing || hasStores ? (
+      {isReplacing || (hasStores && !isUnsaved) ? (
         <Notice kind="warning">
           {isReplacing
             ? "Keep your old phrase: the stores that use it still need it. To end it there too, run “lattice person replace-phrase”."

@@ -14,6 +14,7 @@ import { storeTitle } from "../stores/store-tree.ts";
 import { sizeText } from "../text/numbers.ts";
 import { timeText } from "../text/times.ts";
 import { downloadBackup, type BackupStatus } from "./download-backup.ts";
+import { RestoreNote } from "./restore-note.tsx";
 
 /** Leaves room for the date in a file name of 255 bytes. */
 const NAME_LENGTH_MAX = 50;
@@ -59,11 +60,7 @@ export function BackupLead({ store }: { readonly store: daemon.Store }): ReactNo
         {lastMs ? <Ago ms={lastMs} isPast /> : lastMs === 0 ? "never" : isPending ? "…" : "unknown"}
       </Lead>
       {download && <Outcome download={download} onAccept={() => void start(root, true)} />}
-      <Notice kind="note">
-        A backup does not hold this device's identity. Without it, a new device can read the restored store
-        but not write to it. Save it once, on this device:{" "}
-        <code>lattice node identity export identity.txt --passphrase</code>
-      </Notice>
+      <RestoreNote root={root} />
     </div>
   );
 }

@@ -156,16 +156,20 @@ interface BackupSummaryProps {
 function BackupSummary({ header, store, isFixed }: BackupSummaryProps): ReactNode {
   const { stores, exporter, createdMs, missing } = header;
   const hashes = stores.map(({ genesis }) => toHex(sha256(genesis)));
-  const isHere = useStores().data?.some(({ genesisHash }) => toHex(genesisHash) === hashes[0]);
+  const known = useStores().data;
+  const copy = known?.find(({ genesisHash }) => toHex(genesisHash) === hashes[0]);
+  // The file of an encrypted store does not show its name.
+  const name = stores[0]!.name || copy?.name || "an encrypted or unnamed store";
+  const isNew = known !== undefined && copy === undefined;
   const self = useNodeStatus().data?.publicKey;
   const isOfAnother = store !== undefined && !hashes.includes(toHex(store.genesisHash));
-  const isForeign = isHere === false && self !== undefined && toHex(self) !== toHex(exporter);
+  const isForeign = isNew && self !== undefined && toHex(self) !== toHex(exporter);
   return (
     <>
       <p role="status">
         This is an intact backup of{" "}
         <strong>
-          <UserText text={stores[0]!.name || "a store without a name"} />
+          <UserText text={name} />
         </strong>
         {stores.length > 1 ? ` and ${countOf(stores.length - 1, "child store")}` : ""}, from{" "}
         <Time ms={Number(createdMs)} />. An import adds what this device lacks. It does not undo later writes.
@@ -182,9 +186,10 @@ function BackupSummary({ header, store, isFixed }: BackupSummaryProps): ReactNod
       ))}
       {isForeign && !isFixed ? (
         <Notice kind="warning">
-          Another device made this backup. Unless this device is a member, it can only read the store. To
-          replace a lost device, first run <code>lattice node identity import FILE</code> on an empty data
-          directory.
+          Another device made this backup. Unless this device is a member, it cannot write to the store, and
+          cannot read an encrypted one, such as a team. To replace a lost device, run{" "}
+          <code>lattice store import FILE --phrase</code> instead. If you have no recovery phrase, first run{" "}
+          <code>lattice node identity import FILE</code> on an empty data directory.
         </Notice>
       ) : null}
     </>

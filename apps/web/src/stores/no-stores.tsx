@@ -29,10 +29,7 @@ export function NoStores({
       <div className="beginnings">
         <div className="card">
           <h3>Start with your own data</h3>
-          <p className="muted">
-            A team is encrypted, and your phrase brings it back. Every member has a copy, which also works
-            offline.
-          </p>
+          <p className="muted">A team is encrypted. Every member has a copy, which also works offline.</p>
           <Button variant="primary" icon="plus" onClick={() => before(() => openDialog({ kind: "team" }))}>
             Create a team
           </Button>
