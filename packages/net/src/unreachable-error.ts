@@ -35,7 +35,8 @@ export function failedAttempt(way: string | PubKey, failure: DialFailure): DialA
 export function attemptsText(attempts: readonly DialAttempt[]): Reason {
   const nameOf = ({ way }: DialAttempt): string => (typeof way === "string" ? way : "relay");
   const groups = [...Map.groupBy(attempts, ({ text }) => say(text)).values()];
-  const lines = groups.map((alike) => reason`${alike[0]!.text} (${alike.map(nameOf).join(", ")})`);
+  const waysOf = (alike: readonly DialAttempt[]): string => [...new Set(alike.map(nameOf))].join(", ");
+  const lines = groups.map((alike) => reason`${alike[0]!.text} (${waysOf(alike)})`);
   return joinReasons(lines, "; ") || "no address is known";
 }
 
