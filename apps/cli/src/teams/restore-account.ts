@@ -8,7 +8,7 @@ import { readPhrase } from "../people/read-phrase.ts";
 import { storeKey } from "../session/store-key.ts";
 import { InputFile } from "../transfer/input-file.ts";
 import { importOne, importRoots } from "../transfer/signed/import-signed.ts";
-import { adoptAccount, recoverRoot } from "../transfer/signed/phrase-recovery.ts";
+import { adoptAccount, noteRootsImported, recoverRoot } from "../transfer/signed/phrase-recovery.ts";
 import { verifyAll, type Verified } from "../transfer/signed/verified-files.ts";
 import { teamLines } from "./account-lines.ts";
 import { accountOfFile, backupFilesIn } from "./backup-files.ts";
@@ -54,7 +54,9 @@ async function restore(
     context,
     all.filter((each) => accountOf(each) === undefined),
   );
-  const reply = await enterAccount(context, all, { request, counts });
+  const reply = await enterAccount(context, all, { request, counts }).catch((error) =>
+    noteRootsImported(context, error),
+  );
   const { stores } = await (
     await context.client()
   ).store.list({ rootsOnly: true }, { signal: context.signal });
@@ -93,7 +95,7 @@ async function enterAccount(
   }
   throw new LatticeError(
     "not-found",
-    'the backup has no account with this phrase: it needs the phrase that you had when you made it, so check each word, or give an earlier phrase; if the file of the account is lost, run "store import --phrase" with the others',
+    'the backup has no account with this phrase: it needs the one that you had when you made it, so check each word, or give an earlier phrase; with only a newer one, run "account recover"; if the file of the account is lost, run "store import --phrase" with the others',
   );
 }
 

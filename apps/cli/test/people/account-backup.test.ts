@@ -207,3 +207,62 @@ it("restores after a new phrase, and says what remains of the older device", asy
   expect(removal.err).toContain("out of the account, but stays listed in 2 teams");
   expect(removal.err).not.toContain("repeat");
 });
+
+it("blames the phrase if a backup does not know it, and then takes the right one", async () => {
+  const { laptop, backup, files, phrase } = await household();
+  const newer = join(temporaryDirectory(), "paper");
+  await laptop.answer("account", "new-phrase", "--save-phrase", newer);
+  await laptop.stop();
+  const next = await started("next");
+  for (const words of [
+    ["store", "import", ...files],
+    ["account", "restore", backup],
+  ]) {
+    const { code, err } = await next.run([...words, "--phrase-file", newer]);
+    expect([code, err]).toEqual([1, expect.stringMatching(/imported so far[^]*the one that you had when/)]);
+    expect(err).not.toContain("its port");
+  }
+  await next.answer("store", "import", ...files, ...phrase);
+  await expectAll(next);
+});
+
+it("imports the files that a phrase opens, and names the others", async () => {
+  const { laptop, files, phrase } = await household();
+  const ben = await started("ben");
+  const foreign = join(temporaryDirectory(), "yard.lattice");
+  await ben.answer("team", "create", "yard");
+  await ben.answer("store", "export", foreign);
+  await Promise.all([laptop.stop(), ben.stop()]);
+  const next = await started("next");
+  const { code, err } = await next.run(["store", "import", foreign, ...files, ...phrase]);
+  expect([code, err]).toEqual([1, expect.stringContaining(`imported except ${foreign}`)]);
+  await expectAll(next);
+});
+
+it("leads from an export that is older than the phrase to a recovery that works", async () => {
+  const laptop = await started("laptop");
+  const folder = temporaryDirectory();
+  const file = join(folder, "flat.lattice");
+  const earlier = join(folder, "earlier");
+  const newer = join(folder, "newer");
+  await laptop.answer("team", "create", "flat");
+  await laptop.answer("put", "rent", "900");
+  await laptop.answer("account", "phrase", "--save-phrase", earlier);
+  await laptop.answer("store", "export", file);
+  await laptop.answer("account", "new-phrase", "--save-phrase", newer);
+  const said = async (...words: string[]) => (await laptop.run([...words, "--phrase-file", earlier])).err;
+  expect(await said("account", "phrase")).toContain("an earlier recovery phrase of yours");
+  expect(await said("account", "recover")).toContain("not the phrase of this device's account");
+
+  const remedies = [
+    ["team", "join", await laptop.answer("peer", "link")],
+    ["account", "recover", await addressOf(laptop)],
+  ];
+  for (const remedy of remedies) {
+    const next = await started("next");
+    const { err } = await next.run(["store", "import", file, "--phrase-file", newer]);
+    expect(err).toContain(`"${remedy.slice(0, 2).join(" ")}"`);
+    await next.answer(...remedy, "--phrase-file", newer);
+    await until(async () => expect(await next.answer("get", "rent")).toBe("900"));
+  }
+});

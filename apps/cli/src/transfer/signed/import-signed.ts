@@ -8,12 +8,12 @@
  * rest.
  */
 import { importExport, verifyExport } from "@lattice/rpc/backup";
-import { advises } from "@lattice/model";
+import { advises, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { Context } from "../../line/context.ts";
 import { storeKey } from "../../session/store-key.ts";
 import type { InputFile } from "../input-file.ts";
-import { recoverRoots } from "./phrase-recovery.ts";
+import { noteRootsImported, recoverRoots } from "./phrase-recovery.ts";
 import { contentOf, showResult } from "./summary.ts";
 import { idOf, takeImportable, verifyAll, type Verified } from "./verified-files.ts";
 
@@ -30,17 +30,23 @@ export async function importSigned(
   files: readonly InputFile[],
   phrase?: string,
 ): Promise<void> {
-  const waiting = await verifyAll(context, files, verifyExport);
+  const all = await verifyAll(context, files, verifyExport);
   const { signal } = context;
 
   // Only a store that prunes has a `window`, and `partCount` is 0 if the file has no snapshot of it.
-  const hasSnapshots = waiting.some(({ header }) => header.stores.some(({ window }) => window?.partCount));
+  const hasSnapshots = all.some(({ header }) => header.stores.some(({ window }) => window?.partCount));
   // The phrase can admit this node only to roots that it already has, so with a phrase the roots always go first.
   // Without one, they go first only if a snapshot may need the keys from another file. If a file brings the keys for
   // its own snapshots, `importOne` handles that.
-  const needsKeys = phrase !== undefined || (hasSnapshots && waiting.length > 1);
-  const early = needsKeys ? await importRoots(context, waiting) : undefined;
-  if (early !== undefined && phrase !== undefined) await recoverRoots(context, early.roots, phrase);
+  const needsKeys = phrase !== undefined || (hasSnapshots && all.length > 1);
+  const early = needsKeys ? await importRoots(context, all) : undefined;
+  const refusedRoots =
+    early === undefined || phrase === undefined
+      ? []
+      : await recoverRoots(context, early.roots, phrase).catch((error) => noteRootsImported(context, error));
+  // One store that the phrase does not open must not keep the others from coming back.
+  const skipped = all.filter(({ header }) => refusedRoots.includes(idOf(header.stores[0]!)));
+  const waiting = all.filter((each) => !skipped.includes(each));
 
   const warnings = new Map<string, readonly string[]>();
   while (waiting.length > 0) {
@@ -52,6 +58,11 @@ export async function importSigned(
     warnings.set(idOf(next.header.stores[0]!), ofFile);
   }
   for (const text of [...warnings.values()].flat()) context.output.warn(text);
+  if (skipped.length > 0)
+    throw new LatticeError(
+      "unavailable",
+      `all files are imported except ${skipped.map(({ file }) => file.name).join(", ")}: follow the warnings, or leave that out`,
+    );
 }
 
 /**

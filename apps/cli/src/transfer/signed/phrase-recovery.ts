@@ -5,16 +5,18 @@
  * If the person has an account, one call enters all teams that the account lists. Each other root store needs a join of
  * its own.
  */
-import { codeIn, LatticeError, reasonOf } from "@lattice/model";
+import { codeIn, LatticeError, reasonOf, say } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { Context } from "../../line/context.ts";
 import { explainOldNode } from "../../compat/old-node.ts";
+import { COMMAND_WORDING } from "../../print/wording.ts";
 
+/** Returns the ids of the roots that have not admitted this node, after a warning for each. Throws if none has. */
 export async function recoverRoots(
   context: Context,
   roots: ReadonlyMap<string, daemon.Store>,
   phrase: string,
-): Promise<void> {
+): Promise<string[]> {
   const { node } = await context.client();
   const { output, signal } = context;
   const account = await node.getAccount({}, { signal }).catch((error: unknown) => {
@@ -28,7 +30,24 @@ export async function recoverRoots(
     if (adopted) output.note('this node is one of your devices now; "account status" shows the others');
   }
   // This skips the teams that the account has just entered, because this node is a member of those by now.
-  for (const store of roots.keys()) await recoverRoot(context, { store, phrase });
+  const errorByStore = new Map<string, unknown>();
+  for (const store of roots.keys())
+    await recoverRoot(context, { store, phrase }).catch((error: unknown) => errorByStore.set(store, error));
+  signal.throwIfAborted();
+
+  const [firstError] = errorByStore.values();
+  if (errorByStore.size > 0 && errorByStore.size === roots.size) throw firstError;
+  for (const [store, error] of errorByStore)
+    output.warn(`${roots.get(store)!.name || store}: ${say(reasonOf(error), COMMAND_WORDING)}`);
+  return [...errorByStore.keys()];
+}
+
+/** The roots come before the phrase can be checked, so a refusal must say that they are here. */
+export function noteRootsImported({ output }: Context, error: unknown): never {
+  output.note(
+    "only the root stores, which list the members, are imported so far; you can repeat the command",
+  );
+  throw error;
 }
 
 /**

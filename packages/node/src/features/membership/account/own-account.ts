@@ -45,6 +45,7 @@ import { clearEntering } from "./teams/team-settings.ts";
 
 const STORE_NAME = "my-account";
 const OTHER_PHRASE = "this is another recovery phrase than that of this device: check each word";
+const FORMER_PHRASE = "this is an earlier recovery phrase of yours: give the present one";
 const NO_NOTES: Notes = {
   phraseKey: undefined,
   consents: new Map(),
@@ -265,7 +266,10 @@ export class OwnAccount {
 
   /** Throws `permission-denied` unless the phrase is the account's. */
   assertPhrase(phrase: string): void {
-    if (!isPhraseKeyOf(this.rootOrThrow(), keysOfPhrase(phrase).publicKey)) throw wrongPhrase(OTHER_PHRASE);
+    const { publicKey } = keysOfPhrase(phrase);
+    if (isPhraseKeyOf(this.rootOrThrow(), publicKey)) return;
+    const isFormer = this.notes.formerPhrases.some(({ phraseKey }) => equalBytes(phraseKey, publicKey));
+    throw wrongPhrase(isFormer ? FORMER_PHRASE : OTHER_PHRASE);
   }
 
   /**

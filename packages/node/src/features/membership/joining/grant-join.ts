@@ -129,7 +129,7 @@ function mayAdmit({ store: { system, roster }, peer }: JoinAttempt, recoveryKey:
 function refuseUnknown({ recoveryTag }: sync.JoinRequest, { peer, limiter }: GrantPorts): never {
   limiter.noteWrong(peer);
   const text = recoveryTag
-    ? "no present member of this store has this recovery phrase: check the link, or ask for an invite"
+    ? "no present member of this store has this recovery phrase: check that it is your present one, or ask for an invite"
     : "the admin does not know this invite: ask for a new one";
   throw new LatticeError("invite-invalid", text, { details: { refusal: "unknown" } });
 }

@@ -32,6 +32,8 @@ import type { InviteToken, StoreLink } from "@lattice/systemstore";
 import { seekAcceptance, type Acceptance, type Asker } from "./acceptance.ts";
 import { arriveAsPerson } from "./arrive.ts";
 import { LACKS_HEADS } from "./credentials.ts";
+import { boxTag, recoveryKeysWith } from "../people/boxes.ts";
+import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import { recoverFromCopy } from "../people/recover-from-copy.ts";
 import type { Retirements } from "../retirements/retirements.ts";
 import type { People } from "../people/people.ts";
@@ -197,7 +199,8 @@ async function ask(join: Join): Promise<In<"accepted" | "alone">> {
   }
 }
 
-async function enrolInCopy({ copy, recovery, error }: In<"alone">, join: Join): Promise<In<"arriving">> {
+async function enrolInCopy(state: In<"alone">, join: Join): Promise<In<"arriving">> {
+  const { copy, recovery, error } = state;
   const { store } = copy;
   if (!hasHeads(store, recovery)) {
     const text = reason`no member has let this node in, and its own copy does not help: ${LACKS_HEADS}`;
@@ -205,6 +208,10 @@ async function enrolInCopy({ copy, recovery, error }: In<"alone">, join: Join): 
   }
 
   const isRecovered = await recoverFromCopy(store, recovery.phrase, { ...join.newcomer, clock: join.clock });
+  if (!isRecovered && isPhraseAtFault(state, join)) {
+    const text = reason`no member has this recovery phrase in this node's copy of the store: give the one that you had when the copy was made; with a newer one, ${advice("recover-account", "recover")} from a keeper, or ${advice("join-team", "join")} with the link of a member that is online`;
+    throw new LatticeError("permission-denied", coded("phrase-wrong", {}, text), { cause: error });
+  }
   if (!isRecovered) throw error;
 
   // No sync follows, so the keys are taken at once, from the log of the copy.
@@ -212,6 +219,19 @@ async function enrolInCopy({ copy, recovery, error }: In<"alone">, join: Join): 
   await takeKeys?.();
   const warning = reason`no member has answered, so this node has enrolled in its own copy; the others hear of that when it reaches one: if it knows no address, ${advice("make-link", "make a link")} on a member, and recover again with it`;
   return { kind: "arriving", copy, warnings: [warning] };
+}
+
+/**
+ * Whether the phrase is the cause of a failed recovery, and not the silence of the members. The phrase that this node
+ * uses already is right, even if the copy is too old to know it.
+ */
+function isPhraseAtFault({ copy, recovery, error }: In<"alone">, { newcomer }: Join): boolean {
+  const { system, genesisHash } = copy.store;
+  const { publicKey } = keysOfPhrase(recovery.phrase);
+  const problem = codeIn(reasonOf(error))?.code;
+  const isUnanswered = problem === "nobody-reachable" || problem === "link-needed";
+  const isOwn = newcomer.phraseKey !== undefined && equalBytes(newcomer.phraseKey, publicKey);
+  return isUnanswered && !isOwn && recoveryKeysWith(system, boxTag(publicKey, genesisHash)).length === 0;
 }
 
 async function createCopy({ acceptance }: In<"accepted">, join: Join): Promise<In<"syncing">> {

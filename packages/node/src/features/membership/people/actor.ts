@@ -72,6 +72,6 @@ export function actorOf(root: Store, phrase: string | undefined, clock: Clock): 
   }
   throw new LatticeError(
     "permission-denied",
-    coded("phrase-wrong", {}, "this is not the recovery phrase of this node's person"),
+    coded("phrase-wrong", {}, "this is not the recovery phrase of this node's person: check each word"),
   );
 }
