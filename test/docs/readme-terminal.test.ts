@@ -10,6 +10,8 @@ const hasTerminal = process.platform === "linux" && spawnSync("script", ["--vers
 const PROMPT = /(?:^|\n)lattice(?::[0-9a-f]{4})?> /g;
 /** An event that interrupts the prompt or a command, after which the prompt is drawn again. */
 const EVENT = /(?<=> |\n)\n\* .*\nlattice(?::[0-9a-f]{4})?> /g;
+/** The question and the notes after a first team, which the text around a session describes. */
+const WELCOME = /^(?:Your name|note: (?:created the team|others see your name|next, )).*\n/gm;
 
 it.skipIf(!hasTerminal).each(sessions)("$file, line $line shows the actual screen", async (written) => {
   const block = await withInvite(written);
@@ -24,9 +26,12 @@ it.skipIf(!hasTerminal).each(sessions)("$file, line $line shows the actual scree
   for (const [at, { command }] of block.steps.entries()) {
     await promptAfter(at);
     terminal.input.write(`${command}\r`);
+    if (!/^team (create|join)/.test(command)) continue;
+    await terminal.prints((text) => text.includes("Your name"));
+    terminal.input.write("Ann\r");
   }
   await promptAfter(block.steps.length);
-  const shown = withoutNotes(plain(terminal.output), written).trimEnd();
+  const shown = withoutNotes(plain(terminal.output).replaceAll(WELCOME, ""), written).trimEnd();
   // Leaves out the greeting and the last prompt.
   expectShown(shown.slice(shown.search(PROMPT), shown.lastIndexOf("\n")).trimStart(), screenOf(block));
   terminal.input.write("\u0004");

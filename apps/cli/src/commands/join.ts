@@ -1,6 +1,7 @@
 import type { daemon } from "@lattice/proto";
 import type { Context } from "../line/context.ts";
 import { storeHex, storeKey } from "../session/store-key.ts";
+import { isAtTerminal } from "../terminal/at-terminal.ts";
 import type { Command } from "./command.ts";
 
 export const joinCommand: Command = {
@@ -22,24 +23,29 @@ export async function join(
   context: Context,
   request: daemon.JoinStoreRequest,
   method: "join" | "joinTeam" = "join",
-): Promise<void> {
+): Promise<daemon.Store> {
   const { LatticeError } = await import("@lattice/model");
-  const { progressText } = await import("../print/join-progress.ts");
+  const { joinedText, progressText } = await import("../print/join-progress.ts");
   const { output, session, signal } = context;
   const client = await context.client();
+  const isForPerson = isAtTerminal(context);
   let last = "";
   let joined: daemon.JoinProgress | undefined;
   for await (const progress of client.node[method](request, { signal })) {
     if (progress.store !== undefined) joined = progress;
     const text = progressText(progress);
-    if (text !== "" && text !== last) output.note(text);
+    // A terminal shows each stage in its progress line instead.
+    if (text !== "" && text !== last && !isForPerson) output.note(text);
     if (text !== "") context.progress(`join: ${text}`);
     last = text;
   }
   const store = joined?.store;
   if (store === undefined) throw new LatticeError("internal", "the node joined, but returned no store");
+  if (isForPerson) output.note(joinedText(store));
   for (const text of joined?.warnings ?? []) output.warn(text);
   session.select(store);
   if (session.options.mode !== "script") session.options.files.writeLastStore(storeHex(store));
-  output.show("Store", store, () => (session.options.mode === "one-shot" ? [storeKey(store)] : []));
+  const printsId = session.options.mode === "one-shot" && !isForPerson;
+  output.show("Store", store, () => (printsId ? [storeKey(store)] : []));
+  return store;
 }

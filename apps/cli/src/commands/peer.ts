@@ -99,7 +99,7 @@ export const peerCommands: readonly Command[] = [
       { name: "qr", help: "also show a QR code, on stderr" },
       PAGE_FLAG,
     ],
-    run(context, args) {
+    async run(context, args) {
       const expires = args.value("expires");
       const expiresInMs = expires === undefined ? 0n : BigInt(parseDurationMs(expires));
       const role = args.value("role") ?? "";
@@ -107,7 +107,7 @@ export const peerCommands: readonly Command[] = [
       if (!Number.isInteger(uses) || uses < 1 || uses > USES_MAX)
         throw new UsageError(`--uses must be a number from 1 to ${USES_MAX}`);
       const { client, signal } = context;
-      return showInvite(context, {
+      await showInvite(context, {
         args,
         hasQrCode: args.has("qr"),
         create: async (store) => {
@@ -121,6 +121,7 @@ export const peerCommands: readonly Command[] = [
           );
         },
       });
+      await (await import("../teams/welcome.ts")).remindOfPhrase(context);
     },
   },
   {

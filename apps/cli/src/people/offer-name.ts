@@ -1,6 +1,7 @@
 /** A person without a name has that of the first device, so others would see the second one as "laptop (desktop)". */
 import type { Context } from "../line/context.ts";
 import { oneLine } from "../print/text.ts";
+import { isAtTerminal } from "../terminal/at-terminal.ts";
 
 /** Asks a user at a terminal for a name, with the login name as the default. Others read how to set one. */
 export async function offerName(context: Context, { mayAsk }: { mayAsk: boolean }): Promise<void> {
@@ -8,7 +9,7 @@ export async function offerName(context: Context, { mayAsk }: { mayAsk: boolean 
   const { ask, output, session, signal } = context;
   const status = await node.getStatus({}, { signal });
   if (status.person?.name) return;
-  if (mayAsk && ask !== undefined && session.options.console.isTerminal && !output.json) {
+  if (mayAsk && ask !== undefined && isAtTerminal(context)) {
     output.note(
       `others see your name before that of each device, as in "Ann (${oneLine(status.name) || "laptop"})"`,
     );

@@ -17,7 +17,7 @@ export async function showUntilCopied(
   ask: Ask,
 ): Promise<void> {
   const words = phrase.split(" ");
-  let opening = "Write down these words in this order, and keep them away from your devices.";
+  let opening = "This is your recovery phrase. Write it on paper, in this order.";
   for (;;) {
     await show(context, { words, opening, notes, ask });
     const places = drawPlaces(words.length);

@@ -2,6 +2,10 @@ import { counted } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import { escapeText } from "./text.ts";
 
+export function joinedText({ name }: daemon.Store): string {
+  return name === "" ? "joined the store" : `joined "${escapeText(name)}"`;
+}
+
 /** Returns an empty text for unknown stages. */
 export function progressText({ stage, store, intentionCount }: daemon.JoinProgress): string {
   switch (stage) {

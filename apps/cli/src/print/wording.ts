@@ -141,7 +141,7 @@ export const COMMAND_WORDING: Required<Wording> = {
   "larger-heap": "set NODE_OPTIONS=--max-old-space-size=MEGABYTES",
   "trust-proxy": "name it with --trust-proxy",
   "other-browser-port": "choose another with --browser-port",
-  "serve-web": 'start it with "lattice --daemon", without --no-web',
+  "serve-web": 'start it with "lattice --daemon", without --no-web or LATTICE_WEB=off',
   "other-web-port": "choose another port with --web PORT, or turn HTTP off with --no-web",
   "serve-web-remote": 'start it with "lattice --daemon --web-remote 8443"',
   "other-remote-address": "choose another with --web-remote [HOST:]PORT",

@@ -16,18 +16,27 @@ export function teamLines({ teams, devices }: daemon.Account, paint: Paint): str
   return rows.length === 0 ? [] : alignRows([head, ...rows]);
 }
 
-export function accountLines(account: daemon.Account, paint: Paint): string[] {
-  const { name, saved, phraseSaved, devices, teams, keepers } = account;
+/** The labels of the status, in order, each with its lines. */
+type Sections = Readonly<Record<string, readonly string[]>>;
+
+export function accountLines(
+  account: daemon.Account,
+  { paint, isExplained }: { readonly paint: Paint; readonly isExplained: boolean },
+): string[] {
+  const sections = { ...sectionsOf(account), ...(isExplained && explainedSections(account)) };
+  return alignRows(
+    Object.entries(sections).flatMap(([label, texts]) =>
+      texts.map((text, at) => [at === 0 ? paint("faint", label) : "", text]),
+    ),
+  );
+}
+
+function sectionsOf({ name, saved, phraseSaved, devices, teams, keepers }: daemon.Account): Sections {
   const copies = devices.filter(({ hasEverything }) => hasEverything);
-  const sections = {
+  const unsaved = copies.length > 0 ? "no: not on a keeper" : "no";
+  return {
     name: name === "" ? [] : [oneLine(name)],
-    saved: [
-      saved
-        ? "yes: the phrase and a keeper's address bring back all teams"
-        : copies.length > 0
-          ? "no: not on a keeper"
-          : "no",
-    ],
+    saved: [saved ? "yes: the phrase and a keeper's address bring back all teams" : unsaved],
     copies: copies.length === 0 ? [] : [`everything is also on ${namesOf(copies, devices)}`],
     phrase: [phraseSaved ? "written down" : "only on this device"],
     keepers: keepers.map(oneLine),
@@ -36,11 +45,23 @@ export function accountLines(account: daemon.Account, paint: Paint): string[] {
     ),
     teams: teams.map((team) => `${oneLine(team.name)}: ${copyText(team, devices)}`),
   };
-  return alignRows(
-    Object.entries(sections).flatMap(([label, texts]) =>
-      texts.map((text, at) => [at === 0 ? paint("faint", label) : "", text]),
-    ),
-  );
+}
+
+/** What a person at a terminal reads instead: one verdict with its consequence, and what each new word means. */
+function explainedSections({ saved, phraseSaved, devices, keepers }: daemon.Account): Sections {
+  const copies = devices.filter(({ hasEverything }) => hasEverything);
+  const unsaved =
+    copies.length === 0
+      ? ["no: if you lose this device, you may lose data"]
+      : [
+          `on your devices: everything is also on ${namesOf(copies, devices)}`,
+          'to survive the loss of all of them, run "account backup DIR" now and then',
+        ];
+  return {
+    ...(!saved && { saved: unsaved, copies: [] }),
+    ...(!phraseSaved && { phrase: ["not written down (twelve words that open your account)"] }),
+    ...(keepers.length === 0 && { keepers: ["none (a keeper is a server that holds an encrypted copy)"] }),
+  };
 }
 
 function copyText(

@@ -1,5 +1,5 @@
 /** Implements the commands for the account. */
-import { counted, LatticeError } from "@lattice/model";
+import { codeIn, counted, LatticeError, reasonOf } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { shortHex } from "@lattice/model/internal/short-form";
 import type { CommandArguments } from "../commands/command.ts";
@@ -12,6 +12,7 @@ import { readPhrase } from "../people/read-phrase.ts";
 import { PAGE_FLAG, pageUrl, showToken } from "../people/show-invite.ts";
 import { oneLine } from "../print/text.ts";
 import { rejectStraySecret } from "../line/pasted-secrets.ts";
+import { isAtTerminal } from "../terminal/at-terminal.ts";
 import { accountLines, hasNamesake, teamLines } from "./account-lines.ts";
 import { assertConfirmed } from "./team-steps.ts";
 import { confirmMove, withMove } from "./with-move.ts";
@@ -128,7 +129,7 @@ export async function recover(context: Context, args: CommandArguments): Promise
   context.progress("entering the account and its teams");
   const reply = await withMove(context, args, (move) =>
     node.recoverAccount({ ...request, ...move }, { signal }),
-  );
+  ).catch((error: unknown) => explainOtherPhrase(context, args, error));
   output.show("RecoverAccountReply", reply, () => teamLines(reply.account!, output.paint));
   for (const text of reply.failures) output.warn(text);
   // The account's warnings would repeat the failures, but those of a move show only this once.
@@ -146,6 +147,15 @@ export async function recover(context: Context, args: CommandArguments): Promise
       "unavailable",
       `${counted(reply.failures.length, "team is", "teams are")} not back yet: run "account recover" again later, or "team leave" for one that you are no longer in`,
     );
+}
+
+/** The node asks for an address if it lacks the phrase's account. On a device with an account, the phrase is the cause. */
+async function explainOtherPhrase(context: Context, args: CommandArguments, cause: unknown): Promise<never> {
+  if (codeIn(reasonOf(cause))?.code !== "keeper-needed" || args.has("bring-teams")) throw cause;
+  const { state } = await (await context.client()).node.getAccount({}, { signal: context.signal });
+  if (state === "none") throw cause;
+  const text = `this is not the phrase of this device's account: give that one; for another account of yours, add the address of its keeper or device${state === "active" ? ", and --bring-teams" : ""}`;
+  throw new LatticeError("invalid-argument", text, { cause });
 }
 
 export async function save(context: Context, args: CommandArguments): Promise<void> {
@@ -225,7 +235,9 @@ function warnOfNamesakes({ output }: Context, { teams, devices }: daemon.Account
       );
 }
 
-function show({ output }: Context, account: daemon.Account): void {
-  output.show("Account", account, () => accountLines(account, output.paint));
+function show(context: Context, account: daemon.Account): void {
+  const { output } = context;
+  const style = { paint: output.paint, isExplained: isAtTerminal(context) };
+  output.show("Account", account, () => accountLines(account, style));
   for (const text of account.warnings) output.warn(text);
 }

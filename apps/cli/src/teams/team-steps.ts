@@ -8,8 +8,11 @@ import { windowField } from "../commands/pruning.ts";
 import { explainOldNode } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
 import { typeNamed } from "../line/type-named.ts";
+import { oneLine } from "../print/text.ts";
 import { storeHex, storeKey } from "../session/store-key.ts";
+import { isAtTerminal } from "../terminal/at-terminal.ts";
 import { teamLines } from "./account-lines.ts";
+import { welcomeToTeam } from "./welcome.ts";
 import { withPhrase } from "./with-phrase.ts";
 
 export async function createTeam(context: Context, args: CommandArguments): Promise<void> {
@@ -23,7 +26,8 @@ export async function createTeam(context: Context, args: CommandArguments): Prom
   };
   if (keeper !== "") context.progress("asking the keeper");
   const store = await (await context.client()).node.createTeam(request, { signal }).catch(explainOldNode);
-  await showNewTeam(context, store);
+  showNewTeam(context, store);
+  await welcomeToTeam(context, store, "created");
 }
 
 export async function copyTeam(context: Context, args: CommandArguments): Promise<void> {
@@ -37,7 +41,9 @@ export async function copyTeam(context: Context, args: CommandArguments): Promis
   const { node } = await context.client();
   const { signal } = context;
   context.progress("copying the team");
-  await showNewTeam(context, await node.copyTeam(request, { signal }).catch(explainOldNode));
+  const store = await node.copyTeam(request, { signal }).catch(explainOldNode);
+  showNewTeam(context, store);
+  await welcomeToTeam(context, store, "copied");
   context.output.note('you are its only member; invite the others with "peer invite"');
 }
 
@@ -45,20 +51,20 @@ async function keeperOf(context: Context, args: CommandArguments): Promise<strin
   return args.value("keeper") === "-" ? await readToken(context) : args.value("keeper");
 }
 
-async function showNewTeam(context: Context, store: daemon.Store): Promise<void> {
+function showNewTeam(context: Context, store: daemon.Store): void {
   const { output, session } = context;
   session.select(store);
   if (session.options.mode !== "script") session.options.files.writeLastStore(storeHex(store));
-  output.show("Store", store, () => (session.options.mode === "one-shot" ? [storeKey(store)] : []));
+  if (isAtTerminal(context)) output.note(`created the team "${oneLine(store.name)}", with you as its owner`);
+  else output.show("Store", store, () => (session.options.mode === "one-shot" ? [storeKey(store)] : []));
   for (const text of store.warnings) output.warn(text);
-  await warnOfAccount(context);
 }
 
 export async function joinTeam(context: Context, args: CommandArguments): Promise<void> {
-  await withPhrase(context, args, (given) =>
+  const store = await withPhrase(context, args, (given) =>
     join(context, { token: args.text("invite"), ...given }, "joinTeam"),
   );
-  await warnOfAccount(context);
+  await welcomeToTeam(context, store, "joined");
 }
 
 export async function listTeams({ client, output, signal }: Context): Promise<void> {
@@ -96,12 +102,4 @@ export async function destroyTeam(context: Context, args: CommandArguments): Pro
 
 export function assertConfirmed(args: CommandArguments, effect: string): void {
   if (!args.has("yes")) throw new LatticeError("failed-precondition", `${effect}: add --yes to continue`);
-}
-
-/** Leaves out the warnings of all teams except the new one, which is selected. */
-async function warnOfAccount({ client, output, session, signal }: Context): Promise<void> {
-  const { teams, warnings } = await (await client()).node.getAccount({}, { signal });
-  const isOf = (text: string, name = ""): boolean => text.startsWith(`${name}: `);
-  for (const text of new Set(warnings))
-    if (isOf(text, session.current?.name) || !teams.some(({ name }) => isOf(text, name))) output.warn(text);
 }

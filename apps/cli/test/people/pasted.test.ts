@@ -24,6 +24,8 @@ test("a wrapped invite in a long sentence joins, but not beside a phrase", async
 
 test("the prompt joins the lines of a reply, and keeps them out of its history", async () => {
   const { ben, invite } = await invited();
+  // Otherwise the join would ask for a name.
+  await ben.answer("person rename Ben");
   const started = ben.start([], { terminal: "full", merge: true });
   await started.output.until((text) => text.includes("lattice>"));
   started.input.write(`team join > Here's one: “${wrap(invite, "\r> ")}”.`);
