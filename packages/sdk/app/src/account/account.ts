@@ -112,7 +112,10 @@ export interface Account<Schema extends AppSchema = AppSchema> {
    * has left this device.
    */
   readonly showPhrase: () => Promise<string | undefined>;
-  /** Checks the words that the user has typed back, and then deletes the phrase from this device. */
+  /**
+   * Checks the words that the user has typed back, and then deletes the phrase from this device. The device then relies
+   * on the user's copy, so pass nothing that comes straight from a passkey.
+   */
   readonly confirmPhrase: (words: string) => Promise<void>;
   /**
    * Resolves to false if this browser surely cannot use passkeys. Only an attempt shows whether the user's password
@@ -132,8 +135,13 @@ export interface Account<Schema extends AppSchema = AppSchema> {
   /**
    * Asks the user for a passkey, and resolves with its phrase, for `app.recover` or any other call. The device needs no
    * account. Call it from a click, as browsers require for passkeys.
+   *
+   * With `ofThisAccount`, the passkey of any other account than the device's throws `phrase-wrong`. Set that to show
+   * the words.
    */
-  readonly phraseFromPasskey: (options?: Pick<RecoverOptions, "keeper" | "signal">) => Promise<string>;
+  readonly phraseFromPasskey: (
+    options?: Pick<RecoverOptions, "keeper" | "signal"> & { readonly ofThisAccount?: boolean | undefined },
+  ) => Promise<string>;
   /**
    * Replaces a lost phrase. The device moves to a new account with its teams and private tables, and `showPhrase` then
    * has the new words.
@@ -177,9 +185,10 @@ export interface Account<Schema extends AppSchema = AppSchema> {
   readonly export: (options?: Omit<Forced, "phrase">) => Promise<Blob>;
   /**
    * Deletes all copies from this device. Without `force`, it throws unless the phrase and a keeper would bring
-   * everything back.
+   * everything back. If a passkey may be all that holds the phrase, it asks the user for that passkey, unless it is
+   * given the `phrase`. So call it from a click.
    */
-  readonly signOut: (options?: Omit<Forced, "phrase">) => Promise<void>;
+  readonly signOut: (options?: Forced) => Promise<void>;
   /** Deletes the account. It leaves all teams, destroys those that have no other people, and signs out. */
   readonly delete: (options?: LeaveChoices) => Promise<Problem[]>;
 }

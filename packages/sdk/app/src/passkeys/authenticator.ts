@@ -6,35 +6,36 @@
  * account's first write, its genesis, so that a new device learns which account to ask for. Random bytes follow,
  * because a new passkey replaces one with the same handle.
  */
-import {
-  advice,
-  coded,
-  concatBytes,
-  equalBytes,
-  HASH_BYTES,
-  LatticeError,
-  reason,
-  utf8,
-} from "@lattice/model";
+import { advice, coded, concatBytes, HASH_BYTES, LatticeError, reason, utf8 } from "@lattice/model";
 
 export interface Passkey {
   /** Names the account. */
   readonly genesisHash: Uint8Array;
   readonly secret: Uint8Array;
-  /**
-   * Whether the person's other devices can be expected to get the same secret. Otherwise the phrase must be kept too.
-   */
-  readonly isSynced: boolean;
+  /** Whether the passkey would outlast the loss of the device that holds it. That can change at any time. */
+  readonly isBackedUp: boolean;
+  /** False for a security key, and for a phone that has scanned a QR code. */
+  readonly isOnThisDevice: boolean;
 }
 
-/** All that is needed to ask for one passkey again. It has no secret. */
-export interface PasskeyName {
+export interface PasskeyUser {
   readonly genesisHash: Uint8Array;
+  /** The password manager lists the passkey under this name. */
+  readonly name: string;
+}
+
+/** All that is needed to ask for a passkey that this page has created. */
+export interface NewPasskey {
+  readonly genesisHash: Uint8Array;
+  /** The id in `descriptor`, as base64url. */
+  readonly id: string;
   readonly descriptor: PublicKeyCredentialDescriptor;
+  /** Only some authenticators give the secret at the creation. */
+  readonly secret: Uint8Array | undefined;
 }
 
 /** The options of the dialog that the browser shows. */
-interface Prompt {
+export interface Prompt {
   /** The domain that the passkey belongs to. Default: that of the page. */
   readonly domain: string | undefined;
   readonly signal: AbortSignal | undefined;
@@ -42,10 +43,11 @@ interface Prompt {
 
 const RANDOM_BYTES = 16;
 const SECRET_BYTES = 32;
-/** The position of the byte with the flags in the authenticator data, and two of its bits. */
+/** The position of the byte with the flags in the authenticator data, and three of its bits. */
 const FLAGS_AT = 32;
 const USER_VERIFIED = 1 << 2;
-const BACKED_UP = 1 << 4;
+const BACKUP_ELIGIBLE = 1 << 3;
+const BACKUP_STATE = 1 << 4;
 /** The COSE numbers of EdDSA, ES256 and RS256. A passkey must have a key pair, although nothing here uses it. */
 const ALGORITHMS = [-8, -7, -257];
 /**
@@ -53,24 +55,25 @@ const ALGORITHMS = [-8, -7, -257];
  * handle, only because the types of the browser's API demand a plain `ArrayBuffer`.
  */
 const extensions = { prf: { eval: { first: new Uint8Array(utf8("lattice/passkey/1")) } } };
-/** For privacy, browsers do not say whether the user has cancelled or has no passkey. These errors mean either. */
-const NO_PASSKEY_ERRORS = ["NotAllowedError", "AbortError", "OperationError"];
-
 /**
- * Creates a passkey that the password manager lists as `name`. It then asks for the new passkey, because only that
- * shows which secret a sign-in will get.
+ * Only these errors say that another attempt cannot work. Any other may pass. For privacy, browsers do not even say
+ * whether the user has cancelled or has no passkey.
  */
+const UNSUPPORTED_ERRORS = ["NotSupportedError", "ConstraintError", "SecurityError", "TypeError"];
+
+/** Creates a passkey, unless the password manager still has the `earlier` one. It then returns that. */
 export async function createPasskey(
-  genesisHash: Uint8Array,
-  name: string,
+  { genesisHash, name }: PasskeyUser,
+  earlier: NewPasskey | undefined,
   prompt: Prompt,
-): Promise<Passkey & PasskeyName> {
+): Promise<NewPasskey> {
   const { domain = location.hostname, signal } = prompt;
   const publicKey: PublicKeyCredentialCreationOptions = {
     rp: { id: domain, name: domain },
     user: { id: new Uint8Array(concatBytes(genesisHash, randomBytes())), name, displayName: name },
     challenge: randomBytes(),
     pubKeyCredParams: ALGORITHMS.map((alg) => ({ type: "public-key", alg })),
+    excludeCredentials: earlier ? [earlier.descriptor] : [],
     // A new device knows no id to ask for, so the passkey must be discoverable. `residentKey` asks for that, and so
     // does `requireResidentKey`, which is all that older browsers read.
     authenticatorSelection: {
@@ -81,37 +84,47 @@ export async function createPasskey(
     extensions,
   };
   const answer = navigator.credentials.create({ publicKey, ...(signal && { signal }) });
-  const created = await credentialFrom(answer, prompt);
+  // An authenticator that has an excluded passkey answers with `InvalidStateError`.
+  const isExcluded = await answer.then(
+    () => false,
+    (error: Error) => error.name === "InvalidStateError",
+  );
+  if (earlier && isExcluded) return earlier;
 
-  try {
-    // Only a clear "no" ends the attempt here. If the browser says nothing, reading the passkey shows whether it works.
-    if (created.getClientExtensionResults().prf?.enabled === false) throw unsupported();
-    const passkey = await readPasskey({ genesisHash, descriptor: descriptorOf(created) }, prompt);
-    // Only some authenticators give the secret at the creation. One whose secret varies is useless.
-    const secretAtCreation = secretOf(created);
-    if (secretAtCreation && !equalBytes(passkey.secret, secretAtCreation)) throw unsupported();
-    return passkey;
-  } catch (error) {
-    // The new passkey opens nothing, so the password manager should stop offering it. That is only a courtesy: not
-    // every browser has the call, and its failure must not replace the error.
-    void PublicKeyCredential.signalUnknownCredential?.({ rpId: domain, credentialId: created.id }).catch(
-      () => undefined,
-    );
-    throw error;
-  }
+  const created = await credentialFrom(answer, prompt);
+  const passkey = {
+    genesisHash,
+    id: created.id,
+    descriptor: descriptorOf(created),
+    secret: secretOf(created),
+  };
+  // Only a clear "no" ends the attempt here. If the browser says nothing, reading the passkey shows whether it works.
+  if (created.getClientExtensionResults().prf?.enabled !== false) return passkey;
+  discardPasskey(passkey, prompt);
+  throw unsupported();
 }
 
 /**
- * Asks the user for one known passkey. The answer to such a request may lack the user handle, so the `genesisHash` of
- * `name` replaces the one from the answer.
+ * Tells the password manager to delete a passkey that opens nothing. That is only a courtesy: not every browser has the
+ * call, and its failure must not replace the caller's error.
  */
-export async function readPasskey(name: PasskeyName, prompt: Prompt): Promise<Passkey & PasskeyName> {
-  return { ...(await getAssertion([name.descriptor], prompt)), ...name };
+export function discardPasskey({ id }: NewPasskey, { domain = location.hostname }: Prompt): void {
+  void PublicKeyCredential.signalUnknownCredential?.({ rpId: domain, credentialId: id }).catch(
+    () => undefined,
+  );
+}
+
+/** Asks the user for one known passkey. Undefined if it answers, but gives no usable secret. */
+export async function readPasskey(known: NewPasskey, prompt: Prompt): Promise<Passkey | undefined> {
+  const passkey = await getAssertion([known.descriptor], prompt);
+  // The answer to a request for a known passkey may lack the user handle.
+  return passkey && { ...passkey, genesisHash: known.genesisHash };
 }
 
 /** Lets the user choose among their passkeys for this domain. */
 export async function choosePasskey(prompt: Prompt): Promise<Passkey> {
   const passkey = await getAssertion([], prompt);
+  if (passkey === undefined) throw unsupported();
   // Other apps of the domain make user handles of their own form.
   if (passkey.genesisHash.length === HASH_BYTES) return passkey;
   const text = reason`this passkey belongs to another app: choose another one, or ${advice("give-phrase", "give the phrase")}`;
@@ -124,11 +137,14 @@ export function unsupported(cause?: unknown): LatticeError {
   return new LatticeError("failed-precondition", coded("passkey-unsupported", {}, text), { cause });
 }
 
-/** Asks for one of `allowCredentials`, or for any passkey of the domain if that list is empty. */
+/**
+ * Asks for one of `allowCredentials`, or for any passkey of the domain if that list is empty. Undefined if the passkey
+ * gives no usable secret.
+ */
 async function getAssertion(
   allowCredentials: PublicKeyCredentialDescriptor[],
   prompt: Prompt,
-): Promise<Passkey> {
+): Promise<Passkey | undefined> {
   const { domain: rpId = location.hostname, signal } = prompt;
   const publicKey = {
     rpId,
@@ -143,17 +159,16 @@ async function getAssertion(
   const { authenticatorData, userHandle } = credential.response as AuthenticatorAssertionResponse;
   const flags = new Uint8Array(authenticatorData)[FLAGS_AT] ?? 0;
   const isUserVerified = (flags & USER_VERIFIED) !== 0;
-  const isBackedUp = (flags & BACKED_UP) !== 0;
+  // The specification forbids the state "backed up" for a passkey that is not eligible, so that is not believed.
+  const isBackedUp = (flags & BACKUP_ELIGIBLE) !== 0 && (flags & BACKUP_STATE) !== 0;
   const secret = secretOf(credential);
   // The request has required that the user is verified, as by a PIN or a fingerprint. No server checks that the
   // authenticator has done so, so this does.
-  if (secret?.length !== SECRET_BYTES || !isUserVerified) throw unsupported();
+  if (secret?.length !== SECRET_BYTES || !isUserVerified) return undefined;
 
   const genesisHash = new Uint8Array(userHandle ?? []).slice(0, -RANDOM_BYTES);
-  // `cross-platform` means another device, such as a security key or a phone that has scanned a QR code. Its passkey
-  // does not count as synced: before iOS 18.4, such a phone computes another secret than it does for its own browser.
   const isOnThisDevice = credential.authenticatorAttachment !== "cross-platform";
-  return { genesisHash, secret, isSynced: isOnThisDevice && isBackedUp };
+  return { genesisHash, secret, isBackedUp, isOnThisDevice };
 }
 
 /** Waits for the browser's dialog, and turns its errors into those of Lattice. */
@@ -171,8 +186,8 @@ async function credentialFrom(
         `passkeyDomain must be ${location.hostname} or a domain above it`,
         { cause },
       );
-    if (NO_PASSKEY_ERRORS.includes(cause.name)) return null;
-    throw unsupported(cause);
+    if (UNSUPPORTED_ERRORS.includes(cause.name)) throw unsupported(cause);
+    return null;
   });
   if (credential !== null) return credential as PublicKeyCredential;
 

@@ -35,12 +35,10 @@ it("keeps the phrase on the device until a sign-in would work", async () => {
   const phrase = await account.showPhrase();
   for (manager.prf of ["never", "unstable"] as const)
     expect(await refusalOf(account.addPasskey())).toBe("passkey-unsupported: ");
-  Object.assign(manager, { prf: "at sign-in", refusesToRead: true });
-  expect(await refusalOf(account.addPasskey())).toBe("passkey-cancelled: retry");
   expect(manager.passkeys).toEqual([]);
-  Object.assign(manager, { refusesToRead: false, isSynced: false });
+  Object.assign(manager, { prf: "at sign-in", backup: "never" });
   expect(codesOf(await account.addPasskey())).toEqual(["passkey-not-synced"]);
-  manager.isSynced = true;
+  manager.backup = "done";
   await world.keeper.stop();
   expect(await refusalOf(account.addPasskey())).toMatch(/^keeper-unreachable: retry/);
   expect(await account.showPhrase()).toBe(phrase);
@@ -50,6 +48,33 @@ it("keeps the phrase on the device until a sign-in would work", async () => {
   expect(await refusalOf(account.addPasskey())).toBe("phrase-needed: give-phrase");
   expect(await account.addPasskey({ phrase: await account.phraseFromPasskey() })).toEqual([]);
   expect((await account.status.ready()).passkeyCount).toBe(3);
+});
+
+it("keeps a new passkey however often its read fails, and retries with it", async () => {
+  await using world = scene();
+  const { account, found } = await world.start("laptop");
+  await found("flat");
+  const manager = passwordManager();
+  const phrase = await account.showPhrase();
+  for (manager.readError of ["NotAllowedError", "UnknownError", "NotReadableError", "InvalidStateError"]) {
+    expect(await refusalOf(account.addPasskey())).toBe("passkey-cancelled: retry");
+    expect([await account.showPhrase(), manager.passkeys.length]).toEqual([phrase, 1]);
+  }
+  manager.readError = undefined;
+  expect(await account.addPasskey()).toEqual([]);
+  expect([await account.phraseFromPasskey(), manager.passkeys.length]).toEqual([phrase, 1]);
+});
+
+it("finds out that a secret varies, also if only a retry can read it", async () => {
+  await using world = scene();
+  const { account, found } = await world.start("laptop");
+  await found("flat");
+  const manager = Object.assign(passwordManager(), { prf: "unstable" });
+  manager.readError = "NotAllowedError";
+  expect(await refusalOf(account.addPasskey())).toBe("passkey-cancelled: retry");
+  manager.readError = undefined;
+  expect(await refusalOf(account.addPasskey())).toBe("passkey-unsupported: ");
+  expect(manager.passkeys).toEqual([]);
 });
 
 it("relies on no passkey that was deleted between two attempts, and on no keeper that will drop the account", async () => {
