@@ -23,6 +23,8 @@ import type {
 export interface PasskeySecret {
   readonly genesisHash: Uint8Array;
   readonly secret: Uint8Array;
+  /** Whether the passkey outlasts the device that holds it. */
+  readonly isSynced: boolean;
 }
 
 /** Each takes one argument that can be cloned, and returns a promise or a stream of such values. A `store` is an id. */
@@ -112,7 +114,7 @@ export interface Handlers {
   confirmPhrase(phrase: string): Promise<void>;
   preparePasskey(phrase: string | undefined): Promise<{ genesisHash: Uint8Array; personName: string }>;
   addPasskey(
-    request: PasskeySecret & { phrase: string | undefined; keeper: string; isSynced: boolean },
+    request: PasskeySecret & { phrase: string | undefined; keeper: string },
     signal: AbortSignal,
   ): Promise<void>;
   openPasskeyHere(passkey: PasskeySecret): Promise<string | undefined>;

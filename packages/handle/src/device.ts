@@ -81,6 +81,8 @@ export interface ForceOptions extends SignalOptions {
 export interface SignOutOptions extends ForceOptions {
   /** The id of the team that the user means to give up, or "" for none. Default: the device's team, if it has only one. */
   readonly store?: string | undefined;
+  /** The phrase of the device's account, typed or from a passkey. It is needed if a passkey may be all that holds it. */
+  readonly phrase?: string | undefined;
 }
 
 /** Where stores are kept: a browser, a folder, or memory. It starts with its first call, and stops when its last handle closes. */

@@ -64,7 +64,10 @@ export interface AccountStatus {
   readonly state: "none" | "active" | "ended";
   /** That of the person; empty until one is set. */
   readonly name: string;
-  /** Whether the user has typed the phrase back or given it to a passkey, so that it is no longer on this device. */
+  /**
+   * Whether the user has typed the phrase back or given it to a passkey, so that it is no longer on this device. Only
+   * `isSaved` also says that the user still has it, as far as this device knows.
+   */
   readonly isPhraseSaved: boolean;
   /** How many passkeys were given the phrase. The user may have deleted some. Missing while a tab of release 0.4 leads. */
   readonly passkeyCount?: number;

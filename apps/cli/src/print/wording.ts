@@ -81,6 +81,7 @@ export const COMMAND_WORDING: Required<Wording> = {
   "give-phrase": 'add "--phrase"',
   recover: 'run "store import" again with --phrase ("account restore DIR" for the backup of an account)',
   "confirm-phrase": 'run "account phrase"',
+  "check-phrase": 'run "account phrase --phrase"',
   "save-account": 'run "account save"',
   "join-account": 'use "account join"',
   "join-team": 'use "team join"',

@@ -37,6 +37,7 @@ export const PAGE_WORDING: Wording = {
   "delete-account": 'run "lattice account delete"',
   "bring-teams":
     'run "lattice account join LINK --bring-teams" or "lattice account recover ADDRESS --bring-teams"',
+  "check-phrase": 'run "lattice account phrase --phrase"',
   "new-phrase": 'run "lattice account new-phrase"',
   "keep-account": 'run "lattice account save --keeper TOKEN"',
   "leave-team": 'run "lattice team leave TEAM"',

@@ -9,14 +9,18 @@ const ADD_DEVICE = advice("add-device", "add a device");
 /** For a device that gives up its identity. It checks all root stores before it deletes one. */
 export async function forgetAll(
   host: Host,
-  { force, store: named }: { force: boolean; store?: string | undefined },
+  {
+    force,
+    store: named,
+    phrase,
+  }: { force: boolean; store?: string | undefined; phrase?: string | undefined },
   signal: AbortSignal,
 ): Promise<void> {
   const { node, words } = host;
   if (!force && node.hasAccount) {
     // The account judges the copies that are here, and then leaves their teams. A refusal must come before that.
     assertOtherKeys(host, [], named);
-    await (await node.account()).signOut(signal);
+    await (await node.account()).signOut(signal, phrase);
   }
   const roots = node.entries().filter(({ row }) => row.parentHash === undefined);
   if (!force && roots.some(({ store }) => store && node.departures.stateOf(store)?.kind === "leaving"))

@@ -83,8 +83,8 @@ export class LocalDevice implements Device {
   }
 
   async signOut(options: SignOutOptions = {}): Promise<void> {
-    checkOptions("signOut", options, { force: "boolean?", store: "string?" });
-    const { force = false, store, signal = new AbortController().signal } = options;
+    checkOptions("signOut", options, { force: "boolean?", store: "string?", phrase: "string?" });
+    const { force = false, store, phrase, signal = new AbortController().signal } = options;
     const run = this.#running();
     const share = new LocalShare(run, undefined);
     try {
@@ -95,7 +95,7 @@ export class LocalDevice implements Device {
       });
       await host?.node.whenStarted();
       if (signal.aborted) throw LatticeError.from(signal.reason);
-      if (host !== undefined) await forgetAll(host, { force, store }, signal);
+      if (host !== undefined) await forgetAll(host, { force, store, phrase }, signal);
       if (host !== undefined && host.node.entries().length > 0)
         throw new LatticeError("failed-precondition", "this device has a new store: sign out again");
       const reason = new LatticeError("closed", "this device has signed out: join or open the store again");

@@ -8,15 +8,16 @@ export function passkeyHandlers({ node }: Host) {
     await node.whenAllReopened();
     return await node.account();
   };
-  const passkeyOf = ({ genesisHash, secret }: PasskeySecret) => ({
+  const passkeyOf = ({ genesisHash, secret, isSynced }: PasskeySecret) => ({
     genesisHash: genesisHash as Hash,
     secret,
+    isSynced,
   });
   return {
     preparePasskey: async (phrase) => (await account()).passkeys.prepare(phrase),
     addPasskey: async (request, signal) =>
       await (await account()).passkeys.add(passkeyOf(request), { ...request, signal }),
-    openPasskeyHere: async (request) => (await account()).passkeys.openHere(passkeyOf(request)),
+    openPasskeyHere: async (request) => await (await account()).passkeys.openHere(passkeyOf(request)),
     openPasskeyAtKeeper: async (request, signal) =>
       await (await account()).passkeys.openAtKeeper(passkeyOf(request), { ...request, signal }),
   } satisfies Partial<Handlers>;

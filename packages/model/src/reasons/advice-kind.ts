@@ -90,6 +90,8 @@ export type AdviceKind =
   | "recover"
   // Accounts.
   | "confirm-phrase"
+  /** Confirm the user's copy of a phrase that is no longer on the device. */
+  | "check-phrase"
   | "save-account"
   | "join-account"
   | "join-team"

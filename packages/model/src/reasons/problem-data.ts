@@ -36,7 +36,9 @@ export interface ProblemData {
   "passkeys-not-moved": Nothing;
   "phrase-added-late": { teams: string };
   "phrase-invalid": Nothing;
+  "phrase-lost": Nothing;
   "phrase-needed": Nothing;
+  "phrase-unconfirmed": Nothing;
   "phrase-unsaved": Nothing;
   "phrase-wrong": Nothing;
   "role-unconfirmed": { team: string };

@@ -295,8 +295,9 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   /**
    * Closes the team, and deletes the identity of this device and its copies of all teams. Without `force`, it throws
    * unless members or keepers confirm that they have everything, and this person keeps a way into each other team.
+   * It needs the account's `phrase` if a passkey may be all that holds that.
    */
-  readonly signOut: (options?: { readonly force?: boolean }) => Promise<void>;
+  readonly signOut: (options?: PhraseOptions & { readonly force?: boolean }) => Promise<void>;
   /**
    * Writes the last edits, and closes the team. The device stays a member, and keeps its copy. It can be called twice.
    */

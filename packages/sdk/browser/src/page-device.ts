@@ -84,12 +84,12 @@ export function pageDevice(options: PageDeviceOptions = {}): Device {
     },
     share: (type) => shareOf("account", type),
     async signOut(how = {}) {
-      checkOptions("signOut", how, { force: "boolean?", store: "string?" });
-      const { force = false, store, signal } = how;
+      checkOptions("signOut", how, { force: "boolean?", store: "string?", phrase: "string?" });
+      const { force = false, store, phrase, signal } = how;
       const share = shareOf("signOut");
       try {
         await share.replacingIdentity(
-          share.calls.request("signOut", { force, store }, { signal, isWrite: true }),
+          share.calls.request("signOut", { force, store, phrase }, { signal, isWrite: true }),
         );
       } finally {
         await share.close();

@@ -14,7 +14,7 @@
  * move, and a dry run.
  */
 import { usingLink } from "#device";
-import { checkText, linkStart, lossesIn, type AccountDevice, type Problem } from "@lattice/handle";
+import { checkText, linkStart, lossesIn, problemOf, type AccountDevice, type Problem } from "@lattice/handle";
 import { checkOptions } from "@lattice/model";
 import { pageAddress } from "../devices/page-address.ts";
 import { passkeyCalls } from "../passkeys/passkey-calls.ts";
@@ -190,7 +190,13 @@ async function signOut(access: AccountAccess, options?: Parameters<Account["sign
   await saveEdits(options);
   // The device checks the options. It refuses to delete the person's only key to a team, except for the team that
   // `store` names, which by default is its only one. An account's user means to keep all teams, so this names none.
-  await device.signOut({ ...options, store: NO_STORE });
+  const request = { ...options, store: NO_STORE };
+  await device.signOut(request).catch(async (refusal: unknown) => {
+    // The node asks for the phrase if a passkey may be all that holds it.
+    if (problemOf(refusal).code !== "phrase-needed") throw refusal;
+    const { phraseForSignOut } = await import("../passkeys/passkey-steps.ts");
+    await device.signOut({ ...request, phrase: await phraseForSignOut(access, refusal, options?.signal) });
+  });
   // Without an argument, `write` removes the rows that the page has saved for a reload.
   previews?.write();
 }

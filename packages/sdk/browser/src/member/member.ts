@@ -36,7 +36,10 @@ export interface Handlers extends CommonHandlers {
   redial(): Promise<void>;
   seed(): Promise<Uint8Array>;
   replaceSeed(seed: Uint8Array): Promise<void>;
-  signOut(request: { force: boolean; store?: string | undefined }, signal: AbortSignal): Promise<void>;
+  signOut(
+    request: { force: boolean; store?: string | undefined; phrase?: string | undefined },
+    signal: AbortSignal,
+  ): Promise<void>;
 }
 
 export async function startMember(

@@ -21,19 +21,18 @@ import {
   outranksAccount,
 } from "./move/move-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
-import { PHRASE_UNSAVED } from "./phrase-errors.ts";
 import { strangersIn, wasRemoved } from "./removal/device-history.ts";
 import { missingTeams } from "./teams/team-copies.ts";
 import { isRoleUnconfirmed } from "./teams/unconfirmed-role.ts";
 
 export function accountFindings(parts: AccountParts): Reason[] {
   const { own } = parts;
-  const { root, whyEnded } = own;
+  const { root, whyEnded, whyPhraseUnsaved } = own;
   if (whyEnded !== undefined) return [whyEnded];
   // An unused account holds nothing that could be lost, so not even its unsaved phrase is worth a warning.
   if (root === undefined || own.isUnused) return [];
   return [
-    ...(own.unsavedPhrase ? [PHRASE_UNSAVED] : []),
+    ...(whyPhraseUnsaved ? [whyPhraseUnsaved] : []),
     ...keeperFindings(parts, root),
     ...missingTeams(own).map((listed) => teamMissing(parts, listed)),
     ...strangersIn(root).map(strangerInAccount),

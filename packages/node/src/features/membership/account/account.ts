@@ -56,7 +56,7 @@ import { Move } from "./move/move.ts";
 import { pendingMove } from "./move/pending-move.ts";
 import { OwnAccount } from "./own-account.ts";
 import { Passkeys } from "./passkeys.ts";
-import { needsPhrase, PHRASE_UNSAVED, wrongPhrase } from "./phrase-errors.ts";
+import { needsPhrase, wrongPhrase } from "./phrase-errors.ts";
 import { recover, type RecoveryRequest } from "./recovery.ts";
 import type { Removal, RemovalRequest } from "./removal/removal-plan.ts";
 import { saveAccount, type SaveRequest } from "./save-account.ts";
@@ -354,13 +354,15 @@ export class Account {
   /**
    * Makes a link with which another device joins the account. `make` writes its ticket; a caller can replace it to add
    * a check. Throws while the phrase is still on this device, because a thief of the device would get the phrase too,
-   * which outranks all other devices.
+   * which outranks all other devices. It also throws if the phrase is unsaved for another reason, because the new device
+   * takes a link as a sign that the phrase is saved.
    */
   async link(
     make = (root: Store): Promise<MadeInvite> => this.#own.ports.people.addDevice(root),
   ): Promise<MadeInvite> {
     const root = await this.ensure();
-    if (this.unsavedPhrase !== undefined) throw new LatticeError("failed-precondition", PHRASE_UNSAVED);
+    const { whyPhraseUnsaved } = this.#own;
+    if (whyPhraseUnsaved !== undefined) throw new LatticeError("failed-precondition", whyPhraseUnsaved);
     await this.settle();
     // After `settle`, the account has listed its teams and reached its keepers, so the ticket can name those keepers as
     // contacts.
@@ -392,8 +394,22 @@ export class Account {
   }
 
   /** Takes all devices and the phrase out of a team. Returns warnings. */
-  leaveTeam(genesisHash: Hash, request: LeaveRequest): Promise<Reason[]> {
-    return leaveTeam(this.#parts, genesisHash, request);
+  async leaveTeam(genesisHash: Hash, request: LeaveRequest): Promise<Reason[]> {
+    // A team outside the account may have a phrase of its own, and `withoutPhrase` then means that one.
+    const isOfAccount = this.#own.hasTeam({ genesisHash });
+    const warnings = await leaveTeam(this.#parts, genesisHash, request);
+    if (isOfAccount) await this.#noteIfPhraseLost(request);
+    return warnings;
+  }
+
+  /** This comes after the work of a call, because a refusal must change nothing. */
+  async #noteIfPhraseLost({
+    phrase,
+    withoutPhrase,
+  }: Pick<LeaveRequest, "phrase" | "withoutPhrase">): Promise<void> {
+    if (withoutPhrase !== true || phrase !== undefined) return;
+    await this.#own.notePhraseLost();
+    this.#tasks.noteChange();
   }
 
   /** Destroys a team for all its members. Returns warnings. */
@@ -416,10 +432,10 @@ export class Account {
    * Takes this device out of the account and its teams. Throws unless the phrase and a keeper would bring everything
    * back.
    */
-  async signOut(signal: AbortSignal): Promise<void> {
+  async signOut(signal: AbortSignal, phrase?: string): Promise<void> {
     // Background work that is still due, such as listing a new team, would make the account look unsaved.
     await this.settle();
-    await signOut(this.#parts, signal);
+    await signOut(this.#parts, signal, phrase);
   }
 
   /** Removes the account from this device, whatever is lost with it. This is the last step of emptying a device. */

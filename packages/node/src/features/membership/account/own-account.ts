@@ -30,6 +30,12 @@ import type { Entry } from "../../../stores/store-catalog.ts";
 import { Turns } from "../../../turns.ts";
 import type { Encryption } from "../../secrecy/encryption/encryption.ts";
 import { mayWriteUnasked } from "../../secrecy/encryption/key-distributor.ts";
+import {
+  mayBeFromPasskey,
+  noteEvidence,
+  phraseEvidence,
+  type PhraseEvidence,
+} from "../passkeys/phrase-evidence.ts";
 import { keyActor } from "../people/actor.ts";
 import { foundingSteps } from "../people/enrolment.ts";
 import { keysOfPhrase, newRecoveryKey } from "../people/phrase/phrase.ts";
@@ -40,7 +46,13 @@ import type { AccountPorts } from "./account-ports.ts";
 import { accountHexIn, setAccountHex, setUnsavedPhrase, unsavedPhraseIn } from "./account-settings.ts";
 import { dataChildName, hasNoData } from "./data-store.ts";
 import { pendingMove } from "./move/pending-move.ts";
-import { needsExistingPhrase, wrongPhrase } from "./phrase-errors.ts";
+import {
+  needsExistingPhrase,
+  PHRASE_IN_BOUND_PASSKEY,
+  PHRASE_LOST,
+  PHRASE_UNSAVED,
+  wrongPhrase,
+} from "./phrase-errors.ts";
 import { clearEntering } from "./teams/team-settings.ts";
 
 const STORE_NAME = "my-account";
@@ -176,6 +188,20 @@ export class OwnAccount {
     return unsavedPhraseIn(this.ports.inventory);
   }
 
+  /** How the user has the phrase, as far as this device knows. Undefined without a root. */
+  get phraseEvidence(): PhraseEvidence | undefined {
+    const { root } = this;
+    return root && phraseEvidence(this.ports.inventory, root);
+  }
+
+  /** Set if the user may not have the phrase after the loss of their devices. */
+  get whyPhraseUnsaved(): Reason | undefined {
+    if (this.unsavedPhrase !== undefined) return PHRASE_UNSAVED;
+    const evidence = this.phraseEvidence;
+    if (evidence === "bound-passkey") return PHRASE_IN_BOUND_PASSKEY;
+    return evidence === "lost" ? PHRASE_LOST : undefined;
+  }
+
   /**
    * The present devices of the account's person. That person is found by the author of the genesis, and not by this
    * node's key, which a thief can put into another person.
@@ -278,7 +304,26 @@ export class OwnAccount {
    */
   async confirmPhrase(phrase: string): Promise<void> {
     this.assertPhrase(phrase);
+    await noteEvidence(this.ports.inventory, this.rootOrThrow().genesisHash, "words");
+    await this.deleteUnsavedPhrase();
+  }
+
+  /** Like `confirmPhrase`, for a phrase that another call was given. One from a passkey confirms nothing. */
+  async confirmIfTyped(phrase: string): Promise<void> {
+    this.assertPhrase(phrase);
+    const mayBeUntyped = mayBeFromPasskey(this.ports.inventory, this.rootOrThrow().genesisHash);
+    if (!mayBeUntyped) await this.confirmPhrase(phrase);
+  }
+
+  async deleteUnsavedPhrase(): Promise<void> {
     if (this.unsavedPhrase !== undefined) await setUnsavedPhrase(this.ports.inventory, undefined);
+  }
+
+  /** Remembers that the user has gone on without the phrase. One that is still on this device is not lost. */
+  async notePhraseLost(): Promise<void> {
+    const { root } = this;
+    if (root === undefined || this.unsavedPhrase !== undefined) return;
+    await noteEvidence(this.ports.inventory, root.genesisHash, "lost");
   }
 
   /** Runs work that changes which account this node has, after all earlier work of that kind. */
@@ -390,10 +435,13 @@ export class OwnAccount {
   }
 
   async #remove(entry: Entry | undefined): Promise<void> {
-    const { catalog, stores, copyGuard } = this.ports;
+    const { catalog, stores, copyGuard, inventory } = this.ports;
     if (entry === undefined) return;
+    const wasMember = entry.store?.roster.wasAdmitted(entry.store.author) === true;
     // With `force`, the guard checks nothing. It only withdraws this node's receipts, so that members stop counting on
     // this copy, and then calls `letGo`.
     await copyGuard.release(entry, { force: true, letGo: () => stores.remove(catalog.subtree(entry)) });
+    // A later sign-in brings its own evidence. But one that has failed may be repeated without its passkey.
+    if (wasMember) await noteEvidence(inventory, entry.row.genesisHash, undefined);
   }
 }

@@ -12,12 +12,19 @@ import type { Named } from "../../../reach/dialler.ts";
 import { askAdmins } from "../joining/ask-admins.ts";
 import { otherMembers } from "../joining/follow-link.ts";
 import { claimOf, openWithPasskey, sealForPasskey, type Passkey } from "../passkeys/passkey-box.ts";
+import { notePasskey } from "../passkeys/phrase-evidence.ts";
 import { claimedBoxes, writeBox } from "../passkeys/stored-boxes.ts";
 import type { AccountTasks } from "./background/account-tasks.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { needsPhrase } from "./phrase-errors.ts";
 import { explainForRecovery } from "./recovery.ts";
 import { sourcesOfAccount } from "./sources/whom-to-ask.ts";
+
+/** A passkey that a page has just read. */
+interface ReadPasskey extends Passkey {
+  /** Whether a password manager syncs the passkey, so that it outlasts the device that holds it. */
+  readonly isSynced: boolean;
+}
 
 interface KeeperRequest {
   /** The address of the keeper that a device without the account would ask. */
@@ -28,11 +35,6 @@ interface KeeperRequest {
 interface AddRequest extends KeeperRequest {
   /** Default: the one on this device. */
   readonly phrase?: string | undefined;
-  /**
-   * Whether a password manager syncs the passkey, so that it outlasts this device. Only then is the phrase deleted
-   * here.
-   */
-  readonly isSynced: boolean;
 }
 
 export class Passkeys {
@@ -56,9 +58,9 @@ export class Passkeys {
 
   /**
    * Writes the box, and rehearses a sign-in: it resolves only once the keeper has given the phrase back. It can be
-   * repeated.
+   * repeated. Only a synced passkey takes the phrase off this device.
    */
-  async add(passkey: Passkey, request: AddRequest): Promise<void> {
+  async add(passkey: ReadPasskey, request: AddRequest): Promise<void> {
     const own = this.#own;
     const root = own.activeRootOrThrow();
     const phrase = this.#phraseOrThrow(request.phrase);
@@ -68,7 +70,7 @@ export class Passkeys {
       throw new LatticeError("failed-precondition", text);
     }
 
-    const hasBox = this.openHere(passkey) !== undefined;
+    const hasBox = this.#phraseHere(passkey) !== undefined;
     if (!hasBox) await writeBox(root, sealForPasskey(phrase, passkey, own.ports.random));
     // This sends the box to the keepers. The teams are included, because a keeper holds an account only for their sake.
     await this.#tasks.settle(...own.teams());
@@ -82,13 +84,23 @@ export class Passkeys {
       throw new LatticeError("unavailable", coded("passkey-not-kept", {}, text));
     }
 
-    // This deletes the phrase from the device, as if the user had written it down and typed it back.
-    if (request.isSynced) await own.confirmPhrase(phrase);
+    // A phrase that is not on this device has come from the user, who may have typed it.
+    if (own.unsavedPhrase === undefined) await own.confirmIfTyped(phrase);
+    if (passkey.isSynced) {
+      await notePasskey(own.ports.inventory, passkey.genesisHash, true);
+      await own.deleteUnsavedPhrase();
+    }
     this.#tasks.noteChange();
   }
 
   /** Returns the phrase, if this device has a copy of the account with the passkey's box. */
-  openHere(passkey: Passkey): string | undefined {
+  async openHere(passkey: ReadPasskey): Promise<string | undefined> {
+    const phrase = this.#phraseHere(passkey);
+    if (phrase !== undefined) await this.#noteOpened(passkey);
+    return phrase;
+  }
+
+  #phraseHere(passkey: Passkey): string | undefined {
     const copy = this.#own.storeOf(passkey.genesisHash);
     if (copy === undefined) return undefined;
     const boxes = claimedBoxes(copy, claimOf(passkey));
@@ -97,12 +109,21 @@ export class Passkeys {
   }
 
   /** Returns the phrase from the keeper's box. Throws `not-found` if the keeper has none for this passkey. */
-  async openAtKeeper(passkey: Passkey, request: KeeperRequest): Promise<string> {
+  async openAtKeeper(passkey: ReadPasskey, request: KeeperRequest): Promise<string> {
     const keeper = await this.#findKeeper(request);
     const phrase = await this.#fetchPhrase(passkey, keeper, request.signal);
-    if (phrase !== undefined) return phrase;
-    const text = reason`the keeper has no account for this passkey: choose another passkey, or ${advice("give-phrase", "give the phrase")}`;
-    throw new LatticeError("not-found", coded("passkey-unknown", {}, text));
+    if (phrase === undefined) {
+      const text = reason`the keeper has no account for this passkey: choose another passkey, or ${advice("give-phrase", "give the phrase")}`;
+      throw new LatticeError("not-found", coded("passkey-unknown", {}, text));
+    }
+    await this.#noteOpened(passkey);
+    return phrase;
+  }
+
+  /** The app passes the phrase on as a plain text, so the device must remember now where it came from. */
+  async #noteOpened({ genesisHash, isSynced }: ReadPasskey): Promise<void> {
+    await notePasskey(this.#own.ports.inventory, genesisHash, isSynced);
+    this.#tasks.noteChange();
   }
 
   /** Looks up the keeper that the request names. If it has a link instead, the first other peer in that is taken. */

@@ -11,6 +11,20 @@ export const PHRASE_UNSAVED: Reason = coded(
   reason`the recovery phrase is only on this device: ${advice("confirm-phrase", "write it down, and type it back")}`,
 );
 
+/** A sign-in or another call has got the phrase from a passkey that is not backed up. */
+export const PHRASE_IN_BOUND_PASSKEY: Reason = coded(
+  "phrase-unconfirmed",
+  {},
+  reason`the passkey that you have used is not backed up, and is lost with its device: let it show its words, write them down, and ${advice("check-phrase", "type them back")}`,
+);
+
+/** A call has gone ahead with `withoutPhrase`. */
+export const PHRASE_LOST: Reason = coded(
+  "phrase-lost",
+  {},
+  reason`you have said that the recovery phrase is lost: ${advice("new-phrase", "make a new one")}, or ${advice("check-phrase", "type it back")} if you have found it`,
+);
+
 /** The user has given no phrase, and the operation cannot go on without one. */
 export function needsPhrase(why: string): LatticeError {
   const text = reason`${why}: ${advice("give-phrase", "give the phrase")}`;

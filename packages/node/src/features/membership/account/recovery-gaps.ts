@@ -14,7 +14,6 @@ import { keeperFindings, notCoveredByPhrase, teamMissing } from "./account-findi
 import type { AccountParts } from "./account-parts.ts";
 import { MOVE_UNFINISHED } from "./move/move-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
-import { PHRASE_UNSAVED } from "./phrase-errors.ts";
 import { isOnKeeper } from "./sources/holders.ts";
 import { absentFileWarnings, cutCheckpointWarnings } from "./status-warnings.ts";
 import { missingTeams, usableCopyOf } from "./teams/team-copies.ts";
@@ -77,7 +76,8 @@ export async function recoveryGaps(parts: AccountParts, counts: KeeperTest = () 
 
 function phraseGaps(own: OwnAccount): Gap[] {
   const gaps: Gap[] = [];
-  if (own.unsavedPhrase !== undefined) gaps.push({ kind: "phrase", reason: PHRASE_UNSAVED });
+  const { whyPhraseUnsaved } = own;
+  if (whyPhraseUnsaved !== undefined) gaps.push({ kind: "phrase", reason: whyPhraseUnsaved });
   return gaps;
 }
 

@@ -58,9 +58,9 @@ async function runRecovery(
       explainForRecovery,
     );
   }
-  // The node adds this phrase to its future teams. The user has just typed it, so the device need not keep its words.
+  // The node adds this phrase to its future teams. If the user has just typed it, the device need not keep it.
   await people.usePhrase(keysOfPhrase(phrase).publicKey);
-  await own.confirmPhrase(phrase);
+  await own.confirmIfTyped(phrase);
 
   // The account syncs first, so that its list of teams is current. If that fails, the recovery uses the list as it is.
   await custody.catchUp(own.rootOrThrow(), choices.signal ?? new AbortController().signal);

@@ -17,6 +17,8 @@ import { confirmedGaps } from "../confirmed-gaps.ts";
 import { hasNoData } from "../data-store.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { usableCopyOf } from "../teams/team-copies.ts";
+import { assertPhraseAtHand, doubtSettledBy } from "./assert-phrase-at-hand.ts";
+import type { LeaveRequest } from "./leave-request.ts";
 
 type AccountState = { kind: "unused" } | { kind: "active" | "leaving" | "ended"; root: Store };
 
@@ -24,12 +26,16 @@ type AccountState = { kind: "unused" } | { kind: "active" | "leaving" | "ended";
  * For an active account, throws unless the phrase and a keeper bring back all that this device has, and then takes the
  * device off the lists of members.
  */
-export async function signOut(parts: AccountParts, signal: AbortSignal): Promise<void> {
+export async function signOut(
+  parts: AccountParts,
+  signal: AbortSignal,
+  phrase: string | undefined,
+): Promise<void> {
   const { own } = parts;
   const state = stateOf(own);
   if (state.kind === "unused") return await own.discard();
   if (state.kind === "ended") assertPrivateRowsSent(own, state.root);
-  if (state.kind === "active") await leaveAll(parts, [...own.otherRoots(), state.root], signal);
+  if (state.kind === "active") await leaveAll(parts, [...own.otherRoots(), state.root], { phrase, signal });
 
   // The caller deletes only copies that another node has confirmed, and nobody confirms one for a former member. So the
   // copies of teams that the person has left are deleted here.
@@ -57,17 +63,24 @@ function assertPrivateRowsSent({ ports: { catalog, holdings } }: OwnAccount, roo
   throw new LatticeError("failed-precondition", coded("only-here", {}, text));
 }
 
-async function leaveAll(parts: AccountParts, roots: readonly Store[], signal: AbortSignal): Promise<void> {
+async function leaveAll(
+  parts: AccountParts,
+  roots: readonly Store[],
+  { phrase, signal }: Pick<LeaveRequest, "phrase" | "signal">,
+): Promise<void> {
   const { own } = parts;
   const { departures } = own.ports;
+  const settledDoubt = doubtSettledBy(own, phrase);
   const gaps = await confirmedGaps(parts, signal);
   // This device has nothing to lose of a team that it lacks.
-  const gap = gaps.find(({ kind }) => kind !== "missing");
+  const gap = gaps.find((each) => each.kind !== "missing" && each.reason !== settledDoubt);
   if (gap !== undefined) {
     const text = reason`the phrase would not bring everything back, because ${gap.reason}; or ${advice("force", "force it")}`;
     throw new LatticeError("failed-precondition", text);
   }
   assertNoTeamHasRemovedDevice(own);
+  // This comes last, so that nobody is asked for a passkey and then refused.
+  assertPhraseAtHand(own, phrase);
 
   // The only device of a team's only owner cannot leave, so it stays listed there. A root may also have ended during
   // the waits above.

@@ -1,0 +1,61 @@
+/**
+ * What a device remembers of how its user has the recovery phrase (accounts.md). The device deletes the phrase itself,
+ * so this is its only reason to believe that the user could come back with it.
+ *
+ * There is one setting for each account, because a device that signs in reads a passkey before it has the account.
+ */
+import type { Store } from "@lattice/kernel";
+import { toHex, type Hash } from "@lattice/model";
+import type { Inventory } from "../../../stores/inventory.ts";
+import { passkeyBoxes } from "./stored-boxes.ts";
+
+/** These names are on disk. */
+export type PhraseEvidence =
+  /** The user has typed the words. */
+  | "words"
+  /** A passkey that is backed up holds the phrase. The user can delete it, and no device would hear of that. */
+  | "synced-passkey"
+  /** The phrase came from a passkey that is not backed up, and so is lost with the one device that holds it. */
+  | "bound-passkey"
+  /** The user has said that the phrase is lost. */
+  | "lost";
+
+export function phraseEvidence(inventory: Inventory, account: Store): PhraseEvidence {
+  // A device that has come by a link has noted nothing, and neither have releases up to 0.5. The phrase was saved then,
+  // and a passkey may be all that holds it.
+  const assumed = (): PhraseEvidence => (passkeyBoxes(account).length > 0 ? "synced-passkey" : "words");
+  return notedEvidence(inventory, account.genesisHash) ?? assumed();
+}
+
+/**
+ * Whether the phrase that a call is given may have come from a passkey. An app passes both kinds as the same text, so
+ * only a confirmation then counts as typed.
+ */
+export function mayBeFromPasskey(inventory: Inventory, account: Hash): boolean {
+  const noted = notedEvidence(inventory, account);
+  return noted === "synced-passkey" || noted === "bound-passkey";
+}
+
+/** Notes that a passkey has given the phrase. A user who has the words does not lose them by using a passkey. */
+export async function notePasskey(inventory: Inventory, account: Hash, isSynced: boolean): Promise<void> {
+  if (notedEvidence(inventory, account) === "words") return;
+  await noteEvidence(inventory, account, isSynced ? "synced-passkey" : "bound-passkey");
+}
+
+/** Undefined forgets what was noted. */
+export async function noteEvidence(
+  inventory: Inventory,
+  account: Hash,
+  evidence: PhraseEvidence | undefined,
+): Promise<void> {
+  if (evidence === notedEvidence(inventory, account)) return;
+  await inventory.putSetting(settingOf(account), evidence ?? "");
+}
+
+function notedEvidence(inventory: Inventory, account: Hash): PhraseEvidence | undefined {
+  return (inventory.setting(settingOf(account)) || undefined) as PhraseEvidence | undefined;
+}
+
+function settingOf(account: Hash): string {
+  return `phrase-evidence/${toHex(account)}`;
+}
