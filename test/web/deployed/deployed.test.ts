@@ -6,7 +6,7 @@ import type { Page } from "playwright-core";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { versionOf } from "../../../packages/proof/testkit/src/clusters/index.ts";
 import { until } from "../../harness/until.ts";
-import { addAuthenticator } from "../authenticator.ts";
+import { addAuthenticator, type Authenticator } from "../authenticator.ts";
 import { chromium } from "../engines/chromium.ts";
 import { describeInEngines, USUAL_ENGINES } from "../engines/describe-in-engines.ts";
 import type { Engine } from "../engines/engine.ts";
@@ -18,6 +18,13 @@ const TRUSTING_CADDY = USUAL_ENGINES.map((engine): Engine => ({
   ...engine,
   start: (home) => engine.start(home, { acceptInsecureCerts: true }),
 }));
+
+/** The next two reads of a passkey fail, as they may while a password manager is still saving it. */
+const FAIL_TWO_READS = `window.failedReads = 0;
+  navigator.credentials.get = async () => {
+    if (++failedReads === 2) delete navigator.credentials.get;
+    throw new DOMException("", "NotAllowedError");
+  }`;
 
 describe.skipIf(versionOf("caddy", "version") === undefined)("behind Caddy", () => {
   const site = new Deployment(["ann", "laptop", "phone"]);
@@ -79,11 +86,15 @@ describe.skipIf(versionOf("caddy", "version") === undefined)("behind Caddy", () 
       let ben: StarterUser;
       let link = "";
       let words: string | undefined;
+      /** That of the latest visit, which is Ben's. */
+      let authenticator: Authenticator;
 
       async function visit(url: string, { hasPrf = true } = {}): Promise<StarterUser> {
         const tab = await open("about:blank");
         if (hasPasskeys)
-          await addAuthenticator(await (tab as Page).context().newCDPSession(tab as Page), { hasPrf });
+          authenticator = await addAuthenticator(await (tab as Page).context().newCDPSession(tab as Page), {
+            hasPrf,
+          });
         await tab.goto(url);
         return new StarterUser(tab);
       }
@@ -96,9 +107,21 @@ describe.skipIf(versionOf("caddy", "version") === undefined)("behind Caddy", () 
         ben = await visit(site.url("laptop", link));
         await ben.join("Ben");
         await ben.hasTasks("Buy milk");
-        if (hasPasskeys) await ben.savePasskey();
+        if (hasPasskeys) await savePasskeyAtThirdAttempt();
         else words = await ben.saveWords();
       });
+
+      async function savePasskeyAtThirdAttempt(): Promise<void> {
+        await run(ben.tab, FAIL_TWO_READS);
+        for (const count of [1, 2]) {
+          await ben.open("Save with a passkey");
+          await until(async () => expect(await run(ben.tab, "return failedReads")).toBe(count));
+          await ben.sees("No passkey was used");
+          expect(await authenticator.passkeyCount()).toBe(1);
+        }
+        await ben.savePasskey();
+        expect(await authenticator.passkeyCount()).toBe(1);
+      }
 
       it("Ben clears the site's data, and returns while nobody else is online", async () => {
         await ann.tab.goto("about:blank");
@@ -143,6 +166,32 @@ describe.skipIf(versionOf("caddy", "version") === undefined)("behind Caddy", () 
           await ben.click("Remove device", "Use a passkey");
           await ben.seesNo("It loses access");
           await ben.hasDevices(2);
+        });
+
+        it("Ben signs out with his passkey, and is warned when it is no longer backed up", async () => {
+          await ben.open("Account", "Sign out", "Sign out");
+          await ben.sees("Create a team, or open an invite link");
+          await authenticator.setBackedUp(false);
+          await ben.signIn();
+          await ben.sees("Your passkey is not backed up");
+          await ben.hasStatus("Not all saved");
+        });
+
+        it("he gets his words before a new phrase, and needs them to sign out once the passkey is deleted", async () => {
+          await authenticator.setBackedUp(true);
+          await ben.open("Account", "I have lost");
+          await ben.sees("Try your passkey first");
+          await ben.seesNo("Make a new phrase");
+          await ben.click("Use a passkey");
+          const shown = await ben.words();
+          await ben.sees("Make a new phrase");
+          await ben.hasStatus("Saved");
+
+          await authenticator.deletePasskeys();
+          await ben.open("Account", "Sign out", "Sign out");
+          await ben.sees("No passkey was used");
+          await ben.submit("Recovery phrase", shown);
+          await ben.sees("Create a team, or open an invite link");
         });
 
         it("Ann's authenticator lacks PRF, so she is led to words", async () => {

@@ -205,7 +205,7 @@ describeInBrowser("the screens of the starter", () => {
     await ben.open("Account");
     await checkEach(ben, {
       "Change your name": "Save name",
-      "I have lost": "You keep your teams",
+      "I have lost": "Try your passkey first",
       "I have another account": "Move this browser",
       "Add a device": "Create a link",
       "Download my data": "ZIP file",

@@ -9,6 +9,10 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
   switch (code) {
     case "phrase-unsaved":
       return "Save your account first. Until then, it exists only in this browser.";
+    case "phrase-unconfirmed":
+      return "Your passkey is not backed up. Choose “Show my words” in your account, and save them.";
+    case "phrase-lost":
+      return "Without your words, you cannot sign in again. Choose “I have lost my passkey or words” in your account.";
     case "passkey-unsupported":
       return "This browser or password manager cannot keep an account in a passkey. Use the twelve words instead.";
     case "passkey-cancelled":

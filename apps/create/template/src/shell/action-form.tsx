@@ -73,7 +73,9 @@ export function ActionForm({
 
   function inputsFor({ code, advice }: Problem): string[] {
     const advises = (wanted: string) => advice.some(({ kind }) => kind === wanted);
-    if (code === "phrase-needed") return advises("without-phrase") ? ["phrase", "withoutPhrase"] : ["phrase"];
+    if (advises("without-phrase")) return ["phrase", "withoutPhrase"];
+    if (canForce && advises("give-phrase") && advises("force")) return ["phrase", "force"];
+    if (code === "phrase-needed") return ["phrase"];
     if (code === "phrase-wrong" || code === "phrase-invalid") return [];
     if (code === "account-exists") return ["bringTeams"];
     if (code === "old-phrase-needed") return ["oldPhrase", "force"];
@@ -124,7 +126,7 @@ function AddedInputs({ names }: { names: readonly string[] }) {
       {has("phrase") && (
         <PhraseField
           label={has("bringTeams") ? "Phrase of the account that you join" : undefined}
-          isOptional={has("withoutPhrase")}
+          isOptional={has("withoutPhrase") || has("force")}
           offersPasskey={hasPasskey || has("bringTeams")}
         />
       )}

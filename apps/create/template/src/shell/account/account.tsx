@@ -47,7 +47,7 @@ export function Account() {
             look="danger"
             closes
             canForce
-            action={({ force }) => account.signOut({ force: force === "on" })}
+            action={(values) => account.signOut(choicesIn(values))}
           />
         </DialogRow>
         {isActive && (

@@ -1,4 +1,5 @@
 import { useSnapshot } from "@lattice/react";
+import { useState } from "react";
 import { account } from "../../app.ts";
 import { ActionForm, choicesIn } from "../action-form.tsx";
 import { Progress } from "../start/progress.tsx";
@@ -7,12 +8,14 @@ import { DialogRow } from "../ui/dialog.tsx";
 import { PhraseField } from "./phrase-field.tsx";
 import { addPasskey } from "./save-account.tsx";
 import { usePasskeys } from "./use-passkeys.ts";
-import { ShowWords } from "./words.tsx";
+import { CheckWords, ShowWords } from "./words.tsx";
 
 /** The ways back into the account. */
 export function Recovery() {
-  const { isPhraseSaved, passkeyCount = 0 } = useSnapshot(account.status).value;
+  const { isPhraseSaved, passkeyCount = 0, problems } = useSnapshot(account.status).value;
   const offersPasskeys = usePasskeys() && isPhraseSaved;
+  const mayHavePasskey = offersPasskeys && passkeyCount > 0;
+  const needsWords = problems.some(({ code }) => code === "phrase-unconfirmed" || code === "phrase-lost");
   return (
     <section>
       <h3>Signing in</h3>
@@ -28,23 +31,19 @@ export function Recovery() {
           </ActionForm>
         </DialogRow>
       )}
-      {offersPasskeys && passkeyCount > 0 && (
+      {mayHavePasskey && (
         <DialogRow icon="words" label="Show my words" title="Your recovery phrase">
           <ShowWords />
         </DialogRow>
       )}
+      {needsWords && (
+        <DialogRow icon="check" label="I have my words" title="Your recovery phrase">
+          <CheckWords />
+        </DialogRow>
+      )}
       {isPhraseSaved && (
-        <DialogRow icon="warning" label="I have lost my passkey or words" title="Make a new phrase?">
-          <p>
-            You keep your teams, and save your account again with a new passkey or new words. If you can, do
-            this on your oldest device.
-          </p>
-          <ActionForm
-            button="Make a new phrase"
-            closes
-            canForce
-            action={(values) => account.newPhrase(choicesIn(values))}
-          />
+        <DialogRow icon="warning" label="I have lost my passkey or words" title="Lost your passkey or words?">
+          <LostPhrase mayHavePasskey={mayHavePasskey} />
         </DialogRow>
       )}
       <DialogRow icon="swap" label="I have another account">
@@ -52,6 +51,36 @@ export function Recovery() {
         <Recover button="Move there" label="Phrase of your other account" />
       </DialogRow>
     </section>
+  );
+}
+
+/** A new phrase cannot do all that the old one could, so the user first looks for a passkey that still holds that. */
+function LostPhrase({ mayHavePasskey }: { mayHavePasskey: boolean }) {
+  const [hasTriedPasskey, setTriedPasskey] = useState(false);
+  return (
+    <>
+      {mayHavePasskey && (
+        <>
+          <p>Try your passkey first. If it still works, you need no new phrase.</p>
+          <ShowWords onTried={() => setTriedPasskey(true)} />
+        </>
+      )}
+      {hasTriedPasskey && <p className="divider">or</p>}
+      {(hasTriedPasskey || !mayHavePasskey) && (
+        <ActionForm
+          button="Make a new phrase"
+          look={mayHavePasskey ? "secondary" : "primary"}
+          closes
+          canForce
+          action={(values) => account.newPhrase(choicesIn(values))}
+        >
+          <p>
+            You keep your teams, and save your account again with a new passkey or new words. If you can, do
+            this on your oldest device.
+          </p>
+        </ActionForm>
+      )}
+    </>
   );
 }
 

@@ -6,18 +6,48 @@ import { Icon } from "../ui/icon.tsx";
 import { toast } from "../ui/toast.ts";
 import { PhraseField } from "./phrase-field.tsx";
 
-/** Shows the phrase, and then has it typed back without the words in sight. */
+/** For a phrase that is still on this device. */
 export function SaveWords() {
   const [phrase, setPhrase] = useState<string>();
-  const [isKept, setKept] = useState(false);
   useEffect(() => void account.showPhrase().then(setPhrase), []);
+  return phrase === undefined ? <progress aria-label="Loading" /> : <KeepWords phrase={phrase} />;
+}
 
+/** The device has deleted a saved phrase, so only a passkey can show it. `onTried` is also called after a failure. */
+export function ShowWords({ onTried }: { onTried?: () => void }) {
+  const [phrase, setPhrase] = useState<string>();
+  // The user may choose the passkey of another account, or of an older phrase.
+  const show = () => account.phraseFromPasskey({ ofThisAccount: true }).then(setPhrase).finally(onTried);
+
+  if (phrase !== undefined) return <KeepWords phrase={phrase} />;
+  return (
+    <ActionForm button="Use a passkey" icon="key" action={show}>
+      <p>
+        Your passkey holds twelve words, which also sign you in without it. Make sure that nobody sees your
+        screen.
+      </p>
+    </ActionForm>
+  );
+}
+
+/** Offers no passkey, because only typed words show that the user has a copy. */
+export function CheckWords() {
   async function confirm(values: Values) {
     await account.confirmPhrase(values.phrase);
     toast("Your words now sign you in.");
   }
 
-  if (phrase === undefined) return <progress aria-label="Loading" />;
+  return (
+    <ActionForm button="Check the words" closes action={confirm}>
+      <p>Enter the words from your copy. This device does not keep them.</p>
+      <PhraseField offersPasskey={false} />
+    </ActionForm>
+  );
+}
+
+/** Shows the phrase, and then has it typed back without the words in sight. */
+function KeepWords({ phrase }: { phrase: string }) {
+  const [isKept, setKept] = useState(false);
   if (!isKept)
     return (
       <>
@@ -29,36 +59,11 @@ export function SaveWords() {
     );
   return (
     <>
-      <p>Enter the words from your copy. This device then forgets them.</p>
-      <ActionForm button="Check the words" action={confirm}>
-        <PhraseField offersPasskey={false} />
-      </ActionForm>
+      <CheckWords />
       <button className="quiet" onClick={() => setKept(false)}>
         Show them again
       </button>
     </>
-  );
-}
-
-/** The device has deleted a saved phrase, so only a passkey can show it. */
-export function ShowWords() {
-  const [phrase, setPhrase] = useState<string>();
-
-  async function show() {
-    const found = await account.phraseFromPasskey();
-    // The user may have chosen the passkey of another account, or of an older phrase.
-    await account.confirmPhrase(found);
-    setPhrase(found);
-  }
-
-  if (phrase !== undefined) return <Words phrase={phrase} />;
-  return (
-    <ActionForm button="Use a passkey" icon="key" action={show}>
-      <p>
-        Your passkey holds twelve words, which also sign you in without it. Make sure that nobody sees your
-        screen.
-      </p>
-    </ActionForm>
   );
 }
 

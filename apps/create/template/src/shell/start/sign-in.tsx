@@ -40,6 +40,10 @@ export function SignIn({ isOffered }: { isOffered: boolean }) {
           <PhraseField offersPasskey={false} />
           <Progress progress={progress} />
         </ActionForm>
+        <p>
+          Without any device, passkey or words, you need new invites. You then join as a new person, without
+          your private data and your rights as an author.
+        </p>
       </DialogButton>
     </div>
   );
