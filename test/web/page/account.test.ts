@@ -32,6 +32,10 @@ describeInBrowser("an account on the page", () => {
     await expectShown(page.getByText("rent", { exact: true }));
     expect(await page.locator(".store-links a").allTextContents()).toEqual([expect.stringMatching(/^flat/)]);
 
+    await screen.open(laptop, `/stores/${/stores\/(\w+)/.exec(page.url())![1]}/settings`);
+    await expectShown(page.getByText(/Without your recovery phrase, a new device cannot read the backup/));
+    await screen.check("team-backup");
+
     await screen.open(laptop);
     const recent = page.getByRole("region", { name: "Recent changes" });
     await expectShown(recent.getByText("created the team"));
