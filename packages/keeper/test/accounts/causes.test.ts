@@ -7,7 +7,17 @@ import { allOf, put } from "../../../../test/harness/nodes/steps.ts";
 import { KeeperDirectory } from "../../src/index.ts";
 import { DAY_MS, IDLE_WAIT_MS } from "../kept-team.ts";
 import { started } from "../scene.ts";
-import { createTeam, dataOf, findingsOf, founder, read, savePhrase, write } from "./account-scene.ts";
+import {
+  accountOf,
+  createTeam,
+  dataOf,
+  findingsOf,
+  founder,
+  invited,
+  read,
+  savePhrase,
+  write,
+} from "./account-scene.ts";
 
 async function problemOf(work: Promise<unknown>) {
   const why = await work.then(() => "no error", reasonOf);
@@ -50,6 +60,29 @@ describe("a restored keeper", () => {
       expect.stringContaining(`was restored from a backup of ${time}`),
     ]);
     expect(await read(tablet, "flat", "late")).toBeUndefined();
+  });
+
+  it("does not confirm a role, which an admin may have lowered since its backup", async () => {
+    await using mesh = new Mesh();
+    const { laptop } = await founder(mesh);
+    const phone = await invited(mesh, laptop, "flat", "ben");
+    const phrase = await savePhrase(phone);
+    const host = mesh.keeper();
+    await Promise.all([phone.stop(), host.stop()]);
+    const { generation } = await host.start({ backupDirectory: mesh.directoryOf("backup") }).backUp();
+    await laptop.client.store.setRole({ store: "flat", member: "ben", role: "reader" });
+    await Promise.all([laptop.stop(), host.stop()]);
+    rmSync(host.directory, { recursive: true });
+    cpSync(generation!, host.directory, { recursive: true });
+    host.start();
+
+    const tablet = await started(mesh, "tablet");
+    await tablet.client.node.recoverAccount({ phrase, keeper: host.address() });
+    const teamOnTablet = async () => (await accountOf(tablet)).teams[0]!;
+    expect(await teamOnTablet()).toMatchObject({ role: "writer", roleUnconfirmed: true });
+    await started(mesh, "laptop");
+    await mesh.until(async () => (await teamOnTablet()).roleUnconfirmed !== true, 120_000);
+    expect(await teamOnTablet()).toMatchObject({ role: "reader" });
   });
 
   it("explains a newer phrase or invite, for 30 days", async () => {

@@ -103,7 +103,7 @@ describe("a role that a recovery has taken from another device", () => {
       keeper: node.link(node.open("flat")),
     });
     expect(account).toMatchObject({ teams: [{ role: "writer", roleUnconfirmed: true }] });
-    expect(account!.warnings.join()).toContain("has confirmed your role");
+    expect(account!.warnings.join()).toContain("your role is unconfirmed");
     return tablet;
   }
 

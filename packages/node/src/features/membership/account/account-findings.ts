@@ -141,7 +141,7 @@ function addedByRemovedDevice(own: OwnAccount, root: Store): Reason[] {
 }
 
 function roleUnconfirmed(root: Store): Reason {
-  const text = reason`no keeper and no other person has confirmed your role since the recovery: ${advice("sync", "sync")} when one is online; if they refuse this device, you were probably removed, and your writes do not count`;
+  const text = reason`your role is unconfirmed, because the recovery has used a copy that may be outdated: ${advice("sync", "sync")} when another person of the team is online; if they refuse this device, you were probably removed, and your writes do not count`;
   return coded("role-unconfirmed", { team: teamName(root) }, text);
 }
 

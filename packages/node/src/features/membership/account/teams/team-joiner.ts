@@ -18,7 +18,7 @@ import { withFormerPhrases } from "../move/former-phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { sourcesOfTeam } from "../sources/whom-to-ask.ts";
 import { listTeam } from "./team-listing.ts";
-import { absenceFrom, keptInvite, setKeptInvite } from "./team-settings.ts";
+import { absenceFrom, keptInvite, noteLossyKeeper, setKeptInvite } from "./team-settings.ts";
 
 export interface TeamFailure {
   readonly team: string;
@@ -169,7 +169,14 @@ export class TeamJoiner {
     // This device's own copy agrees with the note that the person has left.
     if (copy !== undefined && team.isGone && !isIn) return;
 
-    const root = isIn ? copy : await this.#joinWithAnyPhrase(team, choices);
+    const losses: Reason[] = [];
+    const onLoss = (loss: Reason): void => {
+      losses.push(loss);
+      choices.onLoss?.(loss);
+    };
+    const root = isIn ? copy : await this.#joinWithAnyPhrase(team, { ...choices, onLoss });
+    // Such a keeper may have lost a change of this person's role too, so it cannot confirm that role.
+    if (losses.length > 0) await noteLossyKeeper(own.ports.inventory, team.genesisHash);
     await own.ports.custody.catchUp(root, choices.signal ?? new AbortController().signal);
     // The person is in the team after all, so it goes back on the list. A listing names the devices that its author
     // will admit, and one that names none would only renew the link. So this one names this node, which needs no

@@ -72,6 +72,19 @@ export async function setKeptInvite(
   if (keptInvite(inventory, team) !== invite) await inventory.putSetting(inviteSetting(team), invite ?? "");
 }
 
+/** Whether the keeper from which this device has recovered the team said that it had lost writes, as in a restore. */
+export function cameFromLossyKeeper(inventory: Inventory, team: Hash): boolean {
+  return Boolean(inventory.setting(lossSetting(team)));
+}
+
+export function noteLossyKeeper(inventory: Inventory, team: Hash): Promise<void> {
+  return inventory.putSetting(lossSetting(team), "yes");
+}
+
+function lossSetting(team: Hash): string {
+  return `account-keeper-loss/${toHex(team)}`;
+}
+
 function absenceSetting(team: Hash): string {
   return `account-absence/${toHex(team)}`;
 }

@@ -3,7 +3,8 @@
  *
  * A recovery can take a team from another device of the person, or from a backup. Neither need know that an admin has
  * since removed the person or lowered their role, because members refuse a removed device. So the role is *unconfirmed*
- * until a *witness* has synced with this device: a keeper, or a device of another person.
+ * until a *witness* has synced with this device: a keeper, or a device of another person. If the recovery came from a
+ * keeper that was restored from a backup, only a person is a witness.
  */
 import type { Store } from "@lattice/kernel";
 import { compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
@@ -12,9 +13,10 @@ import { confirms } from "../../../copies/receipts/receipt-counts.ts";
 import { isOwnPerson } from "../../members/role-steps.ts";
 import { writeOf } from "../../people/write-of.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { cameFromLossyKeeper } from "./team-settings.ts";
 
 export function isRoleUnconfirmed({ ports }: OwnAccount, root: Store): boolean {
-  const { membership, connector, receipts } = ports;
+  const { membership, connector, receipts, inventory } = ports;
   const { system, roster, author, history } = root;
   const admissionId = recoveryAdmissionOf(root);
   if (admissionId === undefined) return false;
@@ -32,7 +34,8 @@ export function isRoleUnconfirmed({ ports }: OwnAccount, root: Store): boolean {
     const receipt = receipts.of(root, witness);
     return receipt !== undefined && confirms(history.local, receipt, [admission]);
   };
-  return ![...membership.keepersOf(root), ...others].some(hasSynced);
+  const keepers = cameFromLossyKeeper(inventory, root.genesisHash) ? [] : membership.keepersOf(root);
+  return ![...keepers, ...others].some(hasSynced);
 }
 
 /** Undefined unless the phrase has admitted this device, and its person has had another one before. */
