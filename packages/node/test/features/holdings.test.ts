@@ -115,7 +115,8 @@ describe("who holds what", () => {
 describe("the receipt of a member from an earlier session", () => {
   /** Bob is connected again, but nothing of him has arrived yet. */
   async function reconnected(mesh: Mesh) {
-    const [ann, bob] = [await mesh.node("ann"), await mesh.node("bob")];
+    const ann = await mesh.node("ann");
+    const bob = await mesh.node("bob");
     const store = await createRoot(ann);
     await share(ann, store, bob);
     await put(store, "a", "1");
