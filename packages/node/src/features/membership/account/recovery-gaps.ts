@@ -2,8 +2,8 @@
  * Lists what the recovery phrase and a keeper would not bring back after the loss of every device (accounts.md). Each
  * such thing is a *gap*, and an account without one is *saved*.
  *
- * This is the only judge of that question. The status, a sign-out, a backup and a move only choose the kinds of gaps
- * that matter to them.
+ * This is the only judge of that question. The status, a sign-out and a backup only choose the kinds of gaps that
+ * matter to them.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
