@@ -1,5 +1,5 @@
 import { equalBytes, LatticeError, reason, reasonOf, type Reason } from "@lattice/model";
-import { whyInviteAdmitsNobody, type Entry, type NodeCore } from "@lattice/node";
+import { knowsInvite, whyInviteAdmitsNobody, type Entry, type NodeCore } from "@lattice/node";
 import type { JoinEvent, JoinRequest } from "../calls.ts";
 import { JOIN_CHILD_COUNT_MAX } from "../limits.ts";
 import { problemIn } from "../problem-of.ts";
@@ -16,7 +16,7 @@ export async function* joinOnce(
 ): AsyncIterable<JoinEvent> {
   const { node } = host;
   const known = node.storeOfInvite(invite);
-  const isJoining = !(await isMemberAlready(host, invite, signal));
+  const isJoining = (await membershipOf(host, invite, signal)) !== "member";
   let warnings: readonly Reason[] = [];
   try {
     if (isJoining) {
@@ -64,23 +64,34 @@ export async function findInvited(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const { node } = host;
-  if (!(await isMemberAlready(host, invite, signal))) return undefined;
+  if ((await membershipOf(host, invite, signal)) === "none") return undefined;
   const { id } = infoOf(node, node.storeOfInvite(invite)!);
   if (node.hasAccount) await (await node.account()).relist(openedStore(host, id));
   return id;
 }
 
-async function isMemberAlready(host: Host, invite: string, signal: AbortSignal): Promise<boolean> {
+/**
+ * Somebody with a new invite may have been removed, which a device learns only from a member. Its membership is
+ * `unproven` until it has synced that invite.
+ */
+async function membershipOf(
+  host: Host,
+  invite: string,
+  signal: AbortSignal,
+): Promise<"member" | "unproven" | "none"> {
   const { node } = host;
-  const known = node.storeOfInvite(invite);
-  const copy = known?.store;
-  // Somebody with a new invite may have been removed, which a device learns only from a member.
-  if (copy !== undefined && host.isOffline?.() !== true && whyInviteAdmitsNobody(copy, invite))
-    await waitUntil(() => node.custody.isInSync(copy) || node.departures.isOutside(copy), signal);
-  if (known === undefined || !isMember(node, known)) return false;
+  const copy = node.storeOfInvite(invite)?.store;
+  const isNewInvite = copy !== undefined && whyInviteAdmitsNobody(copy, invite) !== undefined;
   // The members may have moved. A device that is offline must not wait for them.
   if (copy !== undefined && node.livePeers(copy).length === 0) void node.findByLink(invite);
-  return true;
+  if (isNewInvite && host.isOffline?.() !== true) {
+    const isInSync = (): boolean => node.custody.isInSync(copy) && knowsInvite(copy, invite);
+    await waitUntil(() => !copy.isOpen || isInSync() || node.departures.isOutside(copy), signal);
+  }
+
+  const known = node.storeOfInvite(invite);
+  if (known === undefined || !isMember(node, known)) return "none";
+  return isNewInvite && copy.isOpen && !knowsInvite(copy, invite) ? "unproven" : "member";
 }
 
 /** An earlier attempt may have been interrupted, and a device that was removed can be invited again. */

@@ -62,21 +62,16 @@ export function isOutside(node: NodeCore, store: Store): boolean {
   return kind === "left" || kind === "removed";
 }
 
-/**
- * A node accepts the writes of a former member with a warning, which the user of an app would not see.
- * The root decides, because the session of a child can end a moment later.
- */
+/** A node accepts the writes of a former member with a warning, which the user of an app would not see. */
 export function assertMember(node: NodeCore, store: Store): void {
-  const state = node.departures.stateOf(store);
-  const isOutside =
-    state?.kind === "left" || (state?.kind === "removed" && node.livePeers(node.rootOf(store)).length === 0);
-  if (isOutside)
+  const why = node.departures.whyOut(store);
+  if (why !== undefined)
     throw new LatticeError(
       "permission-denied",
       coded(
         "removed",
         {},
-        reason`${state.text}; ask for a new invite, or ${advice("ask-readmission", "ask an admin to readmit you")}`,
+        reason`${why}; ask for a new invite, or ${advice("ask-readmission", "ask an admin to readmit you")}`,
       ),
     );
 }

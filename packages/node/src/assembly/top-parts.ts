@@ -56,6 +56,7 @@ export function makeTopParts(
     catalog,
     clocks,
     membership,
+    departures,
     startup,
     lastSeen,
     reach,
@@ -76,6 +77,7 @@ export function makeTopParts(
     rebuilds,
     returns,
     people,
+    departures,
     retirements,
     encryption,
   };
@@ -93,7 +95,6 @@ export function makeTopParts(
     upgrades,
     custody,
     childCuts,
-    departures,
     lifecycle,
     factory,
     admissions,

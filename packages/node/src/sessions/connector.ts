@@ -83,15 +83,16 @@ export class Connector {
     return this.#peerings.sessionsWith(peer);
   }
 
-  /** A peer whose last answer was a refusal with this code. */
-  refusal(store: Store, code: string): { peer: PubKey; message: string } | undefined {
+  /** The peers whose last answer was a refusal with this code. `grantCount` is how many grants this node had then. */
+  refusals(store: Store, code: string): { peer: PubKey; message: string; grantCount: number }[] {
+    const refusals = [];
     for (const { store: about, peer, session, failure, grantCount } of this.#peerings.all()) {
       if (about !== store || session?.isLive === true || failure?.kind !== "refused") continue;
       // A refusal is out of date if this node has been admitted again since.
       if (failure.code === code && grantCountOf(store) <= grantCount)
-        return { peer, message: failure.message };
+        refusals.push({ peer, message: failure.message, grantCount });
     }
-    return undefined;
+    return refusals;
   }
 
   session(store: Store, peer: PubKey): SyncSession | undefined {

@@ -63,6 +63,7 @@ export interface StoreRow {
   readonly stayedMs?: number | undefined;
   /** The words of a member that has refused this node as removed from a root store, until one accepts it again. */
   readonly removal?: string | undefined;
+  readonly removalSource?: RemovalSource | undefined;
   /** The children that this node fetches; undefined for all. See `isWanted`. */
   readonly children?: string | undefined;
   /** When this node fetches the files of this store and of those below it; undefined to follow the parent. */
@@ -76,6 +77,13 @@ export interface Restore {
   readonly serial: number;
   /** When all of the file was here. */
   readonly endMs?: number | undefined;
+}
+
+/** The peer that has refused this node as removed. */
+export interface RemovalSource {
+  readonly peer: PubKey;
+  /** How many grants this node had then. A further one is a readmission. */
+  readonly grantCount: number;
 }
 
 export interface Leaving {
@@ -379,6 +387,7 @@ interface StoredRow {
   leaving?: { nonce: string; isHandedOver?: boolean | undefined; leftMs?: number | undefined } | undefined;
   stayedMs?: number | undefined;
   removal?: string | undefined;
+  removalSource?: { peer: string; grantCount: number } | undefined;
   children?: string | undefined;
   fetch?: string | undefined;
   pending?: { body: string; signature?: string | undefined } | undefined;
@@ -401,6 +410,7 @@ function encodeStoreRow(row: StoreRow): Uint8Array {
     leaving: row.leaving && { ...row.leaving, nonce: toHex(row.leaving.nonce) },
     stayedMs: row.stayedMs,
     removal: row.removal,
+    removalSource: row.removalSource && { ...row.removalSource, peer: toHex(row.removalSource.peer) },
     children: row.children,
     fetch: row.fetch,
     pending: row.genesis && {
@@ -443,6 +453,9 @@ function decodeStoreRow(id: StoreId, value: Uint8Array): StoreRow {
     ...(stored.leaving && { leaving: { ...stored.leaving, nonce: fromHex(stored.leaving.nonce)! } }),
     ...(typeof stored.stayedMs === "number" && { stayedMs: stored.stayedMs }),
     ...(typeof stored.removal === "string" && { removal: stored.removal }),
+    ...(stored.removalSource && {
+      removalSource: { ...stored.removalSource, peer: fromHex(stored.removalSource.peer) as PubKey },
+    }),
     ...(typeof stored.children === "string" && { children: stored.children }),
     ...((stored.fetch === "always" || stored.fetch === "on-demand") && { fetch: stored.fetch }),
     genesis: pending && {
@@ -460,10 +473,8 @@ export function typeOfRow(name: string): Pick<StoreRow, "type" | "isEncrypted"> 
 
 function isStoredRow(value: unknown): value is StoredRow {
   if (typeof value !== "object" || value === null) return false;
-  const { genesis, type, parent, inviter, members, recovering, pending, leaving } = value as Record<
-    string,
-    unknown
-  >;
+  const { genesis, type, parent, inviter, members, recovering, pending, leaving, removalSource } =
+    value as Record<string, unknown>;
   return (
     isHex32(genesis) &&
     typeof type === "string" &&
@@ -472,6 +483,7 @@ function isStoredRow(value: unknown): value is StoredRow {
     (members === undefined || (Array.isArray(members) && members.every(isHex32))) &&
     (recovering === undefined || typeof recovering === "boolean") &&
     (leaving === undefined || isHex((leaving as StoredRow["leaving"] | null)?.nonce)) &&
+    (removalSource === undefined || isHex32((removalSource as StoredRow["removalSource"] | null)?.peer)) &&
     (pending === undefined || isPending(pending))
   );
 }

@@ -30,6 +30,8 @@ export interface KeeperSource {
   isFormer(root: Store, key: PubKey): boolean;
 }
 
+const Trust = { NONE: 0, MEMBER: 1, KEEPER_OR_ADMIN: 2 } as const;
+
 export class Membership {
   readonly #keepers: KeeperSource;
   readonly #self: PubKey;
@@ -162,6 +164,23 @@ export class Membership {
     return change.kind === "cut"
       ? `${by} admitted this node after its own role was revoked`
       : `${by} has removed this node from the store`;
+  }
+
+  /**
+   * Whether a peer that accepts this node counts for as much as one that refuses it as removed. An owner doubts a
+   * refusal sooner, because it must stay able to remove a member or keeper that lies.
+   */
+  outweighs(root: Store, { peer, refuser }: { peer: PubKey; refuser: PubKey | undefined }): boolean {
+    const doubt = root.roster.can(this.#self, "own") ? 1 : 0;
+    return this.trustIn(root, peer) + doubt >= this.trustIn(root, refuser);
+  }
+
+  /** How much a peer's word on this node's membership counts. The person's own devices are removed along with it. */
+  trustIn(root: Store, peer: PubKey | undefined): number {
+    const { system, roster } = root;
+    if (peer === undefined || system.isFormerMember(peer)) return Trust.NONE;
+    if (equalBytes(system.personOf(peer), system.personOf(this.#self))) return Trust.NONE;
+    return this.isKeeper(root, peer) || roster.can(peer, "admin") ? Trust.KEEPER_OR_ADMIN : Trust.MEMBER;
   }
 
   /** A member's name, or the start of its key. */

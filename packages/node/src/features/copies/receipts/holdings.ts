@@ -331,12 +331,18 @@ export class Holdings {
     return receipt === undefined || receipts.signedMs(receipt) <= lastSeen.heardMs(member);
   }
 
-  /** The present members and keepers among `Receipts.heardFrom`. */
+  /**
+   * The present members and keepers among `Receipts.heardFrom`. While this node is refused as removed, a peer that may
+   * have been removed with it is left out, because the writes that it holds would reach nobody else.
+   */
   #heardFrom(store: Store): PubKey[] {
-    const keys = [...this.#options.receipts.heardFrom(store)]
-      .sort()
-      .map((key) => bytesFromKey(key) as PubKey);
-    return keys.filter((key) => this.#options.membership.isHolder(store, key));
+    const { catalog, membership, receipts } = this.#options;
+    const { store: root, row } = catalog.rootOf(store) ?? {};
+    const refuser = row?.leaving === undefined ? row?.removalSource?.peer : undefined;
+    const counts = (peer: PubKey): boolean =>
+      root === undefined || refuser === undefined || membership.outweighs(root, { peer, refuser });
+    const keys = [...receipts.heardFrom(store)].sort().map((key) => bytesFromKey(key) as PubKey);
+    return keys.filter((key) => membership.isHolder(store, key) && counts(key));
   }
 
   #others(store: Store): Member[] {

@@ -91,6 +91,11 @@ export function whyInviteAdmitsNobody(
     : `${member}, ${oneOf(role)}: the invite was not used`;
 }
 
+/** Whether the log has the invite. A node gets nothing after its removal, so it lacks any invite that is later. */
+export function knowsInvite({ system }: Store, inviteText: string): boolean {
+  return system.invite(inviteId(decodeInviteToken(inviteText))) !== undefined;
+}
+
 /**
  * Whether the member's person was readmitted after the invite was made, by the ids of the two ops, which sort by time.
  * A device that has recovered since then has no readmission of its own, so this looks at the person's recovery key if

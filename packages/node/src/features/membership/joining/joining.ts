@@ -36,6 +36,7 @@ import { boxTag, recoveryKeysWith } from "../people/boxes.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import { recoverFromCopy } from "../people/recover-from-copy.ts";
 import type { Retirements } from "../retirements/retirements.ts";
+import type { Departures } from "../members/departures.ts";
 import type { People } from "../people/people.ts";
 import { whyInviteAdmitsNobody } from "./invite-uses.ts";
 import {
@@ -83,6 +84,7 @@ export interface JoinPorts extends SessionPorts {
   readonly rebuilds: Rebuilds;
   readonly returns: Returns;
   readonly people: People;
+  readonly departures: Departures;
   readonly retirements: Retirements;
   readonly encryption: Encryption;
 }
@@ -279,6 +281,7 @@ async function unlock({ copy, contact, takeKeys }: In<"synced">, join: Join): Pr
   const { store, row } = copy;
   if (takeKeys) assertNotHeldBack(store, join);
   assertRecoveryIsWhole(store, contact, join);
+  assertIsMember(store, join);
 
   await takeKeys?.();
   const isReturn = row.isReturning === true || join.catalog.subtree(copy).some(({ isDamaged }) => isDamaged);
@@ -388,6 +391,14 @@ function assertRecoveryIsWhole(root: Store, contact: PubKey, { method, self }: J
   if (recovery === undefined || !root.isOpen) return;
   if (root.roster.wasAdmitted(self) && hasHeads(root, recovery)) return;
   throw new LatticeError("unavailable", reason`cannot recover through ${shortForm(contact)}: ${LACKS_HEADS}`);
+}
+
+/** A contact that lacks this node's removal accepts it all the same, as another device of a removed person does. */
+function assertIsMember(root: Store, { departures }: Join): void {
+  const why = root.isOpen ? departures.whyOut(root) : undefined;
+  if (why === undefined) return;
+  const text = reason`${why}; ${advice("ask-invite", "ask for a new invite", "for a new invite")}, or ${advice("ask-readmission", "ask an admin to readmit you")}`;
+  throw new LatticeError("permission-denied", coded("removed", {}, text));
 }
 
 function hasHeads({ history }: Store, { heads }: Recovering): boolean {

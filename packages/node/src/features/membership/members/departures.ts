@@ -29,13 +29,7 @@ import {
 } from "@lattice/model";
 import { writeStepDown, type Store } from "@lattice/kernel";
 import type { sync } from "@lattice/proto";
-import {
-  checkShape,
-  REMOVED,
-  type SessionExtension,
-  type SessionPort,
-  type SyncSession,
-} from "@lattice/sync";
+import { checkShape, type SessionExtension, type SessionPort, type SyncSession } from "@lattice/sync";
 import { NONCE_BYTES, revocationName, Role, signNotice, verifyNotice } from "@lattice/systemstore";
 import type { CopyGuard } from "../../copies/custody/copy-guard.ts";
 import { risksText, type Risk } from "../../copies/custody/risk.ts";
@@ -47,6 +41,7 @@ import type { Entry } from "../../../stores/store-catalog.ts";
 import type { Stores } from "../../../stores/stores.ts";
 import { includesBytes } from "./key-checks.ts";
 import { assertNotLastOwner, stayWarning } from "./last-owner.ts";
+import { RemovalClaims } from "./removal-claims.ts";
 import type { NodeFeature } from "../../../feature.ts";
 import type { Logged } from "../../../error-log.ts";
 import type { MemberPorts } from "../../copies/receipts/member-ports.ts";
@@ -75,8 +70,16 @@ type Stage =
   /** The departure is off, because this node was readmitted, or has become the last owner. */
   | { kind: "staying" };
 
+interface DepartureState {
+  readonly kind: "leaving" | "left" | "removed";
+  readonly text: string;
+  /** One peer says that this node was removed, but another still syncs with it; see `RemovalClaims`. */
+  readonly isDisputed?: boolean;
+}
+
 export class Departures implements NodeFeature {
   readonly #options: DeparturesOptions;
+  readonly #claims: RemovalClaims;
   /** The attempt to hand over that is running for a root. */
   readonly #handOvers = new WeakMap<Store, Promise<void>>();
   /** The writes and files that no member confirmed in the last attempt. */
@@ -84,6 +87,7 @@ export class Departures implements NodeFeature {
 
   constructor(options: DeparturesOptions) {
     this.#options = options;
+    this.#claims = new RemovalClaims(options);
   }
 
   /** Resolves when a member has confirmed the departure, or after a short wait. The node then continues by itself. */
@@ -99,7 +103,7 @@ export class Departures implements NodeFeature {
     if (this.#leaving(root) === undefined) {
       // A root has no entry once its copy is deleted.
       const isMember =
-        catalog.entryOf(root) && root.roster.can(root.author, "read") && !this.#isShutOut(root);
+        catalog.entryOf(root) && root.roster.can(root.author, "read") && !this.#claims.isShutOut(root);
       if (!isMember)
         throw new LatticeError(
           "failed-precondition",
@@ -178,7 +182,7 @@ export class Departures implements NodeFeature {
 
     // `isSame` says that a session has found the same writes on both sides.
     const isInSync = connector.sessions(root).some(({ isSame }) => isSame);
-    const isRefused = this.#refusedBy(root) !== undefined;
+    const isRefused = this.#claims.isRefused(root);
     if (leftMs !== undefined) {
       // A node that was removed before it could announce anything has no step down that a readmission would lift. It
       // knows that it is back because members sync with it again.
@@ -188,7 +192,7 @@ export class Departures implements NodeFeature {
 
     // A member has the step down if it refuses this node, or has the same writes. A node without a step down in its log
     // is out if it is shut out: a member has written its notice, or has removed it.
-    const isConfirmed = isAnnounced ? isRefused || isInSync : this.#isShutOut(root);
+    const isConfirmed = isAnnounced ? isRefused || isInSync : this.#claims.isShutOut(root);
     if (isConfirmed) return { kind: "confirmed" };
     if (!isMember) return { kind: "announced" };
     return { kind: isHandedOver ? "announcing" : "handing-over" };
@@ -267,7 +271,7 @@ export class Departures implements NodeFeature {
   /** Whether this node has left a root store, or was removed from it. */
   isOutside(root: Store): boolean {
     const isLeft = this.#leaving(root)?.leftMs !== undefined;
-    return isLeft || root.system.isFormerMember(root.author) || this.#isShutOut(root);
+    return isLeft || root.system.isFormerMember(root.author) || this.#claims.isShutOut(root);
   }
 
   /** Whether members have confirmed that they hold all that this node had when it began to leave. */
@@ -295,7 +299,7 @@ export class Departures implements NodeFeature {
   }
 
   /** Undefined while this node is an ordinary member. */
-  stateOf(store: Store): { kind: "leaving" | "left" | "removed"; text: string } | undefined {
+  stateOf(store: Store): DepartureState | undefined {
     const { catalog, membership, clock } = this.#options;
     const root = catalog.rootOf(store)?.store;
     if (root === undefined) return undefined;
@@ -320,57 +324,35 @@ export class Departures implements NodeFeature {
     }
 
     // This node knows of its removal from its own log, or else from the refusal of a member.
-    const why = membership.whyRemoved(root, root.author) ?? this.#removal(root);
-    return why
-      ? { kind: "removed", text: `${why}: it keeps its copy, but its new writes do not count` }
-      : undefined;
+    const inLog = membership.whyRemoved(root, root.author);
+    const claim = inLog === undefined ? this.#claims.strongest(root) : undefined;
+    const why = inLog ?? claim?.text;
+    if (why === undefined) return undefined;
+    const text = `${why}: it keeps its copy, but its new writes do not count`;
+    return {
+      kind: "removed",
+      text,
+      ...(claim && this.#claims.isDisputed(root, claim) && { isDisputed: true }),
+    };
   }
 
-  /** `onSessionEnded` also clears a saved refusal if members accept this node, which a session in sync shows. */
+  /** Says why this node is out of a store, unless it is a member, is still leaving, or has reason to doubt its removal. */
+  whyOut(store: Store): string | undefined {
+    const state = this.stateOf(store);
+    return state?.kind === "leaving" || state?.isDisputed === true ? undefined : state?.text;
+  }
+
   onSessionSame(session: SyncSession): Promise<void> {
-    return this.onSessionEnded(session);
+    return this.#claims.save(session.store, session);
   }
 
-  /** Saves a refusal, because members send a removed node nothing more, not even its revocation. */
-  async onSessionEnded({ store, peer, isLive }: SyncSession): Promise<void> {
-    const { catalog, stores } = this.#options;
-    const row = catalog.entryOf(store)?.row;
-    if (row === undefined || store.parent !== undefined) return;
-
-    // `isLive` says that this session had caught up. Its peer has then accepted this node, unless it has ended the
-    // session with a refusal.
-    const refuser = this.#refusedBy(store)?.peer;
-    const hasPeerRefused = refuser !== undefined && equalBytes(refuser, peer);
-    const isAccepted = this.#isSyncing(store) || (isLive && !hasPeerRefused);
-    const removal = isAccepted ? undefined : this.#removal(store);
-    if (removal !== row.removal) await stores.putRow(store, { ...row, removal });
+  onSessionEnded(session: SyncSession): Promise<void> {
+    return this.#claims.save(session.store, session);
   }
 
-  /**
-   * The words of a member that refuses this node now. Otherwise the saved ones, unless this node syncs again. They also
-   * end if it has no peers left, because no session could then clear them.
-   */
-  #removal(root: Store): string | undefined {
-    const { catalog, membership } = this.#options;
-    const refusal = this.#refusedBy(root);
-    if (refusal !== undefined) return quote(membership.labelOf(root, refusal.peer), refusal.message);
-    const saved = catalog.entryOf(root)?.row.removal;
-    const stillApplies = saved && !this.#isSyncing(root) && membership.peersOf(root).length > 0;
-    return stillApplies ? saved : undefined;
-  }
-
-  /** A refusal comes without proof, so it decides nothing while another member still syncs with this node. */
-  #isShutOut(root: Store): boolean {
-    return this.#refusedBy(root) !== undefined && !this.#isSyncing(root);
-  }
-
-  #isSyncing(root: Store): boolean {
-    return this.#options.connector.sessions(root).some(({ isLive }) => isLive);
-  }
-
-  /** A member whose last answer was that this node no longer belongs to the store, and its words. */
-  #refusedBy(store: Store): { peer: PubKey; message: string } | undefined {
-    return this.#options.connector.refusal(store, REMOVED);
+  /** A readmission can arrive through a peer whose word alone would not end the saved claim. */
+  onSystemChanged(store: Store): Promise<void> | undefined {
+    return this.#options.catalog.entryOf(store)?.row.removal ? this.#claims.save(store) : undefined;
   }
 
   #leaving(root: Store): Leaving | undefined {
@@ -389,11 +371,6 @@ export class Departures implements NodeFeature {
     // after all states them again.
     receipts.announce([root, ...catalog.below(root)]);
   }
-}
-
-/** Names the source of a claim, unless the claim starts with that name. */
-function quote(source: string, claim: string): string {
-  return claim.startsWith(`${source} `) ? claim : `${source} says that ${claim}`;
 }
 
 /** Whether the log has the member's step down with this nonce, even if that is void because no other owner was left. */

@@ -1,0 +1,106 @@
+/**
+ * Decides whether to believe a peer that refuses this node as removed (weaver.md §7). Service.
+ *
+ * Members send a removed node nothing more, not even its revocation. So it learns of its removal only from a refusal,
+ * which is a *claim* without proof. A peer that still syncs with this node *disputes* the claim, unless its word counts
+ * for less than the refuser's: the devices of a removed person all lack the revocation, and go on syncing with each other.
+ */
+import type { Store } from "@lattice/kernel";
+import { equalBytes } from "@lattice/model";
+import { REMOVED, type SyncSession } from "@lattice/sync";
+import type { RemovalSource } from "../../../stores/inventory.ts";
+import type { Stores } from "../../../stores/stores.ts";
+import type { MemberPorts } from "../../copies/receipts/member-ports.ts";
+import { grantCountOf } from "../people/readmissions.ts";
+
+interface RemovalClaimsOptions extends Pick<MemberPorts, "catalog" | "connector" | "membership"> {
+  readonly stores: Stores;
+}
+
+interface RemovalClaim {
+  readonly text: string;
+  /** Undefined if a release before 0.6 has saved the claim. */
+  readonly source: RemovalSource | undefined;
+}
+
+export class RemovalClaims {
+  readonly #options: RemovalClaimsOptions;
+
+  constructor(options: RemovalClaimsOptions) {
+    this.#options = options;
+  }
+
+  /** The claim whose source counts most, among the present ones and the saved one. */
+  strongest(root: Store): RemovalClaim | undefined {
+    const trustOf = ({ source }: RemovalClaim): number =>
+      this.#options.membership.trustIn(root, source?.peer);
+    return [...this.#present(root), ...this.#saved(root)].sort((a, b) => trustOf(b) - trustOf(a))[0];
+  }
+
+  /** Whether the last answer of any peer was a refusal, even a disputed one. */
+  isRefused(root: Store): boolean {
+    return this.#present(root).length > 0;
+  }
+
+  /** Whether the last answer of a peer was a refusal that no other peer disputes. */
+  isShutOut(root: Store): boolean {
+    return this.#present(root).some((claim) => !this.isDisputed(root, claim));
+  }
+
+  isDisputed(root: Store, { source }: RemovalClaim): boolean {
+    const { connector, membership } = this.#options;
+    return connector
+      .sessions(root)
+      .some(({ peer, isLive }) => isLive && membership.outweighs(root, { peer, refuser: source?.peer }));
+  }
+
+  /** Saves the claim that this node believes, so that it lasts while its source is unreachable, and over a restart. */
+  async save(root: Store, session?: SyncSession): Promise<void> {
+    const { catalog, stores } = this.#options;
+    const row = catalog.entryOf(root)?.row;
+    if (row === undefined || root.parent !== undefined) return;
+
+    const claim = this.strongest(root);
+    const isBelieved =
+      claim && !this.isDisputed(root, claim) && !(session && this.#hasDisputed(session, claim));
+    const { text, source } = isBelieved === true ? claim : {};
+    if (text !== row.removal || source?.grantCount !== row.removalSource?.grantCount)
+      await stores.putRow(root, { ...row, removal: text, removalSource: source });
+  }
+
+  /** A session that had caught up shows that its peer has accepted this node, unless it has ended with a refusal. */
+  #hasDisputed({ store, peer, isLive }: SyncSession, { source }: RemovalClaim): boolean {
+    const hasRefused = this.#present(store).some((claim) => equalBytes(claim.source.peer, peer));
+    return (
+      isLive && !hasRefused && this.#options.membership.outweighs(store, { peer, refuser: source?.peer })
+    );
+  }
+
+  /** The claims of the peers whose last answer was that this node no longer belongs to the store. */
+  #present(root: Store): (RemovalClaim & { source: RemovalSource })[] {
+    const { connector, membership } = this.#options;
+    return connector.refusals(root, REMOVED).map(({ peer, message, grantCount }) => ({
+      text: quote(membership.labelOf(root, peer), message),
+      source: { peer, grantCount },
+    }));
+  }
+
+  /**
+   * The saved claim ends if it is disputed, or if this node has been admitted again since. It also ends if no peer is
+   * left, because no session could then dispute it.
+   */
+  #saved(root: Store): RemovalClaim[] {
+    const { catalog, membership } = this.#options;
+    const { removal: text, removalSource: source } = catalog.entryOf(root)?.row ?? {};
+    if (text === undefined) return [];
+    const claim = { text, source };
+    const isReadmitted = source && root.isOpen && grantCountOf(root.system, root.author) > source.grantCount;
+    const hasEnded = isReadmitted || this.isDisputed(root, claim) || membership.peersOf(root).length === 0;
+    return hasEnded ? [] : [claim];
+  }
+}
+
+/** Names the source of a claim, unless the claim starts with that name. */
+function quote(source: string, claim: string): string {
+  return claim.startsWith(`${source} `) ? claim : `${source} says that ${claim}`;
+}
