@@ -34,7 +34,7 @@ export function accountFindings(parts: AccountParts): Reason[] {
   return [
     ...(whyPhraseUnsaved ? [whyPhraseUnsaved] : []),
     ...keeperFindings(parts, root),
-    ...missingTeams(own).map((listed) => teamMissing(parts, listed)),
+    ...absentTeams(parts).map((listed) => teamMissing(parts, listed)),
     ...strangersIn(root).map(strangerInAccount),
     ...(own.isMoving ? [MOVE_UNFINISHED] : []),
   ];
@@ -63,10 +63,24 @@ export function keeperFindings({ own, keepers }: AccountParts, root: Store): Rea
   return [coded("account-not-kept", {}, reason`no keeper has the account (${why}): ${withToken}`)];
 }
 
-export function teamMissing({ joiner }: AccountParts, listed: ListedTeam): Reason {
+/** The teams that this device lacks, and those of which it has only the copy from before it left. */
+function absentTeams({ own, joiner }: AccountParts): ListedTeam[] {
+  const left = [...own.notes.teams.values()].filter((listed) => joiner.isLeftBehind(listed));
+  return [...new Set([...missingTeams(own), ...left])];
+}
+
+export function teamMissing({ own, joiner }: AccountParts, listed: ListedTeam): Reason {
+  if (joiner.isLeftBehind(listed)) return leftBehind(own, listed);
   const team = listed.name;
   const why = joiner.whyMissing(listed) || "it has not been fetched";
   const text = reason`team "${team}" is not on this device (${why}): start a device that has it, and ${advice("recover-account", "enter with the phrase")} if it stays away; if you are no longer in it, ${advice("leave-team", "leave it", team)}`;
+  return coded("team-missing", { team }, text);
+}
+
+/** A device that has left without the oldest phrase looks like one that was signed out, which may have been stolen. */
+function leftBehind({ ports }: OwnAccount, { name: team }: ListedTeam): Reason {
+  const key = shortForm(ports.self);
+  const text = reason`this device has left "${team}" alone, and does not return by itself: if you are in the team on another device, ${advice("ask-readmission", "ask an admin to readmit this one", key)} by its key ${key}; if not, ${advice("leave-team", "leave it", team)}`;
   return coded("team-missing", { team }, text);
 }
 

@@ -17,6 +17,7 @@ import { sourceOf } from "../../../reach/address-book.ts";
 import type { Reach } from "../../../reach/reach.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { RootClocks } from "../../../stores/clocks/root-clocks.ts";
+import type { Departures } from "../members/departures.ts";
 import { grantJoin } from "./grant-join.ts";
 import { InviteRateLimiter } from "./invite-rate-limiter.ts";
 import type { ReadmissionRequests } from "./readmission-requests.ts";
@@ -25,6 +26,7 @@ export interface AnswerPorts {
   readonly clock: Clock;
   readonly catalog: StoreCatalog;
   readonly clocks: RootClocks;
+  readonly departures: Departures;
   readonly reach: Reach;
   readonly events: NodeEvents;
   readonly features: Features;
@@ -36,7 +38,7 @@ export function answerJoins(
   ports: AnswerPorts,
   readmissionRequests: ReadmissionRequests,
 ): (channel: Channel) => Promise<void> {
-  const { catalog, clock, clocks, reach, events, features, keeping } = ports;
+  const { catalog, clock, clocks, departures, reach, events, features, keeping } = ports;
   // All channels share this. It refuses a peer that has guessed wrong too often.
   const limiter = new InviteRateLimiter(clock);
 
@@ -55,8 +57,10 @@ export function answerJoins(
         peers: () => reach.addressList(store!),
         // A former member needs a readmission by an admin, who learns of the request from a finding.
         onAsksBack: (root, key) => readmissionRequests.note(root, key),
+        isOut: (root) => departures.whyOut(root) !== undefined,
         assertMayEnrol: (root, key) => keeping?.assertMayEnrol(root, key),
       });
+    const wasPresent = store?.system.isMember(peer) === true;
     const deciding = store && keeping?.paceJoin ? keeping.paceJoin(store, decide) : decide();
     const grant = await (keeping?.explainJoin?.(request, deciding) ?? deciding);
 
@@ -71,8 +75,9 @@ export function answerJoins(
     reach.book.learn(peer, addresses, sourceOf(channel));
     // The difference between the two clocks helps to notice a wrong one. Older releases send no time.
     if (timeMs !== undefined) clocks.checkOf(root)?.note(peer, timeMs - clock.now());
+    // A present member may repeat its join, or show an invite that it does not need.
     const text = `${nodeName || shortForm(peer)} has joined`;
-    events.publish({ kind: "member-joined", text, storeId: root.id, peer });
+    if (!wasPresent) events.publish({ kind: "member-joined", text, storeId: root.id, peer });
     return grant;
   }
 

@@ -10,7 +10,7 @@
  *
  * A request shows the invite's secret only to an admin, and only if the invite is not a key. Otherwise it has a `proof`
  * of the secret. A former key has *gone alone* if it has left or was removed without its person, like a stolen or sold
- * device.
+ * device. It is *barred* from returning as that person, unless it has stepped down and they have no other device here.
  */
 import { blockReason } from "@lattice/kernel/internal";
 import { assert, compareBytes, equalBytes, LatticeError, type PubKey } from "@lattice/model";
@@ -19,9 +19,16 @@ import { KeyKind, type InviteState, type SystemState } from "@lattice/systemstor
 import { NODE_NAME_CHARS_MAX } from "../../../limits.ts";
 import { conditionOf, type InviteCondition } from "../../../stores/invite-condition.ts";
 import { ownActor } from "../people/actor.ts";
-import { recoveryKeysWith, recoveryOf } from "../people/boxes.ts";
+import { recoveryKeysWith, recoveryOf, type Recovery } from "../people/boxes.ts";
 import { grantStep, isUnconfirmed, presentKeys } from "../people/grants.ts";
-import { hasGoneAlone, hasLeft, hasLeftOn, isBinding, keysToReadmit } from "../people/has-gone-alone.ts";
+import {
+  hasGoneAlone,
+  hasLeft,
+  hasLeftOn,
+  isBarred,
+  isBinding,
+  keysToReadmit,
+} from "../people/has-gone-alone.ts";
 import { consentOfInvite, isForDevice } from "../people/key-invites.ts";
 import { formerPhraseWith, readmissionOf } from "../people/readmissions.ts";
 import { enrolNewcomer } from "./enrol-newcomer.ts";
@@ -41,6 +48,7 @@ export async function grantByInvite(
   const { store, request, peer } = attempt;
   const { system, roster, gate } = store;
   const inviteKey = invite.key as PubKey | undefined;
+  assertIsInside(attempt, invite);
   // An invite that is a key needs no such check: it shows as revoked as soon as its inviter loses the role.
   if (inviteKey === undefined) assertMayGrantRole(attempt, invite);
   assertSupported(attempt, system.levelNow());
@@ -70,13 +78,23 @@ export async function grantByInvite(
     await admitAsAdmin(attempt, invite, name);
   } else if (request.proof !== undefined) {
     // Only an admin can lift a revocation. "former" tells the peer to ask for the readmission of its person. That would
-    // not bring back a device that has gone alone, so "rank" tells it to try again when the inviter is online.
-    if (system.isFormerMember(peer)) throw refusal(hasGoneAlone(system, peer) ? "rank" : "former");
+    // not bring back a device that is barred, so "rank" tells it to try again when the inviter is online.
+    if (system.isFormerMember(peer)) throw refusal(isBarred(system, peer) ? "rank" : "former");
     // If the invite is a key, the peer is a member already, and only an admin could raise its role.
     if (inviteKey === undefined) await redeem(attempt, request.proof, name);
   }
   // If neither branch applies, this node was asked as an admin but cannot grant the role, and writes nothing.
   return undefined;
+}
+
+/**
+ * An admission would reach no member if this node is leaving or removed, which its own log may not show. Its own
+ * invites end with it. For another one, `unavailable` sends the peer on to the next member.
+ */
+function assertIsInside({ store, isOut }: JoinAttempt, { inviter }: InviteState): void {
+  if (store.gate.find("leaving") === undefined && isOut?.(store) !== true) return;
+  if (equalBytes(inviter, store.author)) throw refusal("demoted");
+  throw new LatticeError("unavailable", "this node is no longer a member");
 }
 
 /**
@@ -104,9 +122,11 @@ function shouldUse(attempt: JoinAttempt, invite: InviteState): boolean {
   const hasUsedIt = [invite.usedBy, ...invite.users].some((user) => equalBytes(user, peer));
   if (!hasUsedIt) assertOpen(condition, invite.uses);
   // A former member needs an invite that is unused, and newer than its departure. For a person who has left by their
-  // own will, the admins are asked instead.
-  if (system.isFormerMember(peer) && (hasUsedIt || isRevokedSince(system, invite, peer)))
-    throw hasLeft(system, peer) ? askForReadmission(attempt, peer) : refusal("stale");
+  // own will, or their last device, the admins are asked instead.
+  if (system.isFormerMember(peer) && (hasUsedIt || isRevokedSince(system, invite, peer))) {
+    const isOwnWill = hasLeft(system, peer) || (hasGoneAlone(system, peer) && !isBarred(system, peer));
+    throw isOwnWill ? askForReadmission(attempt, peer) : refusal("stale");
+  }
   if (hasUsedIt) return false;
 
   // A present member leaves the invite unused if it asks for that. It never takes a place in one for a group, which
@@ -117,7 +137,7 @@ function shouldUse(attempt: JoinAttempt, invite: InviteState): boolean {
   // Many people have seen an invite for a group. So it readmits only a person who has left, and only on the device that
   // did that.
   if (isForGroup && system.admissionOf(peer) !== undefined && !hasLeftOn(system, peer))
-    throw hasGoneAlone(system, peer) ? refusal("loneDevice") : askForReadmission(attempt, peer);
+    throw isBarred(system, peer) ? refusal("loneDevice") : askForReadmission(attempt, peer);
   return true;
 }
 
@@ -153,11 +173,12 @@ async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: str
   const { system, roster } = store;
   const { role, secretHash } = invite;
   const isFormer = system.isFormerMember(peer);
-  const personKeys = isFormer ? keysToReadmit(system, peer) : presentKeys(system, peer);
+  // The phrase of a device that has stepped down alone is still present.
+  const personKeys = [...presentKeys(system, peer), ...(isFormer ? keysToReadmit(system, peer) : [])];
 
-  // The peer comes back as a person of its own if it has gone alone. It also does if it no longer has its person's
+  // The peer comes back as a person of its own if it is barred. It also does if it no longer has its person's
   // phrase, because that may have leaked, and brought the devices of a thief.
-  const isAlone = isFormer && (lacksPhrase(attempt, personKeys) || hasGoneAlone(system, peer));
+  const isAlone = isFormer && (isBarred(system, peer) || lacksPhrase(attempt, personKeys));
   // A peer that the store has never seen has no `personKeys`.
   const keys = isAlone || personKeys.length === 0 ? [peer] : personKeys;
 
@@ -176,8 +197,8 @@ async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: str
 }
 
 /**
- * Whether a former member's person has had a phrase, but the request shows none of those that would return with
- * `returningKeys`. Throws if it shows only some of them, as after a move to another account. An admin must then decide
+ * Whether a former member's person has had a phrase, but the request shows none of theirs. Throws if it shows one, but
+ * not the only one that would return with `returningKeys`, as after a move to another account. An admin must then decide
  * about the others.
  */
 function lacksPhrase(attempt: JoinAttempt, returningKeys: readonly PubKey[]): boolean {
@@ -188,10 +209,10 @@ function lacksPhrase(attempt: JoinAttempt, returningKeys: readonly PubKey[]): bo
     .filter((key) => system.kindOf(key) === KeyKind.RECOVERY)
     .flatMap((key) => recoveryOf(system, key) ?? []);
   const returning = phrases.filter(({ key }) => returningKeys.some((each) => equalBytes(each, key)));
-  const shown = returning.filter(({ tag }) => equalBytes(tag, request.phraseTag ?? NOTHING));
+  const isShown = ({ tag }: Recovery): boolean => equalBytes(tag, request.phraseTag ?? NOTHING);
 
-  if (shown.length > 0 && shown.length < returning.length) throw askForReadmission(attempt, peer);
-  return phrases.length > 0 && shown.length === 0;
+  if (phrases.some(isShown) && !returning.every(isShown)) throw askForReadmission(attempt, peer);
+  return phrases.length > 0 && !returning.some(isShown);
 }
 
 /** The caller has checked the proof, and that the invite is open. */

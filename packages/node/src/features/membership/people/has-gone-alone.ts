@@ -23,13 +23,23 @@ interface Change {
 
 /**
  * The keys that the readmission of this member brings back. A key that has gone alone returns only if `member` is that
- * very key, and then brings no other back.
+ * very key. It then brings no other back, unless it may return for its person.
  */
 export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
-  if (hasGoneAlone(system, member)) return [member];
+  if (isBarred(system, member)) return [member];
   return lastingKeys(system, member).filter(
-    (key) => system.isFormerMember(key) && !hasGoneAlone(system, key),
+    (key) => equalBytes(key, member) || (system.isFormerMember(key) && !hasGoneAlone(system, key)),
   );
+}
+
+/**
+ * Whether the key has gone alone, and may not ask to come back for its person. A device that has stepped down may, as
+ * after it has left without the oldest phrase. But it may not while its person has another device here, or a thief
+ * could sign a stolen phone out, and return as its owner.
+ */
+export function isBarred(system: SystemState, key: PubKey): boolean {
+  if (!hasGoneAlone(system, key)) return false;
+  return isPhrase(system, key) || isRemovedAlone(system, key) || system.devicesOf(key).length > 0;
 }
 
 /**
@@ -49,14 +59,20 @@ export function hasGoneAlone(system: SystemState, key: PubKey): boolean {
   // A key can also be former because its admission is cut. It has then neither left nor been removed.
   if (change?.kind !== "revocation") return false;
 
-  // `isOfDevice` marks the removal of a single key of any kind. Every ending counts, because a device may be reported
-  // stolen after its person was removed. `change` is one of those endings, so listing it too is redundant.
-  const removesItAlone = (each: Change): boolean =>
-    revokeOf(system, each)?.isOfDevice === true && !isBinding(system, key, each);
-  if ([change, ...endingsOf(system, key)].some(removesItAlone)) return true;
+  if (isRemovedAlone(system, key)) return true;
 
   const hasSteppedDown = isStepDown(system, change) || isBinding(system, key, change);
   return hasSteppedDown && isOutlasted(system, key);
+}
+
+/**
+ * `isOfDevice` marks the removal of a single key of any kind. Every ending counts, because a device may be reported
+ * stolen after its person was removed.
+ */
+function isRemovedAlone(system: SystemState, key: PubKey): boolean {
+  return endingsOf(system, key).some(
+    (each) => revokeOf(system, each)?.isOfDevice === true && !isBinding(system, key, each),
+  );
 }
 
 /** Whether the key has gone with its whole person, and no other person has removed any key of that person. */

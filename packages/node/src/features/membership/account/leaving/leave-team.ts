@@ -58,7 +58,8 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
   // `remaining` has a warning if keys of the person stay in the team. If one of them is another device of the account,
   // that device still needs the team on the list.
   const isInUse = remaining.length > 0 && otherDevices(own).some((key) => root?.system.isMember(key));
-  if (!isInUse) await noteTeamGone(own, team);
+  if (isInUse) await setAbsence(own.ports.inventory, team, "left");
+  else await noteTeamGone(own, team);
 
   // This device's own departure goes on in the background until a member has confirmed it.
   const departure = root && own.ports.departures.stateOf(root);

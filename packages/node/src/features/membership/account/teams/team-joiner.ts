@@ -27,6 +27,8 @@ export interface TeamFailure {
 
 type ChoicesWithPhrase = JoinChoices & { readonly phrase: string };
 
+const NOT_ADMITTED = "no device has admitted this one yet";
+
 export class TeamJoiner {
   readonly #own: OwnAccount;
   /** Only one attempt runs for a team at a time. */
@@ -44,6 +46,12 @@ export class TeamJoiner {
   whyMissing({ genesisHash }: ListedTeam): Reason | undefined {
     const problem = this.#own.ports.catalog.byGenesis(genesisHash)?.problem;
     return problem || this.#failures.get(bytesKey(genesisHash));
+  }
+
+  /** Whether this device has left a team that the account lists again or still, and the members refuse it. */
+  isLeftBehind({ genesisHash, isGone }: ListedTeam): boolean {
+    const hasLeft = absenceFrom(this.#own.ports.inventory, genesisHash) === "left";
+    return hasLeft && !isGone && this.#failures.get(bytesKey(genesisHash)) === NOT_ADMITTED;
   }
 
   /** A recovery enters all teams itself, so `fetchAll` fetches nothing while it runs. */
@@ -232,7 +240,7 @@ export class TeamJoiner {
     // A join's own error would tell the user to ask for an invite, while this device only has to wait.
     const isNotAdmitted =
       choices.phrase === undefined && LatticeError.from(error).code === "permission-denied";
-    const why = isNotAdmitted ? "no device has admitted this one yet" : reasonOf(error);
+    const why = isNotAdmitted ? NOT_ADMITTED : reasonOf(error);
     this.#failures.set(bytesKey(team.genesisHash), why);
     throw error;
   }

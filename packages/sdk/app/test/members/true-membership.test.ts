@@ -1,0 +1,164 @@
+/** A join resolves, and a write counts as saved, only for a device that the other members take for one of theirs. */
+import { expect, it } from "vitest";
+import { codesOf, refusalOf, scene } from "./account-scene.ts";
+
+type World = ReturnType<typeof scene>;
+type Device = Awaited<ReturnType<World["start"]>>;
+
+/** Ann's team, with Ben on a laptop and a phone that reach each other. */
+async function flat(world: World) {
+  const ann = await world.start("ann");
+  const laptop = await world.start("laptop");
+  const phone = await world.start("phone");
+  const hers = await ann.found("flat");
+  const his = await laptop.join(await hers.invite());
+  const phrase = await laptop.savePhrase();
+  await phone.recover({ phrase });
+  await world.mesh.pass(5_000);
+  const amounts = async () =>
+    (await hers.tables.costs.list({ orderBy: "amount" })).map(({ amount }) => amount);
+  return { ann, laptop, phone, hers, his, phrase, amounts };
+}
+
+async function write(device: Device, amount: number): Promise<void> {
+  const team = (await device.resume())!;
+  await team.tables.costs.insert({ amount });
+  await team.close();
+}
+
+it("lets a removed person back in with a new invite, while both their devices run", async () => {
+  await using world = scene();
+  const { laptop, phone, hers, his, amounts } = await flat(world);
+  await hers.remove("laptop");
+  await world.mesh.pass(5_000);
+  expect(await refusalOf(his.tables.costs.insert({ amount: 0 }))).toBe("removed: ask-readmission");
+  await his.close();
+
+  await (await laptop.join(await hers.invite())).close();
+  await world.mesh.pass(30_000);
+  await write(laptop, 1);
+  await write(phone, 2);
+  await world.mesh.until(async () => expect(await amounts()).toEqual([1, 2]), 60_000);
+});
+
+it("remembers the removal while only the person's own devices answer, until one brings the readmission", async () => {
+  await using world = scene();
+  const { mesh, keeper } = world;
+  const { ann, hers, his, amounts } = await flat(world);
+  const link = await his.link();
+  await hers.remove("laptop");
+  await mesh.pass(5_000);
+  await his.close();
+  await keeper.stop();
+  for (const name of ["laptop", "phone"]) {
+    await mesh.device(name).stop();
+    mesh.cut(ann.node, mesh.device(name));
+  }
+  const [laptop, phone] = [await world.start("laptop"), await world.start("phone")];
+  await mesh.pass(5_000);
+  expect(phone.node.livePeers(phone.node.open("flat"))).toHaveLength(1);
+  expect(await refusalOf(phone.join(link))).toBe("removed: ask-invite,ask-readmission");
+  expect(await phone.teamNames()).toEqual(["flat: ended"]);
+
+  await hers.readmit("laptop");
+  mesh.heal(ann.node, laptop.node);
+  await mesh.until(async () => expect(await phone.teamNames()).toEqual(["flat: member"]), 120_000);
+  await write(phone, 1);
+  await mesh.until(async () => expect(await amounts()).toEqual([1]), 60_000);
+});
+
+it("does not take the word of another removed person, and takes back what only they have confirmed", async () => {
+  await using world = scene();
+  const { mesh, keeper } = world;
+  const { ann, laptop, phone, hers, his } = await flat(world);
+  const cara = await world.start("cara");
+  await cara.join(await hers.invite());
+  await mesh.pass(5_000);
+  const removed = [laptop.node, phone.node, cara.node];
+  for (const peer of [ann.node, keeper]) mesh.cut(peer, ...removed);
+  await hers.remove("laptop", { force: true });
+  await hers.remove("cara", { force: true });
+  await his.tables.costs.insert({ amount: 1 });
+  await mesh.pass(5_000);
+  expect((await his.store.status()).unconfirmedCount).toBe(0);
+
+  mesh.heal(keeper, ...removed);
+  await mesh.until(async () => (await his.store.status()).membership === "removed", 120_000);
+  await mesh.pass(1_000);
+  expect((await his.store.status()).unconfirmedCount).toBeGreaterThan(0);
+  expect(await refusalOf(his.tables.costs.insert({ amount: 2 }))).toBe("removed: ask-readmission");
+});
+
+it("still writes while the keeper disputes the refusal of an admin", async () => {
+  await using world = scene();
+  const { mesh, keeper } = world;
+  const { ann, laptop, hers, his } = await flat(world);
+  mesh.cut(ann.node, keeper, mesh.device("phone"));
+  await hers.remove("laptop", { force: true });
+  await mesh.pass(5_000);
+  expect(laptop.node.departures.stateOf(laptop.node.open("flat"))?.isDisputed).toBe(true);
+  await his.tables.costs.insert({ amount: 1 });
+});
+
+it("does not take a new invite for an unused one while nobody can say whether the device was removed", async () => {
+  await using world = scene();
+  const { mesh, keeper } = world;
+  const { ann, laptop, phone, hers, his, amounts } = await flat(world);
+  await his.close();
+  for (const peer of [ann.node, keeper]) mesh.cut(peer, laptop.node, phone.node);
+  await hers.remove("laptop", { force: true });
+  const invite = await hers.invite();
+  expect(await refusalOf(laptop.join(invite))).toMatch(/^nobody-reachable: retry/);
+
+  for (const peer of [ann.node, keeper]) mesh.heal(peer, laptop.node, phone.node);
+  await (await laptop.join(invite)).tables.costs.insert({ amount: 1 });
+  await mesh.until(async () => expect(await amounts()).toEqual([1]), 60_000);
+});
+
+it("links no device to an account that has removed the maker of the link", async () => {
+  await using world = scene();
+  const { mesh, keeper } = world;
+  const { laptop, phone, phrase } = await flat(world);
+  const link = await phone.account.link();
+  await laptop.account.removeDevice("phone", { phrase });
+  await mesh.pass(5_000);
+  const tablet = await world.start("tablet");
+  mesh.cut(tablet.node, keeper, laptop.node);
+  await expect(tablet.joinAccount(link)).rejects.toThrow("the inviter is no longer allowed to invite");
+});
+
+it.each([1, 5])("lets a person's last device back in as that person (invite for %i)", async (uses) => {
+  await using world = scene();
+  const { mesh } = world;
+  const { ann, laptop, hers, his, phrase, amounts } = await flat(world);
+  const id = await his.tables.costs.insert({ amount: 1 });
+  await laptop.account.removeDevice("phone", { phrase });
+  await his.leave({ withoutPhrase: true });
+  await mesh.pass(5_000);
+
+  const invite = await hers.invite({ uses });
+  if (uses > 1) {
+    expect(await refusalOf(laptop.join(invite))).toBe("awaiting-admin: ask-readmission");
+    const { problems } = await hers.store.status();
+    await hers.readmit(problems!.find(({ code }) => code === "member-asks-back")!.advice[0]!.subject!);
+  }
+  await (await laptop.join(invite)).tables.costs.update(id, { amount: 2 });
+  await mesh.until(async () => expect(await amounts()).toEqual([2]));
+  expect(ann.people("flat")).toEqual(["ann", "laptop"]);
+});
+
+it("tells a device that has left alone why it stays out, and does not let it ask", async () => {
+  await using world = scene();
+  const { mesh } = world;
+  const { ann, phone, hers } = await flat(world);
+  await (await phone.resume())!.leave({ withoutPhrase: true });
+  await mesh.pass(60_000);
+  expect(await refusalOf(phone.join(await hers.invite({ uses: 5 })))).toBe("removed: ask-invite");
+  expect(codesOf((await hers.store.status()).problems)).not.toContain("member-asks-back");
+
+  const { problems } = await phone.account.status.ready();
+  const advice = problems.flatMap((each) => each.advice).find(({ kind }) => kind === "ask-readmission");
+  await hers.readmit(advice!.subject!);
+  await mesh.until(async () => expect(await phone.teamNames()).toEqual(["flat: member"]), 600_000);
+  expect(ann.people("flat")).toEqual(["ann", "laptop,phone"]);
+});
