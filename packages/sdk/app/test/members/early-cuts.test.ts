@@ -1,4 +1,5 @@
 /** A lost device is removed with a time that is far too early. */
+import { toHex } from "@lattice/model";
 import { expect, it } from "vitest";
 import { refusalOf, scene } from "./account-scene.ts";
 
@@ -119,3 +120,47 @@ it.each(["admitted", "promoted", "independent"])(
     );
   },
 );
+
+it("keeps a device that somebody has added since a readmission that it undoes", async () => {
+  await using world = scene();
+  const laptop = await world.start("laptop");
+  const phone = await world.start("phone");
+  const ben = await world.start("ben");
+  const first = await laptop.found("flat");
+  const phrase = await laptop.savePhrase();
+  await phone.recover({ phrase });
+  await ben.join(await first.invite());
+  const bens = { phrase: await ben.savePhrase() };
+  await first.remove("ben");
+  await world.mesh.pass(3_000);
+  await (await phone.resume())!.readmit("ben");
+  await world.mesh.pass(3_000);
+  const tablet = await world.start("tablet");
+  expect(await tablet.recover(bens)).toEqual([]);
+  await world.mesh.pass(3_000);
+  await laptop.account.removeDevice("phone", { phrase, since: 1, keepAdmitted: true });
+  const devices = laptop.node.open("flat").system.devicesOf(ben.node.self);
+  expect(devices.map((key) => toHex(key))).toEqual([toHex(ben.node.self), toHex(tablet.node.self)]);
+});
+
+it("names a second member that has become part of its person, and keeps its rows", async () => {
+  await using world = scene();
+  const laptop = await world.start("laptop");
+  const phone = await world.start("phone");
+  const tablet = await world.start("tablet");
+  const first = await laptop.found("flat");
+  const phrase = await laptop.savePhrase();
+  await phone.recover({ phrase });
+  const second = await tablet.join(await (await phone.resume())!.invite());
+  await second.rename("second");
+  const id = await second.tables.costs.insert({ amount: 1 });
+  await tablet.recover({ phrase, bringTeams: true });
+  await world.mesh.pass(3_000);
+
+  const removal = { phrase, since: 1 };
+  await expect(laptop.account.removeDevice("phone", removal)).rejects.toThrow("the writes of tablet:");
+  await laptop.account.removeDevice("phone", { ...removal, keepAdmitted: true });
+  await world.mesh.pass(3_000);
+  expect(laptop.people("flat")).toEqual(["laptop,tablet"]);
+  expect((await first.tables.costs.get(id))?.amount).toBe(1);
+});

@@ -34,6 +34,7 @@ import { systemStep, type Step } from "../people/key-chain.ts";
 import { closingsOf, closingSteps, mayCloseLater, needsClosing, withdrawalOf } from "../people/closings.ts";
 import { grantsAfterCut } from "./grants-after-cut.ts";
 import { includesBytes, isDevice, isSamePerson } from "./key-checks.ts";
+import { mergedDevices, type MergedDevice } from "./merged-devices.ts";
 
 export interface RevocationRequest {
   /** The key that writes the revocations. */
@@ -112,10 +113,11 @@ export class RevocationPlan {
     // These grants are only for past writes. A write that is dated before its author's grant counts at most as that of
     // a writer, so a higher role would not help. By default, a grant *lifts* the key's earlier revocations, so that
     // they do not apply to it. With `liftsNothing`, they do.
-    const keepWrites = (key: PubKey): Step =>
-      grantStep(root.system, key, { role: Role.WRITER, liftsNothing: true });
+    const keepWrites = ({ key, consent }: { key: PubKey; consent?: weaver.Consent }): Step =>
+      grantStep(root.system, key, { role: Role.WRITER, liftsNothing: true, consent });
+    const pastWriters = [...this.keptFormerDevices().map((key) => ({ key })), ...this.#keptMergedKeys()];
     return {
-      grants: [...this.#grantsForKeptDependents(), ...this.keptFormerDevices().map(keepWrites)],
+      grants: [...this.#grantsForKeptDependents(), ...pastWriters.map(keepWrites)],
       revocations,
       closings: this.closings(random),
       names: nonces.map((nonce) => revocationName(actor, nonce)),
@@ -178,6 +180,27 @@ export class RevocationPlan {
     return this.dependents()
       .filter(({ key, isCut }) => isCut && roster.can(key, "write") && equalBytes(system.personOf(key), key))
       .flatMap(({ key: firstKey }) => system.keysOf(firstKey).filter((key) => isKeptDevice(key, firstKey)));
+  }
+
+  /** The devices that lose their writes from before a merge of two persons, unless those admitted are kept. */
+  cutMergedDevices(): MergedDevice[] {
+    if (this.#request.sinceMs === undefined) return [];
+    const isLost = ({ key, grantId }: MergedDevice): boolean =>
+      !this.grantsLeft(key).some(({ id }) => equalBytes(id, grantId));
+    return mergedDevices(this.#root.system).filter((each) => !this.#isTarget(each.key) && isLost(each));
+  }
+
+  /**
+   * The keys that get their grant in a former person again. Its first key comes first, so that its revocation of each
+   * device ends the new grant too. A first key that still has a role is among the dependents.
+   */
+  #keptMergedKeys(): { key: PubKey; consent?: weaver.Consent }[] {
+    const { system, roster } = this.#root;
+    if (this.#request.keepsAdmitted !== true || !roster.can(this.#request.actor, "admin")) return [];
+    const devices = this.cutMergedDevices();
+    const firstKeys = new Map(devices.map(({ formerPerson }) => [bytesKey(formerPerson), formerPerson]));
+    const ended = [...firstKeys.values()].filter((key) => system.isFormerMember(key));
+    return [...ended.map((key) => ({ key })), ...devices];
   }
 
   /**
@@ -295,7 +318,10 @@ export class RevocationPlan {
         const grant = { role: Math.min(system.roleNow(key), system.roleNow(actor)), liftsNothing: true };
         const after = keepsAdmitted === true ? this.#revocationsToLift(key) : undefined;
         const grants = after ? [grant, { ...grant, after }] : [grant];
-        return grants.map((each) => grantStep(system, key, each));
+        // The new grant cites the one that it replaces. Otherwise it could seem to have missed an earlier removal of
+        // the key's person, and nodes would revoke it as a blind grant.
+        const cites = [system.standingOf(key)!.terms.at(-1)!.id as IntentionId];
+        return grants.map((each) => ({ ...grantStep(system, key, each), cites }));
       });
   }
 
@@ -334,9 +360,19 @@ export class RevocationPlan {
     const { system } = this.#root;
     const by = term.by as PubKey;
     const isPassedOn = !equalBytes(by, key) && (system.isTicket(by) || isSamePerson(system, by, key));
-    // `terms[0]` is the oldest grant, which has brought that key in. A later promotion or readmission is not followed.
-    const above = isPassedOn && !this.#isTarget(by) ? system.standingOf(by)?.terms[0] : undefined;
+    const above = isPassedOn && !this.#isTarget(by) ? this.#entryBefore(by, term) : undefined;
     return above === undefined || compareBytes(above.id, term.id) >= 0 ? term : this.#sourceOf(by, above);
+  }
+
+  /**
+   * The grant that had brought a key in when it wrote `op`: its oldest one that had not ended by then. That is a
+   * readmission if the key was out before, but never a promotion.
+   */
+  #entryBefore(key: PubKey, op: weaver.Term): weaver.Term | undefined {
+    const { terms = [] } = this.#root.system.standingOf(key) ?? {};
+    const isEarlierEnd = (each: weaver.Revocation): boolean =>
+      each.role === Role.UNSPECIFIED && compareBytes(each.id, op.id) < 0 && !this.#isCut(each);
+    return terms.find(({ revocations }) => !revocations.some(isEarlierEnd)) ?? terms[0];
   }
 
   #isTarget(key: Uint8Array): boolean {

@@ -189,7 +189,8 @@ export class Revoker {
     const warnings: Reason[] = [];
     // Only a dry run predicts that an erasure is cut. A real run reports what `#undoCheckpoints` finds in each child.
     if (isDryRun) warnings.push(...cutErasures(root, plan, ports));
-    if (request.keepsAdmitted !== true && !isConfirmed) warnings.push(...evictions(root, cut, request));
+    if (request.keepsAdmitted !== true && !isConfirmed)
+      warnings.push(...evictions(root, { cut, plan }, request));
     warnings.push(...cutWrites(root, { cut, member, isDryRun }, ports));
     // Only a cut at an earlier time can undo changes of the members that this node has seen.
     if (sinceMs !== undefined) warnings.push(...undoneChanges(root, plan));

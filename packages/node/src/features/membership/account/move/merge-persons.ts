@@ -15,7 +15,7 @@ import { grantRole, isOwnPerson, stepDownAs } from "../../members/role-steps.ts"
 import { seenWrites } from "../../members/seen-writes.ts";
 import { keyActor, type Actor } from "../../people/actor.ts";
 import { boxTag, recoveryKeysWith } from "../../people/boxes.ts";
-import { admission } from "../../people/enrolment.ts";
+import { admission, naming } from "../../people/enrolment.ts";
 import { presentKeys } from "../../people/grants.ts";
 import { keysOfPhrase, openBox } from "../../people/phrase/phrase.ts";
 import type { AccountPorts } from "../account-ports.ts";
@@ -88,12 +88,10 @@ export async function mergePersons(root: Store, merge: Merge, ports: AccountPort
   if (isLastDevice) writes.push(stepDownAs(root, source, { role: Role.UNSPECIFIED, random: ports.random }));
   await Promise.all(writes);
 
-  // A name that this device has given its old person now counts for the target, which should keep its own.
+  // A name that this device has given its old person now counts for the target, which should keep its own. The target's
+  // phrase writes that, so that a later removal of this device does not bring the other name back.
   if (targetName !== undefined && targetName !== system.personName(target.key))
-    await root.submitSystem({
-      oneofKind: "setMemberName",
-      setMemberName: { name: targetName, isOfPerson: true },
-    });
+    await target.write(naming(targetName));
 
   if (!isLastDevice) return [twoMembers(root, source.key)];
   const lowered = roster.roleOf() < sourceRole ? ", and you have the lower of the two roles" : "";

@@ -29,15 +29,15 @@ import { includesBytes } from "../key-checks.ts";
 import type { CutPreview, PreviewPorts } from "./preview-cut.ts";
 import type { RevocationPlan, RevocationRequest } from "../revocation-plan.ts";
 
-/** Names the other people who lose their role, because their admission is cut. */
+/** Names the other people who lose their role, and the merged ones who lose their rows, because their admission is cut. */
 export function evictions(
   { system }: Store,
-  { admitted }: CutPreview,
+  { cut, plan }: { cut: CutPreview; plan: RevocationPlan },
   { force }: Pick<RevocationRequest, "force">,
 ): Reason[] {
-  const names = admitted
-    .filter(({ isCut }) => isCut)
-    .map(({ key }) => system.personName(key) || shortForm(key));
+  const present = cut.admitted.filter(({ isCut }) => isCut).map(({ key }) => key);
+  const merged = plan.cutMergedDevices().map(({ formerPerson }) => formerPerson);
+  const names = [...present, ...merged].map((key) => system.personName(key) || shortForm(key));
   return names.length === 0 ? [] : [wouldEvict(names, force === true)];
 }
 
