@@ -113,8 +113,8 @@ it.each(["keeperToken", "the advice"])(
     ]).toEqual([
       false,
       ["account-not-kept", {}, "keep-account"],
-      ["team-not-kept", { team: "flat" }, "add-keeper"],
-      ["team-not-kept", { team: "work" }, "add-keeper"],
+      ["team-not-kept", { team: "flat" }, "add-keeper,make-link"],
+      ["team-not-kept", { team: "work" }, "add-keeper,make-link"],
     ]);
     const { client } = mesh.device("ann");
     if (way === "the advice")

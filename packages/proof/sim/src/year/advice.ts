@@ -104,6 +104,16 @@ const OF_WARNINGS: Remedies = {
     at.town.usesKeepers &&
     (at.device.human.uses === "command" || at.problem.code !== "team-not-kept") &&
     asAdmin(at, "addKeeper", (edge, { id, keeper }) => edge.addKeeper(id, at.town.token(keeper))),
+  // The member whom they ask knows whether the team has moved.
+  "make-link": ({ town, device, club }) => {
+    const member = club && town.listsFormerKeeper(device, club) && adminDeviceFor(device, club);
+    return member && (() => followLink({ town, device, club }, member));
+  },
+  "ask-readmission": ({ town, device, problem, subject }) => {
+    const club = town.clubsOf(device.human).find(({ name }) => name === Reflect.get(problem.data, "team"));
+    const admin = club && adminDeviceFor(device, club);
+    return admin && (() => askReadmission({ town, device, club, subject }, admin));
+  },
   "remove-from-account": (at) =>
     !at.device.human.devices.some(({ name, key }) => name === at.subject || key.startsWith(at.subject)) &&
     (() =>
@@ -248,6 +258,27 @@ function asAdmin(
     membersOf(club, "admin").includes(device.human) &&
     (() => pursue({ ...at, what, attempt: (edge) => call(edge, club) }))
   );
+}
+
+/** The most recently added device of an admin, other than the one that needs help. */
+function adminDeviceFor(device: Device, club: Club): Device | undefined {
+  const devices = membersOf(club, "admin").flatMap((admin) => admin.devices.toReversed());
+  return devices.find((each) => each !== device);
+}
+
+async function followLink(at: Situation & { club: Club }, member: Device): Promise<void> {
+  const link = await at.town.visit(member, (edge) => edge.link(at.club.id));
+  await pursue({ ...at, what: "follow", attempt: (edge) => edge.join(link, {}) });
+  await at.town.goOnline(at.device);
+}
+
+async function askReadmission(
+  { town, device, club, subject }: Situation & { club: Club; subject: string },
+  admin: Device,
+): Promise<void> {
+  const attempt: Goal<unknown>["attempt"] = (edge) => edge.readmit(club.id, subject);
+  await town.visit(admin, () => pursue({ town, device: admin, club, what: "readmit", attempt }));
+  await town.goOnline(device);
 }
 
 /** Whether the key is that of somebody who should be in the team. */

@@ -28,8 +28,6 @@ export interface Device {
   /** Undefined while it is off. */
   edge: Edge | undefined;
   isOffline: boolean;
-  /** When it last stopped being open and online. */
-  lastOnlineMs: number;
   /** It is older than the present phrase, and the one before is lost. */
   outranksPaper: boolean;
 }
@@ -43,14 +41,6 @@ export interface Club {
   /** The last one in the group's chat. It may no longer work. */
   groupLink: string | undefined;
   rows: Row[];
-  /** The members who were out before. */
-  readonly returns: Map<Human, Return>;
-  readonly merges: Merge[];
-  readonly cuts: Cut[];
-  /** When it last changed its keeper. */
-  movedAtMs: number | undefined;
-  /** The devices that were off from a change of keepers until the former keeper deleted the team. */
-  readonly missedMove: Set<Device>;
 }
 
 /** How somebody has stopped being a member. */
@@ -61,30 +51,6 @@ export interface Departure {
   readonly wasRemoved: boolean;
   /** They have left, and an admin has then removed the keys that remained. */
   wasFinishedByAdmin: boolean;
-  /** The device on which they have left, if it lacked their oldest phrase and so could not take all their keys out. */
-  leftWithoutPhraseOn: Device | undefined;
-}
-
-/** Somebody has joined again on one device. Their other devices should follow it. */
-export interface Return {
-  readonly departure: Departure;
-  readonly device: Device;
-  readonly otherDevices: readonly Device[];
-}
-
-/** A device has joined as a second member, and has then become part of its person. */
-export interface Merge {
-  readonly device: Device;
-  /** The device that has made its invite. */
-  readonly inviter: Device;
-  readonly atMs: number;
-}
-
-/** A device was removed at `atMs`, with all that it had written from `sinceMs` on. */
-export interface Cut {
-  readonly device: Device;
-  readonly sinceMs: number;
-  readonly atMs: number;
 }
 
 export interface Row extends NewRow {

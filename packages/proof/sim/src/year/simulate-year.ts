@@ -161,7 +161,7 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
     }
     assertNoWarnings(world);
   } catch (error) {
-    const known = error instanceof YearViolation && knownFaultOf(error, town);
+    const known = error instanceof YearViolation && knownFaultOf(error);
     if (known) world.trace.meetKnownFault(known, error.message);
     else world.fail(error);
   }

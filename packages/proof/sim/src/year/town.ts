@@ -14,8 +14,6 @@ import type { Club, Device, Forgery, Human } from "./model.ts";
 const NAMES = ["ann", "ben", "cara", "dan", "eve", "finn", "gus", "hana"];
 /** How long a person looks at a device. */
 const GLANCE_MS = 3_000;
-/** How long a keeper keeps a team that has removed it, and tells its devices of the change. */
-const RELEASED_KEEP_MS = 30 * DAY_MS;
 
 /** One event, and the source of its choices. */
 export interface Turn {
@@ -116,7 +114,6 @@ export class Town {
       host,
       edge: undefined,
       isOffline: false,
-      lastOnlineMs: this.world.wallMs,
       outranksPaper: false,
     });
     this.#wire();
@@ -140,7 +137,6 @@ export class Town {
 
   async close(...devices: readonly Device[]): Promise<void> {
     for (const device of devices) {
-      this.#noteLastOnline(device);
       await device.edge?.close();
       device.edge = undefined;
       await device.host.stop();
@@ -159,7 +155,6 @@ export class Town {
 
   goOffline(device: Device): void {
     this.world.tell(device, "is offline");
-    this.#noteLastOnline(device);
     device.isOffline = true;
     this.#wire();
   }
@@ -196,7 +191,6 @@ export class Town {
     this.keepers[1].clockError.skippedMs = this.keepers[0].clockError.skippedMs;
     for (const keeper of this.keepers) keeper.start();
     await this.world.pause(1.1 * HOUR_MS);
-    for (const club of this.clubs) this.#noteMissedMove(club);
   }
 
   /** Whether an open device still has a keeper for the team that the team has given up. */
@@ -207,16 +201,6 @@ export class Town {
       root !== undefined &&
       node!.keepersOf(root).some((key) => !equalBytes(key, club.keeper.signer.publicKey))
     );
-  }
-
-  #noteLastOnline(device: Device): void {
-    if (device.edge !== undefined && !device.isOffline) device.lastOnlineMs = this.world.wallMs;
-  }
-
-  #noteMissedMove({ movedAtMs, roles, missedMove }: Club): void {
-    if (movedAtMs === undefined || this.world.wallMs - movedAtMs < RELEASED_KEEP_MS) return;
-    for (const device of this.devices)
-      if (roles.has(device.human) && device.lastOnlineMs < movedAtMs) missedMove.add(device);
   }
 
   /** Two pages never reach each other. */

@@ -60,7 +60,6 @@ export async function startSecondAccount(turn: Turn): Promise<void> {
     row.isOrphan = !!invite;
   }
   await move(turn, { device, maker, oldPhrase: random.chance(0.5) ? await edge.savePhrase() : undefined });
-  if (inviter !== undefined) club.merges.push({ device, inviter, atMs: town.world.wallMs });
   await town.visit(device, () =>
     assertNothingLost(town, device).then(() => assertOwnsRows(town, device, club)),
   );

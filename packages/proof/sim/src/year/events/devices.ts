@@ -58,12 +58,7 @@ export async function loseDevice(turn: Turn): Promise<void> {
     attempt: (edge, choices) => edge.removeDevice({ ...choices, device: lost.name, sinceMs, keep }),
   });
   if (done === undefined) return;
-  if (sinceMs > 0) {
-    town.world.trace.count("cuts with a time");
-    for (const { cuts, roles, former } of town.clubs)
-      if (roles.has(human) || former.has(human))
-        cuts.push({ device: lost, sinceMs, atMs: town.world.wallMs });
-  }
+  if (sinceMs > 0) town.world.trace.count("cuts with a time");
   if (done.result.some(({ code }) => code === "would-cut"))
     for (const club of town.clubs)
       giveUp(club, (row) => row.device === lost && row.atMs >= (sinceMs || Infinity));

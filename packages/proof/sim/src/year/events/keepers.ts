@@ -33,7 +33,6 @@ export async function moveKeeper(turn: Turn): Promise<void> {
       remedies: FORCE,
       attempt: (edge, choices) => edge.removeKeeper(club.id, { ...choices, keeper }),
     });
-    club.movedAtMs = town.world.wallMs;
     if (absent !== undefined && done!.choices.force === true) absent.isSaved = false;
     const link = await (await town.goOnline(at.device)).link(club.id);
     if (!done!.result.some(({ advice }) => advice.some(({ kind }) => kind === "make-link"))) continue;

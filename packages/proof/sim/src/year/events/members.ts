@@ -98,7 +98,6 @@ export async function depart(turn: Turn, club: Club, device: Device): Promise<vo
   });
   const departure = part(club, device.human, { key: device.key, wasRemoved: false });
   const hasKeysLeft = done!.result.some(({ code }) => code === "keys-remain");
-  if (hasKeysLeft && device.human.hasLostPaper === true) departure.leftWithoutPhraseOn = device;
   await town.visit(device, () => look(town, device));
   const [admin] = membersOf(club, "owner");
   if (admin === undefined || !hasKeysLeft) return;
@@ -189,10 +188,8 @@ function part(club: Club, human: Human, how: Pick<Departure, "key" | "wasRemoved
     ...how,
     role: club.roles.get(human)!,
     wasFinishedByAdmin: false,
-    leftWithoutPhraseOn: undefined,
   };
   club.roles.delete(human);
-  club.returns.delete(human);
   club.former.set(human, departure);
   giveUp(club, (row) => row.device.human === human && !row.isConfirmed);
   return departure;

@@ -51,11 +51,6 @@ export function newClub(town: Town, { id, name, owner }: { id: string; name: str
     former: new Map(),
     groupLink: undefined,
     rows: [],
-    returns: new Map(),
-    merges: [],
-    cuts: [],
-    movedAtMs: undefined,
-    missedMove: new Set(),
   });
   return town.clubs.at(-1)!;
 }
@@ -83,7 +78,7 @@ export async function comeBack(turn: Turn, club = turn.random.pick(turn.town.clu
   const hasLeftInPart = human.hasLostPaper === true && !club.former.get(human)!.wasRemoved;
   await enter(turn, { club, human, uses: turn.random.pick([1, GROUP_SIZE]) });
   for (const device of hasLeftInPart ? human.devices : [])
-    if (!(await turn.town.visit(device, (edge) => edge.show(club.id))))
+    if (!(await turn.town.visit(device, (edge) => look(turn.town, device).then(() => edge.show(club.id)))))
       throw new YearViolation("evicted", `${device.name} stays out of ${club.name}`, { device, club });
   turn.town.world.trace.count("returns");
 }
@@ -137,8 +132,6 @@ export async function enter(
   // A readmission by hand gives the earlier role.
   club.roles.set(human, (former && shown.people.find(({ name }) => name === human.name)?.role) || role);
   club.former.delete(human);
-  const otherDevices = human.devices.filter((each) => each !== device);
-  if (former !== undefined) club.returns.set(human, { departure: former, device, otherDevices });
   await assertOwnsRows(town, device, club);
   await arrive(turn, device, club);
 }
