@@ -54,7 +54,8 @@ it("remembers the removal while only the person's own devices answer, until one 
     await mesh.device(name).stop();
     mesh.cut(ann.node, mesh.device(name));
   }
-  const [laptop, phone] = [await world.start("laptop"), await world.start("phone")];
+  const laptop = await world.start("laptop");
+  const phone = await world.start("phone");
   await mesh.pass(5_000);
   expect(phone.node.livePeers(phone.node.open("flat"))).toHaveLength(1);
   expect(await refusalOf(phone.join(link))).toBe("removed: ask-invite,ask-readmission");
