@@ -31,14 +31,16 @@ export function accountLines(
   );
 }
 
-function sectionsOf({ name, saved, phraseSaved, devices, teams, keepers }: daemon.Account): Sections {
+function sectionsOf(account: daemon.Account): Sections {
+  const { name, saved, phraseSaved, phraseLost, devices, teams, keepers } = account;
   const copies = devices.filter(({ hasEverything }) => hasEverything);
-  const unsaved = copies.length > 0 ? "no: not on a keeper" : "no";
+  const unsaved = copies.length > 0 && !phraseLost ? "no: not on a keeper" : "no";
+  const phrase = phraseSaved ? "written down" : "only on this device";
   return {
     name: name === "" ? [] : [oneLine(name)],
     saved: [saved ? "yes: the phrase and a keeper's address bring back all teams" : unsaved],
     copies: copies.length === 0 ? [] : [`everything is also on ${namesOf(copies, devices)}`],
-    phrase: [phraseSaved ? "written down" : "only on this device"],
+    phrase: [phraseLost ? "lost" : phrase],
     keepers: keepers.map(oneLine),
     devices: devices.map(
       (device) => `${shortHex(device.peer)}  ${oneLine(device.name)}${device.self ? " (this one)" : ""}`,

@@ -266,3 +266,22 @@ it("leads from an export that is older than the phrase to a recovery that works"
     await until(async () => expect(await next.answer("get", "rent")).toBe("900"));
   }
 });
+
+it("fails a backup after the phrase was given up as lost, until a copy of it is confirmed", async () => {
+  const ann = await started("ann");
+  const ben = await started("ben");
+  const folder = temporaryDirectory();
+  const paper = join(folder, "phrase");
+  const backup = ["account", "backup", join(folder, "backup"), "--force"];
+  await ann.answer("team", "create", "flat");
+  await ben.answer("team", "join", await ann.answer("peer", "invite"));
+  await ben.answer("account", "phrase", "--save-phrase", paper);
+  await ben.answer("team", "leave", "flat", "--without-phrase", "--yes");
+  expect(await ben.answer("account", "status")).toMatch(/^phrase +lost$/m);
+  const { code, err } = await ben.run(backup);
+  expect([code, err]).toEqual([1, expect.stringContaining('run "account phrase --phrase"')]);
+
+  await ben.answer("account", "phrase", "--phrase-file", paper);
+  expect(await ben.answer("account", "status")).toMatch(/^phrase +written down$/m);
+  await ben.answer(...backup);
+});

@@ -214,11 +214,14 @@ async function toAccount(own: Account, isFresh = false): Promise<WithReasons<dae
   const status = await own.status({ isFresh });
   const { state, name, isPhraseSaved, isSaved, gaps, teams, devices, keepers, warnings } = status;
   // A backup needs no keeper, and also has the stores that the account does not list.
-  const backupGaps = gaps.filter(({ kind }) => kind === "uncovered" || kind === "blocked");
+  const unopened = gaps.filter(({ kind }) => kind === "uncovered" || kind === "blocked");
+  const lostPhrase = gaps.find((gap) => codeIn(gap.reason)?.code === "phrase-lost");
+  const backupGaps = lostPhrase ? [lostPhrase, ...unopened] : unopened;
   return {
     state,
     name,
     phraseSaved: isPhraseSaved,
+    ...(lostPhrase && { phraseLost: true }),
     saved: isSaved,
     teams: teams.map(({ genesisHash, role, isSaved: saved, isRoleUnconfirmed, ...team }) => ({
       ...team,

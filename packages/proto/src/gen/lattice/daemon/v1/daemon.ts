@@ -372,6 +372,12 @@ export interface Account {
      * @generated from protobuf field: repeated string backup_gaps = 9
      */
     backupGaps: string[];
+    /**
+     * Set after a call with `without_phrase`, until the phrase is confirmed or replaced.
+     *
+     * @generated from protobuf field: optional bool phrase_lost = 10
+     */
+    phraseLost?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.AccountTeam
@@ -5471,7 +5477,8 @@ class Account$Type extends MessageType<Account> {
             { no: 6, name: "devices", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AccountDevice },
             { no: 7, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 8, name: "keepers", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
-            { no: 9, name: "backup_gaps", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 9, name: "backup_gaps", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 10, name: "phrase_lost", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
