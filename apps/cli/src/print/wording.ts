@@ -12,7 +12,8 @@ export const COMMAND_WORDING: Required<Wording> = {
   "invite-to-copy": "an invite to a copy (store copy)",
   upgrade: 'run "store upgrade"',
   unarchive: (store) => `run "store unarchive${store === "" ? "" : ` ${quoteWord(store)}`}"`,
-  destroy: 'use "store destroy" to end the store',
+  destroy: (team) =>
+    team === "" ? 'use "store destroy" to end the store' : `run "team destroy ${quoteWord(team)}"`,
   leave: 'use "store leave"',
   "end-root": 'run "store leave" or "store destroy"',
   "end-child": 'run "store destroy", or "store sync-children" in its parent,',
@@ -90,7 +91,7 @@ export const COMMAND_WORDING: Required<Wording> = {
   "restore-account": 'run "account restore DIR" with a backup',
   "delete-account": 'run "account delete"',
   "keep-account": 'run "account save --keeper TOKEN"',
-  "bring-teams": 'add "--bring-teams"',
+  "bring-teams": (call) => (call === "" ? 'add "--bring-teams"' : 'run "account recover --bring-teams"'),
   "give-former-phrase": 'add "--old-phrase-file FILE"',
   "new-phrase": 'run "account new-phrase"',
   "without-phrase": 'add "--without-phrase"',

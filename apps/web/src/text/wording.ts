@@ -51,7 +51,7 @@ export const PAGE_WORDING: Wording = {
   import: "import a backup under Settings",
   upgrade: "upgrade the store under Settings",
   unarchive: (store) => `unarchive ${store === "" ? "it" : `"${store}"`} under Settings`,
-  destroy: "destroy the store under Settings",
+  destroy: (team) => `destroy ${team === "" ? "the store" : `"${team}"`} under Settings`,
   "delete-store": "delete this copy under Settings",
   "end-root": "leave it under Members, or destroy it under Settings,",
   "choose-children": "choose its child stores under Settings",

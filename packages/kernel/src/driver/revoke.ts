@@ -10,11 +10,13 @@ import {
   LatticeError,
   makeId,
   PUBKEY_BYTES,
+  reason,
   systemRandom,
   type Hash,
   type Intention,
   type IntentionId,
   type PubKey,
+  type Reason,
 } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import type { Submitted } from "@lattice/store";
@@ -57,19 +59,23 @@ export async function revoke(
   await writeRevocation(store, { member, role: left, nonce: systemRandom.bytes(NONCE_BYTES), children: [] });
 }
 
-/** Throws `permission-denied` unless this node may take a role from the member. */
-export function assertOutranks(store: Store, member: PubKey): void {
+/** Throws `permission-denied` unless this node may take a role from the member. `remedy` says who could. */
+export function assertOutranks(
+  store: Store,
+  member: PubKey,
+  remedy: Reason = "ask an owner that does",
+): void {
   const { system, roster, author: self } = store;
   const own = roster.roleOf(self);
   const other = roster.roleOf(member);
-  const refuse = (message: string): LatticeError => new LatticeError("permission-denied", message);
+  const refuse = (message: Reason): LatticeError => new LatticeError("permission-denied", message);
   assertAdmin(store, "change the role of others");
   if (equalBytes(member, self))
     throw refuse("a member cannot revoke itself: lower its role, or leave the store");
   if (roster.mayRevoke(self, member)) return;
   const name = system.memberName(member) || "the member";
   const why = own === other ? `became ${roleName(other)} before this node` : "is an owner";
-  throw refuse(`this node does not outrank ${name}, which ${why}: ask an owner that does`);
+  throw refuse(reason`this node does not outrank ${name}, which ${why}: ${remedy}`);
 }
 
 export interface NewRevocation extends Pick<weaver.Revoke, "isOfDevice" | "isClosing" | "seen" | "atMs"> {

@@ -11,6 +11,7 @@ export type AdviceKind =
   | "upgrade"
   /** The subject is the name of the archived store, if that is one above. */
   | "unarchive"
+  /** The subject, if any, is a team of the account. */
   | "destroy"
   | "leave"
   | "end-root"
@@ -100,6 +101,7 @@ export type AdviceKind =
   | "restore-account"
   | "delete-account"
   | "keep-account"
+  /** The subject is `recover` if there is no call to repeat, and the user must start a recovery. */
   | "bring-teams"
   | "give-former-phrase"
   | "new-phrase"
@@ -107,7 +109,7 @@ export type AdviceKind =
   | "list-teams"
   /** The subject is the name of the device. */
   | "remove-from-account"
-  /** The subject is the name of the team. */
+  /** The subject is the name of the team, or the start of its id. */
   | "leave-team"
   // Encryption.
   | "copy-encrypted"

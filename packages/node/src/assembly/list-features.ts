@@ -23,7 +23,7 @@ export function listFeatures(
 ): NodeFeature[] {
   const { clock, random, logged, features, events } = parts;
   const { inventory, catalog, stores, adoption, membership, startup, connector } = parts;
-  const { upgrades, holdings, fetchModes, files, childCuts, departures, soleKeys } = parts;
+  const { account, upgrades, holdings, fetchModes, files, childCuts, departures, soleKeys } = parts;
   return [
     new SystemChanges({ catalog, inventory, adoption, membership, features, logged }),
     { detach: (store) => connector.drop(store) },
@@ -40,11 +40,11 @@ export function listFeatures(
     parts.retirements,
     parts.returns,
     departures,
-    new CutFindings({ catalog, clock, membership }),
+    new CutFindings({ account, catalog, clock, membership }),
     parts.clockWarnings,
     memberFollowUp({ random, catalog, connector, startup, childCuts, departures }),
     soleKeys,
-    new AdminWatch({ clock, catalog, connector, holdings, inventory, soleKeys }),
+    new AdminWatch({ account, clock, catalog, connector, holdings, inventory, soleKeys }),
     parts.lastSeen,
     parts.peerStates,
     filesFeature({ files, catalog, fetchModes, holdings, upgrades }),

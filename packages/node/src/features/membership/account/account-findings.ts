@@ -22,6 +22,7 @@ import {
 } from "./move/move-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { strangersIn, wasRemoved } from "./removal/device-history.ts";
+import { deviceSelector, teamSelector } from "./selectors.ts";
 import { missingTeams } from "./teams/team-copies.ts";
 import { isRoleUnconfirmed } from "./teams/unconfirmed-role.ts";
 
@@ -73,7 +74,7 @@ export function teamMissing({ own, joiner }: AccountParts, listed: ListedTeam): 
   if (joiner.isLeftBehind(listed)) return leftBehind(own, listed);
   const team = listed.name;
   const why = joiner.whyMissing(listed) || "it has not been fetched";
-  const text = reason`team "${team}" is not on this device (${why}): start a device that has it, and ${advice("recover-account", "enter with the phrase")} if it stays away; if you are no longer in it, ${advice("leave-team", "leave it", team)}`;
+  const text = reason`team "${team}" is not on this device (${why}): start a device that has it, and ${advice("recover-account", "enter with the phrase")} if it stays away; if you are no longer in it, ${advice("leave-team", "leave it", teamSelector(own, listed))}`;
   return coded("team-missing", { team }, text);
 }
 
@@ -123,34 +124,29 @@ function deviceStillInTeam(own: OwnAccount, root: Store, key: PubKey): Reason[] 
   // Only a lost phrase could remove such a device. Repeating the removal would fail each time, so the advice differs.
   if (outranksAccount(own, root, key)) return outrankedFindings(own, root, key);
   const device = own.nameOf(key);
-  const remove = advice("remove-from-account", "remove it again", selectorOf(own, key));
+  const remove = advice("remove-from-account", "remove it again", deviceSelector(own, key));
   const text = reason`${device} was removed from the account, but is still in this team: unless a thief has done that, ${remove}`;
   return [coded("device-still-in-team", { device, key: toHex(key), team: teamName(root) }, text)];
 }
 
 function deviceStillInAccount(own: OwnAccount, root: Store, key: PubKey): Reason {
   const device = own.nameOf(key);
-  const remove = advice("remove-from-account", "remove it from the account", selectorOf(own, key));
+  const remove = advice("remove-from-account", "remove it from the account", deviceSelector(own, key));
   const text = reason`${device} was removed from this team, but gets all future teams of the account: if it is stolen, ${remove}`;
   return coded("device-still-in-account", { device, key: toHex(key), team: teamName(root) }, text);
 }
 
-/**
- * The word with which a user selects a device in a command: its name, or its key if that name could select another
- * device.
- */
-function selectorOf(own: OwnAccount, key: PubKey): string {
-  const name = own.nameOf(key);
-  const { system } = own.rootOrThrow();
-  // Former devices count too, because a removal can name those.
-  const withSameName = system.allKeys().filter((each) => own.nameOf(each) === name);
-  return withSameName.length > 1 ? shortForm(key) : name;
-}
-
 function addedByRemovedDevice(own: OwnAccount, root: Store): Reason[] {
-  if (!isAddedByRemovedDevice(own.listed(root)!)) return [];
+  const listed = own.listed(root)!;
+  if (!isAddedByRemovedDevice(listed)) return [];
   const team = teamName(root);
-  const text = reason`a removed device has added this team to the account: ${advice("leave-team", "leave it", team)}, or ${advice("save-account", "save the account")} if you know it`;
+  // A thief who has created the team has made this person its only owner, who cannot leave.
+  const isOnlyOwner = root.roster.isLastOwner(root.author, { isPerson: true });
+  const selector = teamSelector(own, listed);
+  const end = isOnlyOwner
+    ? advice("destroy", "destroy it", selector)
+    : advice("leave-team", "leave it", selector);
+  const text = reason`a removed device has added this team to the account: ${end}, or ${advice("save-account", "save the account")} if you know it`;
   return [coded("team-doubtful", { team }, text)];
 }
 

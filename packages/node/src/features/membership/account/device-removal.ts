@@ -66,7 +66,7 @@ export async function removeDevice(accountParts: AccountParts, request: RemovalR
   // user can no longer choose a later time.
   if (mayEvictUnasked(request)) {
     const { teams } = await removeDevice(accountParts, { ...request, isDryRun: true });
-    assertNoEviction(teams.flatMap(({ outcome }) => outcome.warnings ?? []));
+    assertNoEviction(teams.map(({ outcome }) => outcome));
   }
 
   let state: RemovalState = { kind: "in-account", request };

@@ -29,11 +29,13 @@ import type { Inventory } from "../../../stores/inventory.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import { teamName } from "../../../stores/store-name.ts";
 import type { Holdings } from "../../copies/receipts/holdings.ts";
+import type { Account } from "../account/account.ts";
 import { dataChildOf } from "../account/data-store.ts";
 import { devicelessPeople } from "./deviceless-people.ts";
 import type { SoleKeys } from "./sole-keys.ts";
 
 interface AdminWatchPorts {
+  readonly account: Pick<Account, "lostPhrases">;
   readonly clock: Clock;
   readonly catalog: StoreCatalog;
   readonly connector: Connector;
@@ -53,7 +55,11 @@ export class AdminWatch implements NodeFeature {
     if (!this.#isTeam(root)) return [];
     if (!root.roster.can(root.author, "admin")) return this.#absentAdminsWarning(root);
     // `devicelessPeople` names those whose last device has just left, and who could still return with a phrase.
-    return [...this.#onlyAdminWarning(root), ...devicelessPeople(root, this.#ports.clock.now())];
+    const { account, clock } = this.#ports;
+    return [
+      ...this.#onlyAdminWarning(root),
+      ...devicelessPeople(root, clock.now(), account.lostPhrases(root)),
+    ];
   }
 
   /**

@@ -8,9 +8,10 @@ import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { CUT_WARNING_MS } from "../../../limits.ts";
+import { mayRemove } from "../people/rank/seniors.ts";
 
-/** Returns one warning for each such person. */
-export function devicelessPeople(root: Store, nowMs: number): Reason[] {
+/** Returns one warning for each such person that this node can remove. `lostPhrases` are of no use for that. */
+export function devicelessPeople(root: Store, nowMs: number, lostPhrases: readonly PubKey[]): Reason[] {
   const { system } = root;
   return system.recoveryKeys().flatMap((recoveryKey) => {
     if (system.devicesOf(recoveryKey).length > 0) return [];
@@ -21,6 +22,9 @@ export function devicelessPeople(root: Store, nowMs: number): Reason[] {
     // takes the whole person.
     const device = system.keysOf(recoveryKey).findLast((key) => hasJustSteppedDown(root, key, nowMs));
     if (device === undefined) return [];
+    // An admin that the person outranks has nothing to decide.
+    if (!mayRemove(root, { targets: [device, ...system.recoveryKeysOf(recoveryKey)], lostPhrases }))
+      return [];
 
     const member = system.personName(recoveryKey);
     const text = reason`${member || "a member"} has no device here any more, but can return with a phrase: if they have left for good, ${advice("revoke", "remove them", shortForm(device))}`;

@@ -59,8 +59,8 @@ export class SoleKeys implements NodeFeature {
    * not count, because it may have signed out and given up its key.
    */
   outlastsDevice(root: Store, keys: readonly PubKey[]): boolean {
-    const { self, receipts } = this.#ports;
-    const lost = [self, ...this.unsavedKeys(root)];
+    const { self, account, receipts } = this.#ports;
+    const lost = [self, ...this.unsavedKeys(root), ...account.lostPhrases(root)];
     return keys.some(
       (key) => !lost.some((each) => equalBytes(each, key)) && !receipts.isCertainlyAbsent(root, key),
     );

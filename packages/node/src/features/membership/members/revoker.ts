@@ -35,6 +35,7 @@ import {
   assertNoEviction,
   cutErasures,
   cutWrites,
+  evictedNames,
   evictions,
   unseenJoins,
   unseenWrites,
@@ -65,6 +66,8 @@ export interface RevokerOptions extends PreviewPorts, RankPorts {
 
 export interface Revoked {
   readonly cut: CutPreview;
+  /** The names of the other people whose admission is cut. */
+  readonly evicted?: readonly string[];
   /** Whether the level of the store rises, which cannot be undone. */
   readonly raisesFence: boolean;
   /** Members that the fence pauses, or may pause. They keep serving a removed member until they are updated. */
@@ -102,7 +105,7 @@ export class Revoker {
 
     const outcome = this.#preview(root, request);
     if (request.isDryRun === true) return outcome;
-    if (request.force !== true) assertNoEviction(outcome.warnings);
+    if (request.force !== true) assertNoEviction([outcome]);
 
     await this.#raiseFence(root);
     await this.#write(root, request);
@@ -134,7 +137,7 @@ export class Revoker {
 
     // If too little is left, no target is skipped, so that the user gets the error about the rank.
     const targets = isEnough ? rest : request.targets;
-    for (const target of targets) assertMayRevoke(root, { actor, target }, this.#options);
+    assertMayRevoke(root, { actor, targets }, this.#options);
     return targets;
   }
 
@@ -145,6 +148,7 @@ export class Revoker {
     const cut = previewCut(stores, { ...request, plan }, this.#options);
     return {
       cut,
+      evicted: evictedNames(root, { cut, plan }),
       raisesFence: root.system.levelNow() < fenceLevel,
       outdated: this.#outdatedMembers(root, request, fenceLevel),
       warnings: this.#warnings(root, request, { plan, cut }),

@@ -26,6 +26,7 @@ import {
   type Signer,
   type Reason,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { SyncSession } from "@lattice/sync";
 import {
   DEVICE_INVITE_MS,
@@ -54,6 +55,7 @@ import { closingSteps } from "./closings.ts";
 import { dueInvites } from "./due-invites.ts";
 import { keysOfPhrase, newPhrase } from "./phrase/phrase.ts";
 import { addPhrase, UPGRADE, isKnownPhrase, recoveryKeysFor, mayAddPhrase } from "./phrases.ts";
+import { removalAdvice } from "./rank/seniors.ts";
 import { strangeKeys } from "./strange-keys.ts";
 
 export interface PeopleOptions {
@@ -348,14 +350,20 @@ function assertMayAddDevice(root: Store): void {
 }
 
 /** A promotion misses a device that is added at the same time. That device may be a thief's, so an admin decides. */
-function devicesWithLowerRole({ system, roster, author }: Store): Reason[] {
+function devicesWithLowerRole(root: Store): Reason[] {
+  const { system, roster, author } = root;
   if (!roster.can(author, "admin")) return [];
   return system.members().flatMap(({ key, name, role }) => {
     // A device has a lower role if giving that role to the first device would lower it.
     const firstDevice = system.devicesOf(key)[0]!;
     if (roster.changeTo(firstDevice, role) !== "lower") return [];
     const person = system.personName(key);
-    return reason`${name} has a lower role than the first device of ${person}: give ${person} that role again, or ${advice("remove-device", "remove the device", name)}`;
+    const remove = removalAdvice(
+      root,
+      { targets: [key] },
+      advice("remove-device", "remove the device", shortForm(key)),
+    );
+    return reason`${name} has a lower role than the first device of ${person}: give ${person} that role again, or ${remove}`;
   });
 }
 

@@ -25,6 +25,7 @@ import { systemStep } from "./key-chain.ts";
 import { keysOfPhrase } from "./phrase/phrase.ts";
 import type { People } from "./people.ts";
 import { addPhrase, isCovered, recoveryKeysFor, UPGRADE, type Adding } from "./phrases.ts";
+import { COPY_WITHOUT, turnToSeniors } from "./rank/seniors.ts";
 
 interface PhraseReplacementOptions {
   readonly clock: Clock;
@@ -121,8 +122,10 @@ async function retirePhrases(root: Store, { actor, phraseKey, random }: Adding):
         );
     } else {
       const name = shortForm(key);
+      const seniors = turnToSeniors(root, [key]);
+      const otherwise = seniors ? reason`${seniors} to remove it and keep your devices` : COPY_WITHOUT;
       leftToDo.push(
-        reason`the old phrase ${name} still works, because it outranks this node: ${advice("give-old-phrase", "give it too")}, or let an admin ${advice("remove-device", "remove it", name)} and keep your devices`,
+        reason`the old phrase ${name} still works, because it outranks this node: ${advice("give-old-phrase", "give it too")}, or ${otherwise}`,
       );
     }
   }

@@ -21,17 +21,19 @@ import {
 import { shortForm } from "@lattice/model/internal/short-form";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, type SystemState } from "@lattice/systemstore";
+import { removalAdvice } from "./rank/seniors.ts";
 import { writeOf } from "./write-of.ts";
 
 export function strangeKeys(root: Store): Reason[] {
   const { system } = root;
-  const remove = (key: PubKey): Reason => advice("remove-device", "remove it", shortForm(key));
+  const remove = (key: PubKey): Reason =>
+    removalAdvice(root, { targets: [key] }, advice("remove-device", "remove it", shortForm(key)));
   const phrases = system.recoveryKeys().filter((key) => isPlantedPhrase(root, key));
   const devices = system.memberKeys().filter((key) => isPlantedDevice(root, key));
   return [
     ...phrases.map(
       (key) =>
-        reason`${system.personName(key) || "a person"} has a recovery phrase ${shortForm(key)} that was not made with its first device, but by somebody who had seen its invite: an admin must ${remove(key)}`,
+        reason`${system.personName(key) || "a person"} has a recovery phrase ${shortForm(key)} that was not made with its first device, but by somebody who had seen its invite: ${remove(key)}`,
     ),
     ...devices.map(
       (key) =>

@@ -37,7 +37,11 @@ export function assertNotOnlyOwner(root: Store): void {
   // With `isPerson`, the person's other devices do not count as further owners, because they leave too.
   if (!root.roster.isLastOwner(root.author, { isPerson: true })) return;
   const team = teamName(root);
-  const text = reason`you are the only owner of "${team}": ${advice("name-owner", "make another member an owner")}, or ${advice("destroy", "destroy it")}`;
+  const hasOtherPeople = root.system.memberKeys().length > root.system.devicesOf(root.author).length;
+  const nameOwner = hasOtherPeople
+    ? reason`${advice("name-owner", "make another member an owner")}, or `
+    : "";
+  const text = reason`you are the only owner of "${team}": ${nameOwner}${advice("destroy", "destroy it")}`;
   throw new LatticeError("failed-precondition", coded("only-owner", { team }, text));
 }
 

@@ -22,6 +22,7 @@ import {
 import { teamName } from "../../../../stores/store-name.ts";
 import { RoleChanges } from "../../members/role-changes.ts";
 import { presentKeys } from "../../people/grants.ts";
+import { turnToSeniors } from "../../people/rank/seniors.ts";
 import type { ListedTeam } from "../account-notes.ts";
 import type { AccountParts } from "../account-parts.ts";
 import { usableRecoveryKeys } from "../move/former-phrases.ts";
@@ -108,12 +109,16 @@ export async function leaveAsPerson(own: OwnAccount, root: Store, request: Leave
   await new RoleChanges(own.ports).removeOwnKeys(root, { ...authorityIn(own, root, request), force, signal });
 
   // The other keys have gone now, so any that is left is one that could not be removed.
-  const remainingNames = otherKeysIn(root).map((key) =>
+  const remaining = otherKeysIn(root);
+  const seniors = turnToSeniors(root, remaining);
+  const remainingNames = remaining.map((key) =>
     system.isMember(key) ? system.deviceName(key) || "a device" : "a recovery phrase",
   );
   const team = teamName(root);
   await own.ports.departures.leave(root, { signal });
-  return remainingNames.length === 0 ? [] : [keysRemain(team, [...new Set(remainingNames)].join(", "))];
+  return remainingNames.length === 0
+    ? []
+    : [keysRemain(team, [...new Set(remainingNames)].join(", "), seniors)];
 }
 
 /**
@@ -174,11 +179,16 @@ export async function noteTeamGone(own: OwnAccount, genesisHash: Hash): Promise<
 
 /** The warning for a team that this device could not enter, and so could not leave. */
 export function allKeysRemain({ name }: ListedTeam): Reason {
-  return keysRemain(name, "all your devices that are in it, and the recovery phrase");
+  return keysRemain(
+    name,
+    "all your devices that are in it, and the recovery phrase",
+    advice("ask-admin", "ask an admin", "an admin"),
+  );
 }
 
-function keysRemain(team: string, keys: string): Reason {
-  const text = reason`this device cannot take these out of "${team}": ${keys}; ${advice("ask-admin", "ask an admin", "an admin")} to remove you`;
+function keysRemain(team: string, keys: string, seniors: Reason | undefined): Reason {
+  const remedy = seniors ? reason`${seniors} to remove you` : "nobody outranks them, so they stay";
+  const text = reason`this device cannot take these out of "${team}": ${keys}; ${remedy}`;
   return coded("keys-remain", { team, keys }, text);
 }
 

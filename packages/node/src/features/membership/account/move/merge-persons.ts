@@ -7,7 +7,7 @@
  * its last device.
  */
 import type { Store } from "@lattice/kernel";
-import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
+import { coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
 import { mayAdminister, Role } from "@lattice/systemstore";
 import { teamName } from "../../../../stores/store-name.ts";
 import { RevocationPlan } from "../../members/revocation-plan.ts";
@@ -18,6 +18,7 @@ import { boxTag, recoveryKeysWith } from "../../people/boxes.ts";
 import { admission, naming } from "../../people/enrolment.ts";
 import { presentKeys } from "../../people/grants.ts";
 import { keysOfPhrase, openBox } from "../../people/phrase/phrase.ts";
+import { turnToSeniors } from "../../people/rank/seniors.ts";
 import type { AccountPorts } from "../account-ports.ts";
 
 /** A recovery key of each person, ready to sign. */
@@ -144,6 +145,8 @@ export function twoMembers(root: Store, sourceKey: PubKey): Reason {
   const remedy = isOwnPerson(root, sourceKey)
     ? "when all has synced, empty this device and link it again"
     : `move the other devices of "${member}" too, if they still exist`;
-  const text = reason`you are still two members of "${team}": ${remedy}; if "${member}" remains, ${advice("ask-admin", "ask an admin", "an admin")} to remove it`;
+  const seniors = turnToSeniors(root, presentKeys(root.system, sourceKey));
+  const removal = seniors ? reason`; if "${member}" remains, ${seniors} to remove it` : "";
+  const text = reason`you are still two members of "${team}": ${remedy}${removal}`;
   return coded("two-members", { team, member }, text);
 }

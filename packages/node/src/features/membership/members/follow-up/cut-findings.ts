@@ -8,8 +8,8 @@
  * findings end after `CUT_WARNING_MS`, which is seven days. `findings` are shown in the status of a store, and
  * `warnings` with each reply.
  *
- * The last argument of `advice` names the member for a command. Commands accept a name, a key or the start of a key.
- * The choice below follows no rule. A name reads better, but can be ambiguous.
+ * The last argument of `advice` names the member for a command. It is a key or the start of one, because members choose
+ * their own names, and several may have the same.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -29,6 +29,9 @@ import { CUT_WARNING_MS } from "../../../../limits.ts";
 import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
 import type { NodeFeature } from "../../../../feature.ts";
 import type { Membership } from "../../../../stores/membership.ts";
+import { presentKeys } from "../../people/grants.ts";
+import { removalAdvice } from "../../people/rank/seniors.ts";
+import type { RankPorts } from "../assert-may-revoke.ts";
 import { blindGrants } from "./blind-grants.ts";
 import { isAdminOf, isInvite, isSamePerson } from "../key-checks.ts";
 import { missedRemovals } from "./missed-removals.ts";
@@ -36,10 +39,9 @@ import { recentlyMissed } from "../missed-writes.ts";
 import { hadSeen } from "../revocations.ts";
 import { writeOf } from "../../people/write-of.ts";
 
-interface CutFindingsOptions {
+interface CutFindingsOptions extends RankPorts {
   readonly catalog: StoreCatalog;
   readonly clock: Clock;
-  readonly membership: Membership;
 }
 
 /** This node's own cut writes in one store. */
@@ -52,13 +54,15 @@ interface OwnCutWrites {
 }
 
 export class CutFindings implements NodeFeature {
+  readonly #account: RankPorts["account"];
   readonly #catalog: StoreCatalog;
   readonly #clock: Clock;
   readonly #membership: Membership;
   /** A cache, because every reply of a store asks for `warnings`. */
   readonly #cache = new WeakMap<Store, OwnCutWrites>();
 
-  constructor({ catalog, clock, membership }: CutFindingsOptions) {
+  constructor({ account, catalog, clock, membership }: CutFindingsOptions) {
+    this.#account = account;
     this.#catalog = catalog;
     this.#clock = clock;
     this.#membership = membership;
@@ -133,7 +137,7 @@ export class CutFindings implements NodeFeature {
       return coded(
         "joined-meanwhile",
         { member },
-        reason`${member} has joined before the withdrawal of the invite arrived, and stays: if you do not know them, ${advice("revoke", "remove them", id)}`,
+        reason`${member} has joined before the withdrawal of the invite arrived, and stays: if you do not know them, ${this.#removalOf(root, key, "remove them")}`,
       );
     });
   }
@@ -171,7 +175,7 @@ export class CutFindings implements NodeFeature {
       return coded(
         "member-doubtful",
         { member: name },
-        reason`a revocation has cut an earlier one of ${name}, which has its role again: if you do not trust it, ${advice("revoke", "remove it", name)}`,
+        reason`a revocation has cut an earlier one of ${name}, which has its role again: if you do not trust it, ${this.#removalOf(root, member, "remove it")}`,
       );
     });
   }
@@ -192,13 +196,22 @@ export class CutFindings implements NodeFeature {
       const admin = this.#membership.labelOf(root, term.by as PubKey);
       const remedy = isOfDevice
         ? `${admin} removes it when it hears of that`
-        : reason`if you do not trust it, ${advice("revoke", "remove it", name)}`;
+        : reason`if you do not trust it, ${this.#removalOf(root, key, "remove it")}`;
       return coded(
         "member-doubtful",
         { member: name },
         reason`a revocation has cut the admission of ${name}, which is a member only because ${admin} has changed its role meanwhile: ${remedy}`,
       );
     });
+  }
+
+  /** Advises the removal of the member's whole person, or says who can do that if this node cannot. */
+  #removalOf(root: Store, member: PubKey, words: string): Reason {
+    const { system } = root;
+    const removable = { targets: presentKeys(system, member), lostPhrases: this.#account.lostPhrases(root) };
+    // A removal finds a person by one of its devices, and `member` may be a recovery key.
+    const [device = member] = system.isMember(member) ? [member] : system.devicesOf(member);
+    return removalAdvice(root, removable, advice("revoke", words, shortForm(device)));
   }
 
   /**

@@ -29,26 +29,36 @@ import { includesBytes } from "../key-checks.ts";
 import type { CutPreview, PreviewPorts } from "./preview-cut.ts";
 import type { RevocationPlan, RevocationRequest } from "../revocation-plan.ts";
 
-/** Names the other people who lose their role, and the merged ones who lose their rows, because their admission is cut. */
 export function evictions(
-  { system }: Store,
-  { cut, plan }: { cut: CutPreview; plan: RevocationPlan },
+  root: Store,
+  planned: { cut: CutPreview; plan: RevocationPlan },
   { force }: Pick<RevocationRequest, "force">,
 ): Reason[] {
-  const present = cut.admitted.filter(({ isCut }) => isCut).map(({ key }) => key);
-  const merged = plan.cutMergedDevices().map(({ formerPerson }) => formerPerson);
-  const names = [...present, ...merged].map((key) => system.personName(key) || shortForm(key));
+  const names = evictedNames(root, planned);
   return names.length === 0 ? [] : [wouldEvict(names, force === true)];
 }
 
-/**
- * Turns the `evictions` among the warnings into one refusal. The warnings may come from several teams, so it reads
- * the names back from their data.
- */
-export function assertNoEviction(warnings: readonly Reason[]): void {
-  const names = warnings
-    .map(codeIn)
-    .flatMap((each) => (each?.code === "would-evict" ? String(each.data["members"]).split(", ") : []));
+/** Names the other people who lose their role, and the merged ones who lose their rows, because their admission is cut. */
+export function evictedNames(
+  { system }: Store,
+  { cut, plan }: { cut: CutPreview; plan: RevocationPlan },
+): string[] {
+  const present = cut.admitted.filter(({ isCut }) => isCut).map(({ key }) => key);
+  const merged = plan.cutMergedDevices().map(({ formerPerson }) => formerPerson);
+  return [...present, ...merged].map((key) => system.personName(key) || shortForm(key));
+}
+
+/** The result of a dry run in one root. */
+interface Previewed {
+  readonly evicted?: readonly string[];
+  readonly warnings?: readonly Reason[];
+}
+
+/** Turns the `evictions` among the warnings of several roots into one refusal. */
+export function assertNoEviction(previews: readonly Previewed[]): void {
+  const names = previews.flatMap(({ evicted = [], warnings = [] }) =>
+    warnings.some((each) => codeIn(each)?.code === "would-evict") ? evicted : [],
+  );
   if (names.length > 0) throw new LatticeError("failed-precondition", wouldEvict(names, false));
 }
 

@@ -1,0 +1,24 @@
+/**
+ * The words with which advice names a device or a team of the account, so that a command or a call finds exactly that
+ * one. A name reads best, but anybody can choose it, even a thief. So an ambiguous name gives way to the start of an id.
+ */
+import { storeIdOf, type PubKey } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
+import type { ListedTeam } from "./account-notes.ts";
+import type { OwnAccount } from "./own-account.ts";
+
+export function deviceSelector(own: OwnAccount, key: PubKey): string {
+  const name = own.nameOf(key);
+  const { system } = own.rootOrThrow();
+  // Former devices count too, because a removal can name those.
+  const withSameName = system.allKeys().filter((each) => own.nameOf(each) === name);
+  return withSameName.length > 1 ? shortForm(key) : name;
+}
+
+export function teamSelector(own: OwnAccount, team: ListedTeam): string {
+  const nameOf = ({ genesisHash, name }: ListedTeam): string =>
+    own.storeOf(genesisHash)?.system.name() || name;
+  const name = nameOf(team);
+  const withSameName = [...own.notes.teams.values()].filter((each) => !each.isGone && nameOf(each) === name);
+  return name === "" || withSameName.length > 1 ? shortForm(storeIdOf(team.genesisHash)) : name;
+}

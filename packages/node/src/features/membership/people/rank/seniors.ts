@@ -1,0 +1,60 @@
+/**
+ * Finds who can remove some keys of a root store, so that advice names only a step that works (people.md §2).
+ *
+ * A key can revoke only those that it outranks. The role of an admin is therefore not enough, and nobody at all
+ * outranks the first owner. A *senior* of some keys outranks all of them.
+ */
+import type { Store } from "@lattice/kernel";
+import { advice, equalBytes, joinReasons, reason, type PubKey, type Reason } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
+
+/** The last resort against a key that has no senior. */
+export const COPY_WITHOUT = reason`for a team without it, ${advice("copy-store", "copy the store")}`;
+
+export interface Removable {
+  readonly targets: readonly PubKey[];
+  /** The recovery keys of this node's person with which the user can no longer act. */
+  readonly lostPhrases?: readonly PubKey[];
+}
+
+/** Returns `removal` if this node's user can follow it, and otherwise what they can do instead. */
+export function removalAdvice(root: Store, removable: Removable, removal: Reason): Reason {
+  if (mayRemove(root, removable)) return removal;
+  const seniors = turnToSeniors(root, removable.targets);
+  return seniors ? reason`${seniors} to remove it` : reason`nobody outranks it; ${COPY_WITHOUT}`;
+}
+
+/** Whether this node can remove the keys, by itself or with a phrase of its person. */
+export function mayRemove(root: Store, { targets, lostPhrases = [] }: Removable): boolean {
+  const isUsable = (phrase: PubKey): boolean => !lostPhrases.some((lost) => equalBytes(lost, phrase));
+  const signers = [root.author, ...root.system.recoveryKeysOf(root.author).filter(isUsable)];
+  return signers.some((key) => isSenior(root, key, targets));
+}
+
+/**
+ * Advises another device of the user, or another person, that can remove the keys: "use laptop, or ask Ann". Undefined
+ * if there is neither.
+ */
+export function turnToSeniors(root: Store, targets: readonly PubKey[]): Reason | undefined {
+  const { system, author } = root;
+  const isOwn = (key: PubKey): boolean => equalBytes(system.personOf(key), system.personOf(author));
+  // A phrase counts only if its person has a device on which to type it.
+  const phrases = system.recoveryKeys().filter((key) => system.devicesOf(key).length > 0);
+  const seniors = [...system.memberKeys(), ...phrases].filter(
+    (key) => !equalBytes(key, author) && isSenior(root, key, targets),
+  );
+
+  const steps: Reason[] = [];
+  const device = seniors.find((key) => isOwn(key) && system.isMember(key));
+  if (device) steps.push(`use ${system.deviceName(device) || shortForm(device)}`);
+  const other = seniors.find((key) => !isOwn(key));
+  if (other) {
+    const name = system.personName(other) || shortForm(other);
+    steps.push(advice("ask-admin", `ask ${name}`, name));
+  }
+  return steps.length > 0 ? joinReasons(steps, ", or ") : undefined;
+}
+
+function isSenior({ roster }: Store, key: PubKey, targets: readonly PubKey[]): boolean {
+  return targets.every((target) => roster.mayRevoke(key, target));
+}
