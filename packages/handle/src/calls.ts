@@ -128,7 +128,10 @@ export interface Handlers {
     signal: AbortSignal,
   ): Promise<{ isDone: boolean }>;
   recoverAccount(request: RecoveryRequest, signal: AbortSignal): Promise<Problem[]>;
-  removeFromAccount(request: Omit<RemoveDeviceRequest, "store">, signal: AbortSignal): Promise<Problem[]>;
+  removeFromAccount(
+    request: Omit<RemoveDeviceRequest, "store"> & Pick<LeaveRequest, "withoutPhrase">,
+    signal: AbortSignal,
+  ): Promise<Problem[]>;
   leaveTeam(request: LeaveRequest & { store: string }, signal: AbortSignal): Promise<Problem[]>;
   destroyTeam(store: string): Promise<Problem[]>;
   deleteAccount(request: LeaveRequest, signal: AbortSignal): Promise<Problem[]>;

@@ -30,7 +30,8 @@ export async function removeDevice(context: Context, args: CommandArguments): Pr
     node.removeFromAccount((request = { ...request, ...more }), { signal });
   let reply = await withPhrase(context, args, send);
   const canAsk = context.ask !== undefined || session.options.env["LATTICE_PHRASE"] !== undefined;
-  if (reply.needsPhrase && canAsk) reply = await send({ phrase: await readPhrase(context, args) });
+  if (reply.needsPhrase && canAsk && !args.has("without-phrase"))
+    reply = await send({ phrase: await readPhrase(context, args) });
   const isDone = !args.has("dry-run");
   // The reply also names the devices that the account has lost before.
   const present = (await node.getAccount({}, { signal })).devices.map(({ name }) => name);

@@ -285,3 +285,20 @@ it("fails a backup after the phrase was given up as lost, until a copy of it is 
   expect(await ben.answer("account", "status")).toMatch(/^phrase +written down$/m);
   await ben.answer(...backup);
 });
+
+it("asks for a phrase before it removes the device that has made a newer one", async () => {
+  const [laptop, phone] = [await started("laptop"), await started("phone")];
+  const folder = temporaryDirectory();
+  const paper = join(folder, "new");
+  await laptop.answer("team", "create", "flat");
+  const link = await laptop.answer("account", "link", "--no-wait", "--save-phrase", join(folder, "lost"));
+  await phone.answer("account", "join", link, "--yes");
+  await phone.answer("account", "new-phrase", "--save-phrase", paper);
+  const warnings = async () => (await laptop.run(["account", "status"])).err;
+  await until(async () => expect(await warnings()).toContain('run "account recover --bring-teams"'));
+
+  const refusal = await laptop.run(["account", "remove-device", "phone", "--force", "--yes"]);
+  expect([refusal.code, refusal.err]).toEqual([1, expect.stringContaining('add "--without-phrase"')]);
+  await laptop.answer("account", "recover", "--bring-teams", "--yes", "--phrase-file", paper);
+  expect(await warnings()).not.toContain("newer phrase");
+});

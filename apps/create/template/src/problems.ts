@@ -6,6 +6,7 @@ export function wordsForAll(problems: readonly Problem[]): string {
 }
 
 export function wordsFor({ code, data, text, advice }: Problem): string {
+  const advises = (wanted: string) => advice.some(({ kind }) => kind === wanted);
   switch (code) {
     case "phrase-unsaved":
       return "Save your account first. Until then, it exists only in this browser.";
@@ -26,9 +27,13 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "passkeys-not-moved":
       return "Your earlier passkeys lead to the old account. Delete them once all your devices have moved.";
     case "phrase-needed":
-      return "Confirm that it is you.";
+      return advises("bring-teams")
+        ? "This also removes a newer phrase. If that is yours, cancel, and enter it under “I have another account”. If it is a thief's, enter your earlier one."
+        : "Confirm that it is you.";
     case "phrase-wrong":
-      return "These words, or this passkey, belong to another account or to an older phrase.";
+      return advises("bring-teams")
+        ? "This is your newer phrase. First enter it under “I have another account”."
+        : "These words, or this passkey, belong to another account or to an older phrase.";
     case "phrase-invalid":
       return "That is not your recovery phrase. Check each word, and their order.";
     case "account-not-found":
@@ -44,7 +49,7 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "devices-not-moved":
       return `Still in the old account: ${data.devices}. Choose “I have another account” there, and enter the phrase that you use now.`;
     case "newer-phrase":
-      return `${data.device} has a newer phrase. If that was you, enter it under “I have another account”. If not, remove that device.`;
+      return `${data.device} has a newer phrase. If you have it, enter it under “I have another account”. If it is a thief's, remove that device with your phrase.`;
     case "phrase-added-late":
       return `In ${data.teams}, this phrase can remove only the devices that you add from now on. An older phrase still works.`;
     case "members-merged":
@@ -52,11 +57,11 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "two-members":
       return `You are in ${data.team} twice. When none of your devices uses “${data.member}” any more, ask an admin to remove it.`;
     case "keys-remain":
-      return `An older device or phrase of yours is still in ${data.team}. Ask an admin to remove you.`;
+      return `An older device or phrase of yours stays in ${data.team}.${advises("ask-admin") ? " Ask an admin to remove you." : ""}`;
     case "member-without-device":
       return `${data.member || "A member"} has no device here, but can return with their phrase. Remove them if they have left for good.`;
     case "outranked":
-      return `You may not change ${data.member}. Ask a more senior admin, or copy the team.`;
+      return `You may not change ${data.member}. ${advises("copy-store") ? "Nobody may, but you can copy the team." : "Use an older device, or ask a more senior admin."}`;
     case "account-deleted":
       return "Your account was deleted.";
     case "device-removed":
@@ -92,7 +97,7 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "only-owner":
       return `You are the only owner of ${data.team}. Make somebody else an owner, or delete the team.`;
     case "removed":
-      return advice.some(({ kind }) => kind === "ask-invite")
+      return advises("ask-invite")
         ? "This link cannot bring you back. Ask an admin to let you back in. If that does not help, open a new link in another browser."
         : "You are no longer in this team. An admin can let you back in.";
     case "awaiting-admin":
@@ -115,13 +120,15 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
       return `The server was restored from a backup of ${new Date(data.fromMs).toLocaleString()}. Newer accounts, links and changes return when a device that has them opens the app.`;
     case "keeper-unreachable":
     case "nobody-reachable":
-      return advice.some(({ kind }) => kind === "stay-online")
+      return advises("stay-online")
         ? "The others get this change when the server answers again. Keep this page open."
         : "The server does not answer. Try again when you are online.";
     case "members-offline":
       return "Their last changes, or people who have just joined, may be lost, because not everybody is online.";
     case "would-evict":
       return `This also removes ${data.members}, whom that device has invited, and their changes.`;
+    case "would-remove":
+      return `This also removes ${data.devices}.`;
     case "would-undo":
       return data.members
         ? `This undoes changes to the access of ${data.members} to ${data.team}. Check its members afterwards.`

@@ -93,8 +93,8 @@ class Account internal constructor(private val app: Remote) {
     return itemsOf(app["recover"].reporting(options = options, onProgress = onProgress), ::Problem)
   }
 
-  suspend fun removeDevice(key: String, sinceMs: Long? = null, phrase: String? = null, force: Boolean = false) =
-    itemsOf(remote["removeDevice"].call(key, options = mapOf("since" to sinceMs, "phrase" to phrase, "force" to force)), ::Problem)
+  suspend fun removeDevice(key: String, sinceMs: Long? = null, phrase: String? = null, force: Boolean = false, withoutPhrase: Boolean = false) =
+    itemsOf(remote["removeDevice"].call(key, options = mapOf("since" to sinceMs, "phrase" to phrase, "force" to force, "withoutPhrase" to withoutPhrase)), ::Problem)
 
   suspend fun signOut(force: Boolean = false) { remote["signOut"].call(options = mapOf("force" to force)) }
 

@@ -1,4 +1,5 @@
 import { adviceIn, toHex } from "@lattice/model";
+import { keysOfPhrase } from "@lattice/node/internal/people";
 import { Role } from "@lattice/systemstore";
 import { expect, it } from "vitest";
 import type { Device } from "../../../../test/harness/nodes/device.ts";
@@ -313,4 +314,18 @@ it("does not call an account saved whose keeper has none of its teams", async ()
   expect((await accountOf(ben)).saved).toBe(true);
   await ben.client.node.leaveTeam({ team: "flat", phrase });
   expect((await accountOf(ben)).saved).toBe(false);
+});
+
+it("takes along a device that a thief has admitted to the account through a phrase of their own", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const { node, client } = await linked(mesh, laptop, "phone");
+  const phrase = await node.people.newPhrase();
+  await node.people.usePhrase(keysOfPhrase(phrase).publicKey);
+  await node.people.cover(node.open("my-account"));
+  const { link: token } = await client.store.link({ store: "my-account" });
+  await allOf((await started(mesh, "burner")).client.node.join({ token, phrase }));
+  await mesh.pass(3_000);
+  const removal = { device: "phone", force: true, withoutPhrase: true };
+  expect((await laptop.client.node.removeFromAccount(removal)).devices).toEqual(["phone", "burner"]);
 });

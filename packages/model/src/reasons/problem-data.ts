@@ -78,6 +78,7 @@ export interface ProblemData {
   "member-doubtful": { member: string };
   "joined-meanwhile": { member: string };
   "would-evict": { members: string };
+  "would-remove": { devices: string };
   "would-undo": { team: string; members: string };
   "would-cut": { member: string; count: number };
   "writes-cut": { count: number };

@@ -137,6 +137,7 @@ export function makeMemberParts(
         return later().account.root;
       },
       lostPhrases: (root) => later().account.lostPhrases(root),
+      newerPhrases: (root) => later().account.newerPhrases(root),
       seniorPhrase: (root, phrase) => later().account.seniorPhrase(root, phrase),
     },
   });

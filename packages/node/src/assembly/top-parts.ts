@@ -103,6 +103,7 @@ export function makeTopParts(
     // The account removes devices with a `RoleChanges` of its own, which asks it about former phrases.
     account: {
       lostPhrases: (root) => account.lostPhrases(root),
+      newerPhrases: (root) => account.newerPhrases(root),
       seniorPhrase: (root, phrase) => account.seniorPhrase(root, phrase),
     },
   });

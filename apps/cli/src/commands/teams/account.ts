@@ -107,6 +107,10 @@ export const accountCommands: readonly Command[] = [
       ...CUT_FLAGS.filter(({ name }) =>
         ["dry-run", "since", "keep-admitted", "yes", "phrase", "phrase-file"].includes(name),
       ),
+      {
+        ...WITHOUT_PHRASE_FLAG,
+        help: "the phrase is lost: also remove a newer one that the device has made",
+      },
       FORCE_FLAG,
     ],
     run: async (context, args) => (await import("../../teams/remove-device.ts")).removeDevice(context, args),

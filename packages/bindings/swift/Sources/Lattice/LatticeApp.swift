@@ -104,8 +104,8 @@ public struct Account: Sendable {
     return try await app["recover"].reporting(options: options, to: onProgress)
   }
 
-  public func removeDevice(_ key: String, since: Date? = nil, phrase: String? = nil, force: Bool = false) async throws -> [Problem] {
-    try await remote["removeDevice"].call(key, options: ["since": since, "phrase": phrase, "force": force])
+  public func removeDevice(_ key: String, since: Date? = nil, phrase: String? = nil, force: Bool = false, withoutPhrase: Bool = false) async throws -> [Problem] {
+    try await remote["removeDevice"].call(key, options: ["since": since, "phrase": phrase, "force": force, "withoutPhrase": withoutPhrase])
   }
 
   public func signOut(force: Bool = false) async throws { try await remote["signOut"].run(options: ["force": force]) }

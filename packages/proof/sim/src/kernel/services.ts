@@ -54,7 +54,11 @@ export async function withServices<T>(
       session: () => undefined,
       retryNow: () => undefined,
     },
-    account: { seniorPhrase: (_: Store, phrase: string) => phrase, lostPhrases: () => [] },
+    account: {
+      seniorPhrase: (_: Store, phrase: string) => phrase,
+      lostPhrases: () => [],
+      newerPhrases: () => [],
+    },
     features: { emit: async () => undefined },
     holdings: { isFetched: () => true },
     // Deeds of their own go back to an earlier checkpoint.

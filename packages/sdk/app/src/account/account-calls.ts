@@ -159,17 +159,34 @@ async function removeDevice(
   options: RemoveFromAccountOptions = {},
 ): Promise<Problem[]> {
   checkOptions("removeDevice", options, {
-    ...FORCE_OPTIONS,
+    ...LEAVE_OPTIONS,
     keep: "array?",
     keepAdmitted: "boolean?",
     dryRun: "boolean?",
   });
-  const { since = SINCE_NOW, keep = [], keepAdmitted, dryRun, phrase, force = false, signal } = options;
+  const {
+    since = SINCE_NOW,
+    keep = [],
+    keepAdmitted,
+    dryRun,
+    phrase,
+    withoutPhrase,
+    force = false,
+    signal,
+  } = options;
   // `since` may be a `Date` or a number, so it is checked here and not above.
   const sinceMs = Math.floor(Number(since));
   if (Number.isNaN(sinceMs) || sinceMs < 0) throw invalid("since must be a Date, or milliseconds since 1970");
 
-  const removal = { device: keyOf(removed), keep: keep.map(keyOf), keepAdmitted, sinceMs, phrase, force };
+  const removal = {
+    device: keyOf(removed),
+    keep: keep.map(keyOf),
+    keepAdmitted,
+    sinceMs,
+    phrase,
+    withoutPhrase,
+    force,
+  };
   const runDry = () => operate("removeFromAccount", { ...removal, dryRun: true }, signal);
   if (dryRun) {
     const { warnings, teams, failures } = await runDry();

@@ -88,6 +88,11 @@ export interface RemoveFromAccountOptions extends Forced {
    * `force`, which lets them go.
    */
   readonly keepAdmitted?: boolean | undefined;
+  /**
+   * If the device has made a newer phrase, that goes with it, and so do the devices that were recovered with it. The
+   * call then needs the account's `phrase`, or this. `force` is not enough.
+   */
+  readonly withoutPhrase?: boolean | undefined;
   /** Changes nothing, and resolves with what would be lost. */
   readonly dryRun?: boolean | undefined;
   /** The devices that stay, although the removed one has added them. */

@@ -3,7 +3,7 @@ import { useSnapshot } from "@lattice/react";
 import { useState } from "react";
 import { account } from "../../app.ts";
 import { wordsFor } from "../../problems.ts";
-import { ActionForm, type Values } from "../action-form.tsx";
+import { ActionForm, choicesIn, type Values } from "../action-form.tsx";
 import { DialogRow } from "../ui/dialog.tsx";
 import { Checkbox, TextField } from "../ui/fields.tsx";
 import { formatTime } from "../ui/format-time.ts";
@@ -37,7 +37,7 @@ export function Devices() {
           key={key}
           button={`Remove ${name} again`}
           look="danger"
-          action={({ phrase }) => account.removeDevice(key, { phrase, force: true })}
+          action={(values) => account.removeDevice(key, { ...choicesIn(values), force: true })}
         />
       ))}
       <DialogRow icon="plus" label="Add a device">
@@ -59,11 +59,11 @@ function describe({ name, isThisDevice, addedMs }: AccountDevice): RowProps {
 /** The user has seen the other devices, so those stay. But a stolen one takes along all that it has added. */
 function OtherDevice({ device, all }: { device: AccountDevice; all: readonly AccountDevice[] }) {
   const keep = all.filter(({ key }) => key !== device.key);
-  const remove = ({ since, keepAdmitted, phrase }: Values, dryRun = false) =>
+  const remove = ({ since, keepAdmitted, ...values }: Values, dryRun = false) =>
     account.removeDevice(device, {
       ...(since ? { since: new Date(since) } : { keep }),
       keepAdmitted: keepAdmitted === "on",
-      phrase,
+      ...choicesIn(values),
       force: true,
       dryRun,
     });

@@ -50,7 +50,7 @@ import type { LeaveRequest } from "./leaving/leave-request.ts";
 import { destroyTeam, leaveTeam } from "./leaving/leave-team.ts";
 import { signOut } from "./leaving/sign-out.ts";
 import { awaitLinked, joinByLink } from "./linking.ts";
-import { lostRecoveryKeys, seniorPhrase } from "./move/former-phrases.ts";
+import { lostRecoveryKeys, newerRecoveryKeys, seniorPhrase } from "./move/former-phrases.ts";
 import type { MoveRequest } from "./move/move-request.ts";
 import { Move } from "./move/move.ts";
 import { pendingMove } from "./move/pending-move.ts";
@@ -181,6 +181,11 @@ export class Account {
    */
   lostPhrases(root: Store): PubKey[] {
     return lostRecoveryKeys(this.#own.notes, root);
+  }
+
+  /** The recovery keys in a root that other devices have added, and that this account does not know. */
+  newerPhrases(root: Store): PubKey[] {
+    return newerRecoveryKeys(this.#own.notes, root);
   }
 
   /**

@@ -24,9 +24,11 @@ import {
 } from "@lattice/model";
 import { KeyKind } from "@lattice/systemstore";
 import { teamName } from "../../../stores/store-name.ts";
+import { assertKeepsNewerPhrase } from "../members/newer-phrase.ts";
 import { assertNoEviction } from "../members/preview/cut-warnings.ts";
 import { RoleChanges } from "../members/role-changes.ts";
 import type { AccountParts } from "./account-parts.ts";
+import { newerRecoveryKeys } from "./move/former-phrases.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { needsPhrase } from "./phrase-errors.ts";
 import {
@@ -38,7 +40,7 @@ import {
   strangersIn,
   wasRemoved,
 } from "./removal/device-history.ts";
-import type { Removal, RemovalPlan, RemovalRequest } from "./removal/removal-plan.ts";
+import type { Removal, RemovalPlan, RemovalRequest, TeamRemoval } from "./removal/removal-plan.ts";
 import { removeFromTeam } from "./removal/remove-from-team.ts";
 import { revokeDevice } from "./removal/revoke-device.ts";
 import { missingTeams } from "./teams/team-copies.ts";
@@ -95,7 +97,12 @@ async function removeFromAccount({ request }: In<"in-account">, parts: Parts): P
   if (phrase !== undefined) own.assertPhrase(phrase);
   const home = rootThatKnows(device, parts);
   // Only those of a thief's writes that this node has can be undone, so it first syncs with the keepers.
-  await own.encryption.keepers.tell(account);
+  // A real run without the phrase also syncs the teams, because this device may not have heard of a newer phrase yet.
+  const mustSpare = !request.isDryRun && !request.withoutPhrase && phrase === undefined;
+  const roots = mustSpare ? [account, ...own.otherRoots()] : [account];
+  await Promise.all(roots.map((root) => own.encryption.keepers.tell(root)));
+  const hasNewerPhrase = (root: Store): boolean => newerRecoveryKeys(own.notes, root).length > 0;
+  if (mustSpare && roots.some(hasNewerPhrase)) await assertSparesNewerPhrase(parts, request);
 
   const nameOf = rememberNames(own, home);
   // A repeated removal without a time uses that of the earlier one, so that the remaining teams get the same cut.
@@ -113,9 +120,18 @@ async function removeFromAccount({ request }: In<"in-account">, parts: Parts): P
     keep: [...staying, ...keep],
     devices: [device, ...devicesAddedBy(account, device, staying)],
     nameOf,
+    revoked: outcome?.devices ?? [],
     warnings: outcome?.warnings ?? [],
   };
   return plan.isDryRun ? { kind: "in-teams", plan, failures: [] } : { kind: "out-of-account", plan };
+}
+
+/** A dry run asks the teams, so that their refusal leaves the account unchanged too. */
+async function assertSparesNewerPhrase(parts: Parts, request: RemovalRequest): Promise<void> {
+  const { teams, warnings } = await removeDevice(parts, { ...request, isDryRun: true });
+  const ofTeams = teams.flatMap(({ outcome }) => outcome.warnings ?? []);
+  const alternative = reason`, or ${advice("without-phrase", "go on without it")}`;
+  assertKeepsNewerPhrase([...ofTeams, ...warnings], alternative);
 }
 
 /** Returns the account, or a team for a device from before the account. Throws unless the key is a device there. */
@@ -202,6 +218,7 @@ async function removeFromTeams({ plan, failures }: In<"in-teams">, parts: Parts)
     if (plan.phrase === undefined) failures.push({ team, error: needsPhrase("it is not on this device") });
     else if (plan.isDryRun && plan.sinceMs !== undefined) warnings.push(notPreviewed(team));
   }
+  if (plan.isDryRun) warnings.push(...otherDevicesThatGo(plan, teams));
   const removal = { devices: plan.devices.map(plan.nameOf), teams, failures, warnings };
   return { kind: plan.isDryRun ? "done" : "untold", removal };
 }
@@ -212,6 +229,17 @@ async function tellKeepers({ removal }: In<"untold">, { own, account }: Parts): 
   const areTold = await Promise.all(roots.map((root) => own.encryption.keepers.tell(root)));
   const untold = roots.filter((_, index) => !areTold[index]).map(keeperNotTold);
   return { kind: "done", removal: { ...removal, warnings: [...removal.warnings, ...untold] } };
+}
+
+/** A team may have devices that the account does not know, such as those that a newer phrase has admitted. */
+function otherDevicesThatGo(plan: RemovalPlan, teams: readonly TeamRemoval[]): Reason[] {
+  const ofAccount = plan.revoked.filter((key) => !equalBytes(key, plan.device)).map(plan.nameOf);
+  const ofTeams = teams.flatMap(({ device, names }) =>
+    equalBytes(device, plan.device) ? names.slice(1) : names,
+  );
+  const devices = [...new Set([...ofAccount, ...ofTeams])].join(", ");
+  const text = `this also removes ${devices}, which ${plan.nameOf(plan.device)} has added`;
+  return devices ? [coded("would-remove", { devices }, text)] : [];
 }
 
 function onlyAdminsCanRemove({ team }: TeamFailure): Reason {

@@ -36,15 +36,18 @@ import {
   phraseEvidence,
   type PhraseEvidence,
 } from "../passkeys/phrase-evidence.ts";
+import { includesBytes } from "../members/key-checks.ts";
+import { FOLLOW_PHRASE } from "../members/newer-phrase.ts";
 import { keyActor } from "../people/actor.ts";
 import { foundingSteps } from "../people/enrolment.ts";
 import { keysOfPhrase, newRecoveryKey } from "../people/phrase/phrase.ts";
-import { isCovered } from "../people/phrases.ts";
+import { isCovered, recoveryKeysFor } from "../people/phrases.ts";
 import { ACCOUNT_TYPE, accountGenesis, accountSeed, isPhraseKeyOf } from "./account-genesis.ts";
 import { AccountNotes, type ListedTeam, type Note, type Notes } from "./account-notes.ts";
 import type { AccountPorts } from "./account-ports.ts";
 import { accountHexIn, setAccountHex, setUnsavedPhrase, unsavedPhraseIn } from "./account-settings.ts";
 import { dataChildName, hasNoData } from "./data-store.ts";
+import { newerRecoveryKeys } from "./move/former-phrases.ts";
 import { pendingMove } from "./move/pending-move.ts";
 import {
   needsExistingPhrase,
@@ -293,9 +296,17 @@ export class OwnAccount {
   /** Throws `permission-denied` unless the phrase is the account's. */
   assertPhrase(phrase: string): void {
     const { publicKey } = keysOfPhrase(phrase);
-    if (isPhraseKeyOf(this.rootOrThrow(), publicKey)) return;
-    const isFormer = this.notes.formerPhrases.some(({ phraseKey }) => equalBytes(phraseKey, publicKey));
-    throw wrongPhrase(isFormer ? FORMER_PHRASE : OTHER_PHRASE);
+    if (!isPhraseKeyOf(this.rootOrThrow(), publicKey)) throw wrongPhrase(this.#whyNotOwn(publicKey));
+  }
+
+  /** A phrase of the same user has no wrong word, so they must not be told to look for one. */
+  #whyNotOwn(phraseKey: Uint8Array): Reason {
+    const { notes } = this;
+    if (notes.formerPhrases.some((each) => equalBytes(each.phraseKey, phraseKey))) return FORMER_PHRASE;
+    const isNewerIn = (root: Store): boolean =>
+      recoveryKeysFor(root, phraseKey).some((key) => includesBytes(newerRecoveryKeys(notes, root), key));
+    if (!this.otherRoots().some(isNewerIn)) return OTHER_PHRASE;
+    return reason`this is your newer phrase, which this device does not use yet: first ${FOLLOW_PHRASE}`;
   }
 
   /**

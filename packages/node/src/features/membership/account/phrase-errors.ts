@@ -40,6 +40,6 @@ export function needsExistingPhrase(): LatticeError {
   return new LatticeError("failed-precondition", coded("phrase-needed", {}, text));
 }
 
-export function wrongPhrase(text: string): LatticeError {
+export function wrongPhrase(text: Reason): LatticeError {
   return new LatticeError("permission-denied", coded("phrase-wrong", {}, text));
 }

@@ -14,14 +14,14 @@ import type { AccountTasks } from "./background/account-tasks.ts";
 import { enterAccount } from "./enter-account.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { awaitReceipts } from "./sources/holders.ts";
-import { sourcesOfAccount } from "./sources/whom-to-ask.ts";
+import { sourcesOfAccount, sourcesOfNewerAccount, type Sources } from "./sources/whom-to-ask.ts";
 import type { TeamFailure } from "./teams/team-joiner.ts";
 
 export interface RecoveryRequest extends Pick<JoinChoices, "name" | "force" | "signal"> {
   readonly phrase: string;
   /**
-   * An address or a token of a keeper, or an address or a link of another device. A node that has the account, or has
-   * imported it, needs none.
+   * An address or a token of a keeper, or an address or a link of another device. A node that has the account, has
+   * imported it, or moves with its teams, needs none.
    */
   readonly keeper?: string | undefined;
 }
@@ -51,12 +51,17 @@ async function runRecovery(
   // An earlier join with the phrase may have entered the root like any other store, without making it the account.
   if (copy !== undefined && own.isActive(copy)) await own.inTurn(() => own.choose(genesisHash));
   if (!isWorkingAccount(own, copy)) {
-    const members = await sourcesOfAccount(own, copy, { keeper, ...choices });
-    // A join needs a link, so one is built from the derived genesis and the peers to ask.
-    const token = encodeStoreLink({ genesis: { body, signature: signature! }, members });
-    await enterAccount(tasks, { genesisHash, token }, { ...choices, phrase, onLoss }).catch(
-      explainForRecovery,
-    );
+    const enter = async (members: Sources): Promise<void> => {
+      // A join needs a link, so one is built from the derived genesis and the peers to ask.
+      const token = encodeStoreLink({ genesis: { body, signature: signature! }, members });
+      await enterAccount(tasks, { genesisHash, token }, { ...choices, phrase, onLoss }).catch(
+        explainForRecovery,
+      );
+    };
+    // A device that moves has teams, so its user need not give an address.
+    const ofTeams = own.isMoving && keeper === undefined ? sourcesOfNewerAccount(own) : [];
+    if (ofTeams.length > 0) await enterThroughAny(ofTeams, enter);
+    else await enter(await sourcesOfAccount(own, copy, { keeper, ...choices }));
   }
   // The node adds this phrase to its future teams. If the user has just typed it, the device need not keep it.
   await people.usePhrase(keysOfPhrase(phrase).publicKey);
@@ -77,6 +82,22 @@ async function runRecovery(
   await tasks.settle(...own.teams());
   await awaitReceipts(own);
   return failures;
+}
+
+/** Asks the peers in turn, because a join gives up as soon as its first peer lacks the account. */
+async function enterThroughAny(sources: Sources, enter: (members: Sources) => Promise<void>): Promise<void> {
+  const failures: LatticeError[] = [];
+  for (const source of sources) {
+    try {
+      return await enter([source]);
+    } catch (error) {
+      const failure = LatticeError.from(error);
+      if (failure.code !== "not-found" && failure.code !== "unavailable") throw error;
+      failures.push(failure);
+    }
+  }
+  // A peer that has not answered may have the account, so the user must not doubt the phrase then.
+  throw failures.find(({ code }) => code === "unavailable") ?? failures[0]!;
 }
 
 /**

@@ -38,6 +38,7 @@ import { handOver } from "./hand-over.ts";
 import { keepWrites, type KeepRequest, type Kept } from "./keep-writes.ts";
 import { includesBytes } from "./key-checks.ts";
 import { assertNotLastOwner } from "./last-owner.ts";
+import { assertKeepsNewerPhrase, takesNewerPhrase } from "./newer-phrase.ts";
 import { readmit } from "./readmit.ts";
 import { deviceAndOffspring, keysAbove, keysToRemove } from "./revocation-targets.ts";
 import { Revoker, type RevokerOptions } from "./revoker.ts";
@@ -57,11 +58,15 @@ import { syncBeforeCut } from "./sync-before-cut.ts";
 export type RoleChangesOptions = RevokerOptions &
   RescueOptions & {
     readonly features: Features;
-    /**
-     * After a move to a new account, the new phrase also opens the old one, which may rank higher. `seniorPhrase`
-     * returns the one of them with the highest rank in a root.
-     */
-    readonly account: { seniorPhrase(root: Store, phrase: string): string };
+    readonly account: {
+      /**
+       * After a move to a new account, the new phrase also opens the old one, which may rank higher. This returns the
+       * one of them with the highest rank in a root.
+       */
+      seniorPhrase(root: Store, phrase: string): string;
+      /** The recovery keys that other devices have added to this node's person, and that its account does not know. */
+      newerPhrases(root: Store): readonly PubKey[];
+    };
   };
 
 const SYNC_FIRST = "sync with another member first";
@@ -122,6 +127,7 @@ export class RoleChanges {
       const atRisk = members.length > 0 ? await this.#rescue.plan(root, { members, signal }) : [];
       return { ...outcome, atRisk };
     }
+    assertKeepsNewerPhrase(outcome.warnings ?? []);
     // Only devices hold data, so there is nothing to fetch if none goes.
     if (force || members.length === 0) return await this.#change(root, request);
 
@@ -225,9 +231,7 @@ export class RoleChanges {
     const { system, roster, author } = root;
     if (presentKeys(system, author).every((key) => equalBytes(key, author))) return;
 
-    // A phrase that this device has added ranks below it, so the device can remove more keys than the phrase.
-    const given = this.#actorOf(root, request.phrase);
-    const actor = roster.mayRevoke(author, given.key) ? ownActor(root) : given;
+    const actor = this.#actorOf(root, request.phrase);
     const isSynced = await this.#sync(root, { ...request, member: author });
     assertNotLastOwner(root, { isPerson: true });
 
@@ -263,7 +267,13 @@ export class RoleChanges {
     return mayBeOutdated && this.#options.membership.peersOf(root).length > leaving.length;
   }
 
+  /** A phrase that came after this device ranks below it. The device then signs, because it can do more. */
   #actorOf(root: Store, phrase: string | undefined): Actor {
+    const given = this.#givenActor(root, phrase);
+    return root.roster.mayRevoke(root.author, given.key) ? ownActor(root) : given;
+  }
+
+  #givenActor(root: Store, phrase: string | undefined): Actor {
     const { account, clock } = this.#options;
     return actorOf(root, phrase && account.seniorPhrase(root, phrase), clock);
   }
@@ -333,7 +343,9 @@ export class RoleChanges {
     const targets = findTargets();
     const devices = devicesAmong(root, targets);
     const from = roster.roleOf(member);
-    const warnings = deviceRemovalWarnings(root, member, targets);
+    const warnings: Reason[] = deviceRemovalWarnings(root, member, targets);
+    if (this.#takesNewerPhraseUnasked(root, request, targets))
+      warnings.unshift(takesNewerPhrase(root, [member, ...devicesAmong(root, targets.slice(1))]));
 
     // `isOfDevice` keeps the key out if its person is readmitted. In a store without people, each key is a whole
     // member, so the flag is not set.
@@ -348,6 +360,13 @@ export class RoleChanges {
         `${system.memberName(key) || "the device"} has joined another person too: ask an admin to remove it`,
       );
     return { from, to: Role.UNSPECIFIED, devices, ...revoked, warnings: [...warnings, ...revoked.warnings] };
+  }
+
+  #takesNewerPhraseUnasked(root: Store, { phrase, withoutPhrase }: Acting, targets: PubKey[]): boolean {
+    const newer = this.#options.account.newerPhrases(root);
+    if (withoutPhrase === true || !targets.some((key) => includesBytes(newer, key))) return false;
+    // A user who types the newer phrase shows that it is not a thief's.
+    return phrase === undefined || includesBytes(newer, this.#givenActor(root, phrase).key);
   }
 
   /** Lowers the role of this node's own person. The actor revokes the other keys first, while it still has its rank. */

@@ -40,6 +40,8 @@ export interface RoleRequest {
   readonly signal?: AbortSignal | undefined;
   /** The recovery phrase of this node's person. Its key then signs the change, and not this node's. */
   readonly phrase?: string | undefined;
+  /** Lets a newer phrase go with the device, although the user has not given the earlier one. */
+  readonly withoutPhrase?: boolean | undefined;
   /** Removes only this device and those that it has added, except `keep` and this node. */
   readonly device?: { readonly keep: readonly PubKey[] } | undefined;
 }

@@ -102,21 +102,21 @@ export function lostRecoveryKeys(notes: Notes, root: Store): PubKey[] {
 }
 
 /**
- * The youngest recovery key of this node's person that came after the account's, and that the account does not know.
- * Another device has added it: either in a move that this one has not made yet, or as a thief.
+ * The recovery keys of this node's person that the account does not know, and that came after one that it knows, oldest
+ * first. Other devices have added them: either in a move that this one has not made yet, or as thieves.
  */
-export function newerRecoveryKey(notes: Notes, root: Store): PubKey | undefined {
+export function newerRecoveryKeys(notes: Notes, root: Store): PubKey[] {
   const oldestFirst = root.system.recoveryKeysOf(root.author);
   // A single key cannot come after another, so the usual case needs no search.
   const hasSeveral = oldestFirst.length > 1;
-  if (!hasSeveral || notes.phraseKey === undefined) return undefined;
+  if (!hasSeveral || notes.phraseKey === undefined) return [];
 
-  const ofAccount = recoveryKeysFor(root, notes.phraseKey);
-  const start = oldestFirst.findIndex((key) => includesKey(ofAccount, key));
-  // The account's phrase is not in this root, so no key is newer. Another finding reports that.
-  if (start < 0) return undefined;
-  const known = [...ofAccount, ...formerRecoveryKeys(notes, root)];
-  return oldestFirst.slice(start).findLast((key) => !includesKey(known, key));
+  // Former phrases count, because two devices may each have replaced the same lost phrase.
+  const known = [...recoveryKeysFor(root, notes.phraseKey), ...formerRecoveryKeys(notes, root)];
+  const start = oldestFirst.findIndex((key) => includesKey(known, key));
+  // No phrase of the account is in this root, so no key is newer. Another finding reports that.
+  if (start < 0) return [];
+  return oldestFirst.slice(start).filter((key) => !includesKey(known, key));
 }
 
 function formerRecoveryKeys({ formerPhrases }: Notes, root: Store): PubKey[] {

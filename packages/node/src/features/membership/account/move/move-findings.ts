@@ -10,9 +10,12 @@ import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@la
 import { shortForm } from "@lattice/model/internal/short-form";
 import { CUT_WARNING_MS } from "../../../../limits.ts";
 import { teamName } from "../../../../stores/store-name.ts";
+import { FOLLOW_PHRASE } from "../../members/newer-phrase.ts";
 import { passkeyBoxes } from "../../passkeys/stored-boxes.ts";
+import { removalAdvice, turnToSeniors } from "../../people/rank/seniors.ts";
 import type { OwnAccount } from "../own-account.ts";
-import { lostRecoveryKeys, newerRecoveryKey, usableRecoveryKeys } from "./former-phrases.ts";
+import { deviceSelector } from "../selectors.ts";
+import { lostRecoveryKeys, newerRecoveryKeys, usableRecoveryKeys } from "./former-phrases.ts";
 
 export const MOVE_UNFINISHED: Reason = coded(
   "move-unfinished",
@@ -69,15 +72,22 @@ function phraseAddedLate(own: OwnAccount): Reason[] {
   return teams ? [coded("phrase-added-late", { teams }, text)] : [];
 }
 
-/** Warns if another device has added a phrase to a team. This device cannot tell its user's move from a theft. */
+/**
+ * Warns if another device has added a phrase to a team. This device cannot tell its user's move from a theft, so the
+ * advice goes by the phrase that the user has.
+ */
 export function newerPhraseFindings(own: OwnAccount, root: Store): Reason[] {
   const { system } = root;
-  const key = newerRecoveryKey(own.notes, root);
+  // Later phrases may come from devices that the oldest has admitted, and then go with it.
+  const [key] = newerRecoveryKeys(own.notes, root);
   if (key === undefined) return [];
   // The key is present, so the log has its admission.
   const admitter = system.op(system.admissionOf(key)!)!.author as PubKey;
   const device = deviceNameIn(root, admitter);
-  const text = reason`${device} has given you a newer phrase: if that was you, make a link there, join with it here, and ${advice("bring-teams", "bring the teams along")}; otherwise ${advice("remove-from-account", "remove that device", device)}`;
+  const remove = advice("remove-from-account", "remove that device", deviceSelector(own, admitter));
+  const removable = { targets: [admitter], lostPhrases: lostRecoveryKeys(own.notes, root) };
+  const otherwise = removalAdvice(root, removable, reason`${remove} with your phrase`);
+  const text = reason`${device} has given you a newer phrase: if you have it, ${FOLLOW_PHRASE}; if it is a thief's, ${otherwise}`;
   return [coded("newer-phrase", { team: teamName(root), device }, text)];
 }
 
@@ -99,7 +109,8 @@ export function outrankedFindings(own: OwnAccount, root: Store, device: PubKey):
   const { clock, holdings } = own.ports;
   if (clock.now() - holdings.activeMs(root, device) >= CUT_WARNING_MS) return [];
   const member = deviceNameIn(root, device);
-  const text = reason`${member} is older than your phrase, so it stays in this team: if it is stolen, ask an admin that outranks it, or ${advice("copy-store", "copy the team")}`;
+  const remedy = turnToSeniors(root, [device]) ?? advice("copy-store", "copy the team");
+  const text = reason`${member} is older than your phrase, so it stays in this team: if it is stolen, ${remedy}`;
   return [coded("outranked", { member }, text)];
 }
 

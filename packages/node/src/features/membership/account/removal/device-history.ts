@@ -66,28 +66,30 @@ export function earliestCutMs({ system }: Store, device: PubKey): number | undef
  * The devices that one has added, directly or through others, except `kept` and what those have added. Admissions
  * beyond a cut count too, because an honest device may have admitted such a device to a team before the cut arrived.
  */
-export function devicesAddedBy({ system }: Store, device: PubKey, kept: readonly PubKey[]): PubKey[] {
-  const keptIds = new Set(kept.map(bytesKey));
+export function devicesAddedBy(
+  { system, history }: Store,
+  device: PubKey,
+  kept: readonly PubKey[],
+): PubKey[] {
+  // The account's own recovery key has written the genesis. No device has added it, whatever a thief's op claims.
+  const keptIds = new Set([...kept, history.genesis.intention.author].map(bytesKey));
   const descendants = new Map([[bytesKey(device), device]]);
-  // A link is an invite, which is a key between the device that has made it and the one that has used it. So the search
-  // follows invites, but leaves them out of the result.
-  const inviteIds = new Set<string>();
+  // An invite or a recovery key is between the device that has made it and the one that has used it. So the search
+  // follows those keys, but leaves them out of the result.
+  const otherKeyIds = new Set<string>();
   // The ops come in the order of time, and a key is admitted before it admits others. So one pass finds all
   // generations.
   for (const { author, op: systemOp } of system.ops()) {
     if (systemOp.op.oneofKind !== "admit") continue;
     const { member, consent } = systemOp.op.admit;
     const id = bytesKey(member);
-    if (consent?.kind === KeyKind.INVITE) inviteIds.add(id);
-    // A recovery key is skipped because it is not a device. As a side effect, the search misses the devices that such a
-    // key has admitted.
-    if (consent?.kind === KeyKind.RECOVERY || keptIds.has(id)) continue;
+    if (consent?.kind === KeyKind.INVITE || consent?.kind === KeyKind.RECOVERY) otherKeyIds.add(id);
     // `member` is a view of a stored row, so the result gets a copy.
-    if (descendants.has(bytesKey(author))) descendants.set(id, member.slice() as PubKey);
+    if (descendants.has(bytesKey(author)) && !keptIds.has(id)) descendants.set(id, member.slice() as PubKey);
   }
 
   descendants.delete(bytesKey(device));
-  return [...descendants.values()].filter((key) => !inviteIds.has(bytesKey(key)));
+  return [...descendants.values()].filter((key) => !otherKeyIds.has(bytesKey(key)));
 }
 
 /**

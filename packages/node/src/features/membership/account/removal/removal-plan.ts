@@ -22,6 +22,8 @@ export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evi
   readonly keep?: readonly PubKey[] | undefined;
   /** The account's recovery phrase, which is needed to remove a device that is older than this one. */
   readonly phrase?: string | undefined;
+  /** Goes ahead without the account's phrase, even if a newer phrase goes with the device. `force` does not. */
+  readonly withoutPhrase?: boolean | undefined;
   /** Goes ahead even if only that device may hold something, or if other people lose their role. */
   readonly force?: boolean | undefined;
   /** Only reports what the removal would do. */
@@ -36,6 +38,8 @@ export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evi
 export interface RemovalPlan extends RemovalRequest {
   /** The devices that go: `device`, and then those that it has added. */
   readonly devices: readonly PubKey[];
+  /** Those that the account has had until now. */
+  readonly revoked: readonly PubKey[];
   /** Returns the name that a device had before the removal. The cut may undo the op that has named it. */
   readonly nameOf: (device: PubKey) => string;
   readonly warnings: readonly Reason[];

@@ -35,6 +35,8 @@ export async function revokeDevice(
     device: { keep },
     sinceMs,
     phrase,
+    // The account has checked a given phrase, which counts even in a root in which it does not sign.
+    withoutPhrase: request.withoutPhrase === true || request.phrase !== undefined,
     isDryRun,
     force,
     signal,

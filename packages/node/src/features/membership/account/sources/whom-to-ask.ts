@@ -5,7 +5,17 @@
  * may be old. So the callers build a link from these *sources*.
  */
 import type { Store } from "@lattice/kernel";
-import { advice, coded, codeIn, equalBytes, LatticeError, reason, reasonOf } from "@lattice/model";
+import {
+  advice,
+  bytesKey,
+  coded,
+  codeIn,
+  equalBytes,
+  LatticeError,
+  reason,
+  reasonOf,
+  type PubKey,
+} from "@lattice/model";
 import { decodeInviteToken, decodeStoreLink, type StoreLink } from "@lattice/systemstore";
 import { findKeeper } from "../../../secrecy/keepers/ask-keeper.ts";
 import type { NamedKeeper } from "../../../../stores/keeper-list.ts";
@@ -14,7 +24,7 @@ import type { OwnAccount } from "../own-account.ts";
 import { otherDevices } from "./holders.ts";
 
 /** Peers with their addresses, in the order of preference. */
-type Sources = StoreLink["members"];
+export type Sources = StoreLink["members"];
 
 interface Choice {
   /** What the user has typed: the address or token of a keeper, or the address or link of another device. */
@@ -73,13 +83,26 @@ export async function sourcesOfAccount(
 }
 
 /**
- * The account's other devices that have a known address. Those that were heard last come first, because they are the
+ * The peers that may have the account of a newer phrase: the keepers of this node's teams, and its person's other
+ * devices in the teams without one.
+ */
+export function sourcesOfNewerAccount(own: OwnAccount): Sources {
+  const all = own.otherRoots().flatMap((root) => {
+    const keepers = own.encryption.keepers.listOf(root).present.map(sourceOf);
+    const devices = root.system.devicesOf(root.author).filter((key) => !equalBytes(key, root.author));
+    return keepers.length > 0 ? keepers : knownDevices(own, devices);
+  });
+  return [...new Map(all.map((source) => [bytesKey(source.peer), source])).values()];
+}
+
+/**
+ * The devices that have a known address, by default the account's other ones. Those that were heard last come first, because they are the
  * most likely to still exist.
  */
-function knownDevices(own: OwnAccount): Sources {
+function knownDevices(own: OwnAccount, devices: PubKey[] = otherDevices(own)): Sources {
   const { reach, lastSeen } = own.ports;
-  return otherDevices(own)
-    .sort((a, b) => lastSeen.heardMs(b) - lastSeen.heardMs(a))
+  return devices
+    .toSorted((a, b) => lastSeen.heardMs(b) - lastSeen.heardMs(a))
     .map((peer) => ({ peer, addresses: reach.book.candidates(peer) }))
     .filter(({ addresses }) => addresses.length > 0);
 }

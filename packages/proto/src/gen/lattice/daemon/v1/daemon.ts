@@ -643,6 +643,12 @@ export interface RemoveFromAccountRequest {
      * @generated from protobuf field: optional bool evict_admitted = 8
      */
     evictAdmitted?: boolean;
+    /**
+     * Lets a newer phrase go with the device, although the account's phrase is not given.
+     *
+     * @generated from protobuf field: optional bool without_phrase = 9
+     */
+    withoutPhrase?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.RemoveFromAccountReply
@@ -5639,7 +5645,8 @@ class RemoveFromAccountRequest$Type extends MessageType<RemoveFromAccountRequest
             { no: 5, name: "phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
             { no: 6, name: "keep", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 7, name: "keep_admitted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
-            { no: 8, name: "evict_admitted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 8, name: "evict_admitted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 9, name: "without_phrase", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
