@@ -90,7 +90,7 @@ it("replaces a lost paper, and tells the other device, which works on until it f
   const phrase = await laptop.savePhrase();
   await world.mesh.pass(3_000);
   expect(await desk.status()).toMatchObject({
-    saved: true,
+    saved: false,
     warnings: [expect.stringContaining("laptop has given you a newer phrase")],
   });
   await desk.recover({ phrase, bringTeams: true });

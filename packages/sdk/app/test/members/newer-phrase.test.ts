@@ -102,3 +102,11 @@ it("finds the newer account on another device, if the team has no keeper", async
   const { account } = await callsOf("laptop").recoverAccount({ phrase, bringTeams: true });
   expect(account!.devices.map(({ name }) => name).sort()).toEqual(["laptop", "phone"]);
 });
+
+it("does not ask again for a phrase when the newer one ranks too low", async () => {
+  await using world = scene();
+  const { laptop, phrase, calls } = await afterNewPhrase(world);
+  await (await world.start("ben")).join(await (await laptop.resume())!.invite());
+  const handOver = calls.store.handOver({ store: "flat", member: "ben", phrase });
+  expect(await refusalOf(handOver)).toBe("outranked: add-owner,copy-store");
+});

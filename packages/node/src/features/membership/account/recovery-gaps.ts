@@ -12,7 +12,7 @@ import { teamName } from "../../../stores/store-name.ts";
 import { freePlaces } from "../people/grants.ts";
 import { keeperFindings, notCoveredByPhrase, teamMissing } from "./account-findings.ts";
 import type { AccountParts } from "./account-parts.ts";
-import { MOVE_UNFINISHED } from "./move/move-findings.ts";
+import { MOVE_UNFINISHED, newerPhraseFindings } from "./move/move-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { isOnKeeper } from "./sources/holders.ts";
 import { absentFileWarnings, cutCheckpointWarnings } from "./status-warnings.ts";
@@ -26,7 +26,7 @@ export type GapKind =
   | "account"
   /** The account does not list a store of this device, so a recovery would not find it. */
   | "unlisted"
-  /** The phrase has no key in a team, or in an encrypted store that is not listed. */
+  /** The phrase has no key in a team or in an encrypted store that is not listed, or a team has a newer phrase. */
   | "uncovered"
   /** A new device could not enter the account or a team, or would not get all its data. */
   | "blocked"
@@ -110,6 +110,9 @@ async function teamGaps(own: OwnAccount, root: Store, counts: KeeperTest): Promi
 
   const uncovered = uncoveredGaps(own, root);
   if (uncovered.length > 0) return uncovered;
+  // The user has lost this account's phrase if the newer one is theirs.
+  const [newerPhrase] = newerPhraseFindings(own, root);
+  if (newerPhrase !== undefined) return [gapOf("uncovered", newerPhrase)];
   // A new device refuses a checkpoint that a revocation has cut, and would lack the writes before it.
   const [blocker] = [...noRoom(own, root), ...cutCheckpointWarnings(own, root)];
   if (blocker !== undefined) return [gapOf("blocked", reason`${name}: ${blocker}`)];

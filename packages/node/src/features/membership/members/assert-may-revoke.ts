@@ -17,10 +17,17 @@ export interface RankPorts {
   readonly account: { lostPhrases(root: Store): readonly PubKey[] };
 }
 
+interface Revoking {
+  readonly actor: PubKey;
+  readonly targets: readonly PubKey[];
+  /** This node signs instead of a given phrase that it outranks, so `actor` does not show this. */
+  readonly hasGivenPhrase: boolean;
+}
+
 /** Throws `permission-denied`. */
 export function assertMayRevoke(
   root: Store,
-  { actor, targets }: { actor: PubKey; targets: readonly PubKey[] },
+  { actor, targets, hasGivenPhrase }: Revoking,
   { membership, account }: RankPorts,
 ): void {
   const { system, roster, author } = root;
@@ -36,18 +43,17 @@ export function assertMayRevoke(
   const outranked = (text: Reason): LatticeError =>
     new LatticeError("permission-denied", coded("outranked", { member: name }, text));
 
-  if (includesBytes(lostPhrases, target)) {
+  const isOwnPhrase = includesBytes(system.recoveryKeysOf(author), target);
+  if (isOwnPhrase && (hasGivenPhrase || includesBytes(lostPhrases, target))) {
     const addOwner = reason`you can still ${advice("add-owner", "add an owner")}; `;
     const instead = seniors ?? reason`${roster.can(author, "own") ? addOwner : ""}${COPY_WITHOUT}`;
     throw outranked(
-      reason`your lost phrase keeps its role and its rank, which is above this node: ${instead}`,
+      reason`only your earlier phrase can give up its role, which it keeps if it is lost: ${instead}`,
     );
   }
-  const hasGivenPhrase = !equalBytes(actor, author);
   if (hasGivenPhrase) throw outranked(reason`the recovery phrase does not outrank ${name}: ${remedy}`);
   // A change of the user's own person also targets its recovery key, which only the phrase can act for.
-  if (includesBytes(system.recoveryKeysOf(author), target))
-    throw phraseNeeded("this also changes the role of your recovery key");
+  if (isOwnPhrase) throw phraseNeeded("this also changes the role of your recovery key");
   if (mayRemove(root, { targets: [target], lostPhrases }))
     throw phraseNeeded(`this node does not outrank ${name}, but its recovery phrase does`);
 

@@ -26,11 +26,11 @@ import {
 /** `member` is any key of the heir. */
 export async function handOver(
   root: Store,
-  request: Pick<Acting, "member" | "actor" | "isDryRun" | "isSynced">,
+  request: Pick<Acting, "member" | "actor" | "phrase" | "isDryRun" | "isSynced">,
   { revoker, random }: { revoker: Revoker; random: Random },
 ): Promise<RoleOutcome> {
   const { system, roster } = root;
-  const { member, actor, isDryRun, isSynced } = request;
+  const { member, actor, phrase, isDryRun, isSynced } = request;
   const from = roleOfPerson(root, member);
   if (from === Role.UNSPECIFIED || isOwnPerson(root, member))
     throw new LatticeError("invalid-argument", "first place can go only to another person that is a member");
@@ -51,7 +51,7 @@ export async function handOver(
     roster.can(key, "own") && !isInvite(system, key) && !includesBytes([actor.key, ...heirs], key);
   // A revocation can reveal an owner key that a thief has hidden. So the revoker calls this again after it has written.
   const findTargets = () => system.allKeys().filter(isOtherOwner);
-  const lowering = { actor, targets: findTargets(), findTargets, role: Role.ADMIN, isSynced };
+  const lowering = { actor, phrase, targets: findTargets(), findTargets, role: Role.ADMIN, isSynced };
   const granting = { actor, role: Role.OWNER };
   const promoted = heirs.filter((key) => !roster.can(key, "own"));
 

@@ -78,6 +78,8 @@ export interface Revoked {
 type Request = Omit<RevocationRequest, "actor"> & {
   /** Signs the revocations: this node's key, or the recovery key of its person. */
   readonly actor: Actor;
+  /** The phrase that the user has given, if any. It decides only the words of a refusal. */
+  readonly phrase?: string | undefined;
   /** The user accepts that people whom the targets have admitted beyond the cut lose their role. */
   readonly evictsAdmitted?: boolean | undefined;
   readonly isDryRun?: boolean | undefined;
@@ -137,7 +139,8 @@ export class Revoker {
 
     // If too little is left, no target is skipped, so that the user gets the error about the rank.
     const targets = isEnough ? rest : request.targets;
-    assertMayRevoke(root, { actor, targets }, this.#options);
+    const hasGivenPhrase = request.phrase !== undefined;
+    assertMayRevoke(root, { actor, targets, hasGivenPhrase }, this.#options);
     return targets;
   }
 
