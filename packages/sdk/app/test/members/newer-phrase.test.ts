@@ -67,6 +67,8 @@ it.each(["the earlier phrase", "withoutPhrase"])("removes a thief's phrase with 
   const choices = proof === "withoutPhrase" ? { withoutPhrase: true } : { phrase: oldPhrase };
   await laptop.account.removeDevice("phone", { ...choices, force: true });
   expect(laptop.people("flat")).toEqual(["laptop"]);
+  expect((await laptop.status()).saved).toBe(proof !== "withoutPhrase");
+  await laptop.account.confirmPhrase(oldPhrase);
   expect(await laptop.status()).toMatchObject({ saved: true, warnings: [] });
 });
 

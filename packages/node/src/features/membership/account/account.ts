@@ -393,8 +393,10 @@ export class Account {
   /** Removes a device from the account and from all teams. */
   async removeDevice(request: RemovalRequest): Promise<Removal> {
     const removal = await removeDevice(this.#parts, request);
+    if (request.isDryRun === true) return removal;
+    await this.#noteIfPhraseLost(request);
     // Settling renews the account's links to the teams, so that a recovery knows of the removal.
-    if (request.isDryRun !== true) await this.settle();
+    await this.settle();
     return removal;
   }
 
