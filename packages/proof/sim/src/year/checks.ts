@@ -52,7 +52,7 @@ async function assertMembers(town: Town, device: Device, club: Club): Promise<vo
       throw new YearViolation(
         found ? "role" : "evicted",
         `${device.name} shows ${human.name} in ${club.name} as ${found ?? "gone"}, not as ${role ?? "gone"}; it lists ${shown.people.map(({ name }) => `"${name}"`).join(", ")}`,
-        { device, club, human, shownRole: found },
+        { device, club, human },
       );
   }
 }

@@ -49,8 +49,6 @@ export interface Departure {
   readonly key: string;
   readonly role: Role;
   readonly wasRemoved: boolean;
-  /** They have left, and an admin has then removed the keys that remained. */
-  wasFinishedByAdmin: boolean;
 }
 
 export interface Row extends NewRow {

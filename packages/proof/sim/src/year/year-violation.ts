@@ -1,4 +1,4 @@
-import type { Problem, Role } from "@lattice/app";
+import type { Problem } from "@lattice/app";
 import { Violation } from "../violation.ts";
 import type { Club, Device, Human, Row } from "./model.ts";
 
@@ -20,9 +20,8 @@ export interface Facts {
   /** The device that shows the violation. */
   readonly device: Device;
   readonly club?: Club | undefined;
-  /** The person that the device lists wrongly, and the role that it shows for them. */
+  /** The person that the device lists wrongly. */
   readonly human?: Human;
-  readonly shownRole?: Role | undefined;
   /** The row that the device cannot read, and the text that it shows instead. */
   readonly row?: Row;
   readonly shownText?: string | undefined;

@@ -6,8 +6,8 @@
  *
  * Members close their sessions with a node as soon as it has no role. So it first *hands over*: it makes sure that
  * others hold all its writes and files. (That is not the hand-over of an owner's role.) Only then does it announce its
- * departure, with a step down to no role. A reader cannot write that, so it sends a signed *notice*, and a member
- * writes it. This feature also does that for other readers.
+ * departure, with a step down to no role. In a root without people, a reader cannot write that. So it sends a signed
+ * *notice*, and a member writes it. This feature also does that for other readers.
  *
  * The stage follows from the saved `Leaving`, the log and the sessions, so a departure continues after a restart. The
  * node calls `advance` whenever one of those may have changed.
@@ -59,7 +59,7 @@ export interface DeparturesOptions extends MemberPorts {
 type Stage =
   /** Members have yet to confirm that they hold all that this node has. */
   | { kind: "handing-over" }
-  /** This node has yet to write its step down, or as a reader, to get a member to write it. */
+  /** This node has yet to write its step down, or to get a member to write its notice. */
   | { kind: "announcing" }
   /** This node has no role any more, and waits until a member shows that it knows that. */
   | { kind: "announced" }
@@ -199,13 +199,13 @@ export class Departures implements NodeFeature {
   }
 
   /**
-   * Writes the step down. A reader cannot, so it sends its notice to all members that are connected, again at each call
-   * until one has written it.
+   * Writes the step down. A reader can do that only in a root with people, where it may write about its own keys.
+   * Otherwise it sends its notice to all members that are connected, again at each call until one has written it.
    */
   async #announce(root: Store, { nonce, isHandedOver }: Leaving): Promise<void> {
     const { connector, signer } = this.#options;
     assert(isHandedOver, "a node hands over before it announces that it leaves");
-    if (root.roster.can(root.author, "write"))
+    if (root.system.hasPeople() || root.roster.can(root.author, "write"))
       return await writeStepDown(root, { role: Role.UNSPECIFIED, nonce });
 
     // A peer's software is unknown until its hello has arrived, and release 0.1 does not know the notice.

@@ -108,7 +108,6 @@ export async function depart(turn: Turn, club: Club, device: Device): Promise<vo
       attempt: (edge, choices) => edge.remove(club.id, { ...choices, member: device.human.name }),
     }),
   );
-  departure.wasFinishedByAdmin = true;
 }
 
 /** Mistaken input is refused. The checks at the end show that it has changed nothing. */
@@ -187,7 +186,6 @@ function part(club: Club, human: Human, how: Pick<Departure, "key" | "wasRemoved
   const departure = {
     ...how,
     role: club.roles.get(human)!,
-    wasFinishedByAdmin: false,
   };
   club.roles.delete(human);
   club.former.set(human, departure);
