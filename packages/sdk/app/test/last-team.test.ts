@@ -24,4 +24,8 @@ it("a browser that is in several teams resumes the one that it has joined last",
   }
   saved.set("last", "gone");
   await expect(tracker.resume({ device })).rejects.toMatchObject({ code: "ambiguous" });
+  storage.getItem = () => {
+    throw new Error("the storage is blocked");
+  };
+  await expect(tracker.resume({ device })).rejects.toMatchObject({ code: "ambiguous" });
 });

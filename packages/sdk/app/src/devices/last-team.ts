@@ -25,6 +25,14 @@ export function withLastTeam(
     }
     return store;
   };
+  const recall = (): string | null => {
+    try {
+      return storage().getItem(key);
+    } catch {
+      // The storage is blocked, so it has no last team.
+      return null;
+    }
+  };
 
   return {
     ...device,
@@ -45,7 +53,7 @@ export function withLastTeam(
         // If the caller has named a team and that name is ambiguous, the last team is not the answer.
         const isAmbiguous = store === undefined && LatticeError.from(error).code === "ambiguous";
         if (!isAmbiguous) throw error;
-        const lastId = storage().getItem(key);
+        const lastId = recall();
         if (!lastId) throw error;
         // If the device no longer has that team, the first error is the one to show.
         return await device.open(lastId, options).catch(() => Promise.reject(error));
