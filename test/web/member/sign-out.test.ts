@@ -73,7 +73,11 @@ describeInBrowser("a shared browser", () => {
   it("signs out in all tabs, and leaves nothing of the previous person", async () => {
     const second = await browser.open(site.url());
     await run(page, `annsNotes = notes; notes = undefined`);
+    const typingOf = (key: string): string => `lattice:unsaved:store:${key}:1`;
+    for (const key of [annsKey, "other"]) await run(second, `localStorage.setItem("${typingOf(key)}", "{}")`);
     await run(second, "await lattice.signOut()");
+    const typing = await run(second, "return Object.keys(localStorage).filter((key) => /unsaved/.test(key))");
+    expect(typing).toEqual([typingOf("other")]);
     await until(async () =>
       expect(await failure(page, `annsNotes.put("late", "x")`)).toMatch(/^closed: .*signed out/),
     );

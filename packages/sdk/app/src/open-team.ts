@@ -79,7 +79,8 @@ export async function teamOver(
     // and arranges to leave that of this page. It is awaited even with a preview, but waits for the node only if such
     // typing exists.
     await keepUnsavedTyping({
-      // This key keeps another team or device of the same site from writing the typing.
+      // This key keeps another team or device of the same site from writing the typing. A sign-out removes the
+      // entries that have its device's key.
       owner: `${tablesStore.id}:${parts.people.me().key}`,
       client: tablesStore.client,
       unsaved: () => ({ changes: parts.writer.unsavedTyping, texts: parts.texts.unsavedEdits }),

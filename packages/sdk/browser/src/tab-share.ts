@@ -2,6 +2,7 @@
 import { closedError, Share, type CalledType } from "@lattice/handle";
 import { KVSTORE_TYPE } from "@lattice/kvstore/internal";
 import { removePreview } from "./preview-key.ts";
+import { removeUnsavedTyping } from "./remove-unsaved-typing.ts";
 import type { Calls } from "./tabs/calls.ts";
 import { Tab, type TabOptions } from "./tabs/tab.ts";
 import type { NamedType } from "./tabs/term.ts";
@@ -43,9 +44,10 @@ export class TabShare extends Share {
     return event.toBinary(event.fromJson({ kind: "KIND_GAP" }));
   }
 
-  /** Waits for a call that replaces the identity, and then ends all shares of the tab. */
-  async replacingIdentity(call: Promise<void>): Promise<void> {
-    await call;
+  /** Waits for a call that replaces the identity, and then ends all shares of the tab. A sign-out names the former key. */
+  async replacingIdentity(call: Promise<string | void>): Promise<void> {
+    const formerKey = await call;
+    if (formerKey) removeUnsavedTyping(formerKey);
     this.#shared.tab.endIdentity();
     await this.#shared.tab.close();
     this.noteStoreGivenUp();

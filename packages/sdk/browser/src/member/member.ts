@@ -5,7 +5,15 @@
  */
 import type { Handlers as CommonHandlers } from "@lattice/handle";
 import { forgetAll, handlersOf, StartGate, type Host } from "@lattice/handle/host";
-import { counted, LatticeError, SEED_BYTES, signerFromSeed, systemClock, systemRandom } from "@lattice/model";
+import {
+  counted,
+  LatticeError,
+  SEED_BYTES,
+  signerFromSeed,
+  systemClock,
+  systemRandom,
+  toHex,
+} from "@lattice/model";
 import type { Transport } from "@lattice/net";
 import { NodeCore } from "@lattice/node";
 import type { StoreType } from "@lattice/store";
@@ -36,10 +44,11 @@ export interface Handlers extends CommonHandlers {
   redial(): Promise<void>;
   seed(): Promise<Uint8Array>;
   replaceSeed(seed: Uint8Array): Promise<void>;
+  /** Resolves with the public key that the page has given up. A leader of an older release sends none. */
   signOut(
     request: { force: boolean; store?: string | undefined; phrase?: string | undefined },
     signal: AbortSignal,
-  ): Promise<void>;
+  ): Promise<string | void>;
 }
 
 export async function startMember(
@@ -124,6 +133,7 @@ function pageHandlers(
     async signOut(request, signal) {
       await forgetAll(host, request, signal);
       await replaceSeed(systemRandom.bytes(SEED_BYTES));
+      return toHex(node.self);
     },
   };
 }
