@@ -2,7 +2,7 @@
  * Moves this device, with its teams and private tables, into another account of its user (accounts.md). Service.
  *
  * A user needs that if they have two accounts, or have lost their phrase. The device keeps its key, and so its roles in
- * the teams. The old account is never written to, so its other devices keep working.
+ * the teams. The old account only gains the new phrase, so its other devices keep working.
  *
  *   no move --#begin--> begun --#begin--> entering --enter--> entered --#finish--> no move, in the new account
  *      ^------goBack------┴------------------┘

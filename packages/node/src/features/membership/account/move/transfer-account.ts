@@ -14,6 +14,7 @@ import { isAddedByRemovedDevice, type Notes } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { listTeam } from "../teams/team-listing.ts";
 import { noteFormerPhrase, seniorPhrase, withFormerPhrases } from "./former-phrases.ts";
+import { linkFormerAccount } from "./link-former-account.ts";
 import { actorsOf, mayMerge, mergePersons, twoMembers } from "./merge-persons.ts";
 import { moveWarnings } from "./move-findings.ts";
 import type { MoveRequest } from "./move-request.ts";
@@ -30,6 +31,7 @@ export async function transferAccount(
   await Promise.all(own.otherRoots().map((root) => own.ports.custody.catchUp(root, signal)));
   // The phrases go before the teams, because `joinPerson` finds the old phrase in the new account's notes.
   await transferPhrases(own, formerNotes, oldPhrase);
+  await linkFormerAccount(own, former, signal);
 
   const warnings: Reason[] = [];
   for (const listed of formerNotes.teams.values()) {

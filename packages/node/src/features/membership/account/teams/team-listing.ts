@@ -56,7 +56,7 @@ function shouldAddPhrase(root: Store, phraseKey: Uint8Array | undefined): boolea
 }
 
 /** Returns a link that names all keepers of the team, and then a few members that have an address. */
-function linkTo(own: OwnAccount, root: Store): string {
+export function linkTo(own: OwnAccount, root: Store): string {
   const { members, ...link } = decodeStoreLink(own.ports.admissions.link(root))!;
   // An ordinary link has only a few addresses for each peer, as this node knows them. The keepers get those that the
   // team has published instead.

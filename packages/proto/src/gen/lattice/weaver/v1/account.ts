@@ -116,6 +116,12 @@ export interface FormerPhrase {
      * @generated from protobuf field: bytes sealed = 2
      */
     sealed: Uint8Array;
+    /**
+     * A link to its account, `latticelink1…`. It counts only if that genesis has the hash of `phrase_key`.
+     *
+     * @generated from protobuf field: optional string link = 3
+     */
+    link?: string;
 }
 /**
  * Its author lets any person that has the device add it.
@@ -373,7 +379,8 @@ class FormerPhrase$Type extends MessageType<FormerPhrase> {
     constructor() {
         super("lattice.weaver.v1.FormerPhrase", [
             { no: 1, name: "phrase_key", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 2, name: "sealed", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 2, name: "sealed", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "link", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
     create(value?: PartialMessage<FormerPhrase>): FormerPhrase {
@@ -395,6 +402,9 @@ class FormerPhrase$Type extends MessageType<FormerPhrase> {
                 case /* bytes sealed */ 2:
                     message.sealed = reader.bytes();
                     break;
+                case /* optional string link */ 3:
+                    message.link = reader.string();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -413,6 +423,9 @@ class FormerPhrase$Type extends MessageType<FormerPhrase> {
         /* bytes sealed = 2; */
         if (message.sealed.length)
             writer.tag(2, WireType.LengthDelimited).bytes(message.sealed);
+        /* optional string link = 3; */
+        if (message.link !== undefined)
+            writer.tag(3, WireType.LengthDelimited).string(message.link);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
