@@ -358,14 +358,21 @@ export class NodeCore implements AsyncDisposable {
   /**
    * Removes this node's copy of a root store and those below it. The node stays a member, so `join` brings the copy back.
    * With `force: false`, it returns what no member confirms, and removes the copy only if that is nothing. A dry run removes nothing.
+   * `beforeRemoval` runs while members know not to count on this copy. If it throws, the copy stays.
    */
-  forget(root: Entry, { force = true, isDryRun = false } = {}): Promise<Risk[]> {
+  forget(
+    root: Entry,
+    { force = true, isDryRun = false, beforeRemoval = async (): Promise<void> => {} } = {},
+  ): Promise<Risk[]> {
     const { copyGuard, stores, catalog } = this.#parts;
     const isSafe =
       force ||
       (root.store !== undefined && this.departures.isHandedOver(root.store)) ||
       this.lifecycle.isDestroyed(root);
-    const letGo = (): Promise<void> => (isDryRun ? Promise.resolve() : stores.remove(catalog.subtree(root)));
+    const letGo = async (): Promise<void> => {
+      await beforeRemoval();
+      if (!isDryRun) await stores.remove(catalog.subtree(root));
+    };
     return copyGuard.release(root, { force: isSafe, letGo });
   }
 

@@ -80,6 +80,8 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
       return `${data.team} is not on this device yet. Open the app on your other device, or choose “Sign in again” in your account.`;
     case "team-ended":
       return `This device is out of ${data.team}, and its copy may be your last. If another device is still in, leave there.`;
+    case "not-in-team":
+      return `You are no longer in ${data.team}. Ask an admin to let you back in, or take it off your list.`;
     case "team-not-kept":
     case "account-not-kept":
     case "only-here":

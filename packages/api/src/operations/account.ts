@@ -60,8 +60,8 @@ export const account: Operations<"account"> = {
   },
   destroyTeam: {
     ...LEAVING,
-    run: async (node, { team }) => ({
-      warnings: await (await node.account()).destroyTeam(await findTeam(node, team)),
+    run: async (node, { team }, { signal }) => ({
+      warnings: await (await node.account()).destroyTeam(await findTeam(node, team), signal),
     }),
   },
   getAccount: {

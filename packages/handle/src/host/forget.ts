@@ -4,67 +4,88 @@ import { risksText, type Entry, type NodeCore } from "@lattice/node";
 import type { Host } from "./host.ts";
 
 const FORCE = advice("force", "pass { force: true }");
+const RETRY = advice("retry", "try again");
 const ADD_DEVICE = advice("add-device", "add a device");
 
-/** For a device that gives up its identity. It checks all root stores before it deletes one. */
-export async function forgetAll(
+interface SignOutRequest {
+  readonly force: boolean;
+  /** The id of the team that the user means to give up. */
+  readonly store?: string | undefined;
+  readonly phrase?: string | undefined;
+}
+
+/**
+ * For a device that gives up its identity. It pauses writes and runs every check first, so a refusal changes nothing.
+ * After the last check, the device steps down where it can, and deletes its copies in any case.
+ */
+export async function forgetAll(host: Host, request: SignOutRequest, signal: AbortSignal): Promise<void> {
+  const { node } = host;
+  const { force } = request;
+  const account = await node.account();
+  await node.departures.whileWritesPause(async () => {
+    if (!force) await assertMaySignOut(host, request, signal);
+
+    // Each team is released inside the release of the one before. So all are confirmed before the first is deleted.
+    const releaseAll = async ([root, ...others]: readonly Entry[]): Promise<void> => {
+      signal.throwIfAborted();
+      if (root === undefined) return force ? undefined : await account.stepDown();
+      // Nobody confirms a copy for a former member, and the person has given this one up already.
+      const isGivenUp = root.store !== undefined && account.hasLeft(root.store);
+      await release(host, root, { force: force || isGivenUp, beforeRemoval: () => releaseAll(others) });
+    };
+    await releaseAll(teamsOf(node));
+    // The account goes last, because it lists the teams that are left.
+    await account.discard();
+  });
+}
+
+async function assertMaySignOut(
   host: Host,
-  {
-    force,
-    store: named,
-    phrase,
-  }: { force: boolean; store?: string | undefined; phrase?: string | undefined },
+  { store: named, phrase }: SignOutRequest,
   signal: AbortSignal,
 ): Promise<void> {
-  const { node, words } = host;
-  if (!force && node.hasAccount) {
-    // The account judges the copies that are here, and then leaves their teams. A refusal must come before that.
+  const { node } = host;
+  const account = await node.account();
+  if (node.hasAccount) {
     assertOtherKeys(host, [], named);
-    await (await node.account()).signOut(signal, phrase);
+    await account.assertMaySignOut(signal, phrase);
   }
-  const roots = node.entries().filter(({ row }) => row.parentHash === undefined);
-  if (!force && roots.some(({ store }) => store && node.departures.stateOf(store)?.kind === "leaving"))
-    throw new LatticeError(
-      "failed-precondition",
-      coded(
-        "leaving",
-        {},
-        reason`no member knows yet that ${words.self} leaves: wait until its membership is "left", or ${FORCE}`,
-      ),
-    );
-  if (!force && roots.some((root) => isOnlyReader(node, root)))
-    throw new LatticeError(
-      "failed-precondition",
-      coded(
-        "only-here",
-        {},
-        reason`only ${words.self} has the keys of its team, so no keeper could bring it back: ${ADD_DEVICE}, or ${FORCE}`,
-      ),
-    );
-  const owned = roots.find((root) => isOnlyOwner(node, root));
-  if (!force && owned !== undefined)
-    throw new LatticeError(
-      "failed-precondition",
-      coded(
-        "only-owner",
-        { team: owned.store!.system.name() },
-        reason`${words.self} is the only owner of its team, and nobody could replace it: ${ADD_DEVICE}, ${advice("hand-over", "hand the team over")}, or ${FORCE}`,
-      ),
-    );
-  // The account goes last, because it lists the teams that are left.
-  const teams = roots.filter((each) => !node.isOfAccount(each));
-  if (!force) {
-    const isOnlyTeam = named === undefined && roots.length + node.soleKeys.forgotten().length === 1;
-    if (!isOnlyTeam) assertOtherKeys(host, roots, named);
-    // The first one is checked as it goes.
-    for (const root of teams.slice(1)) await release(host, root, { force, isDryRun: true });
-    signal.throwIfAborted();
+  for (const { store } of rootsOf(node))
+    if (store !== undefined && !(await account.deliverEnding(store, signal)))
+      throw endingUnheard(host, store);
+
+  const teams = teamsOf(node);
+  for (const root of teams) assertTeamOutlastsDevice(host, root);
+  const isOnlyTeam = named === undefined && teams.length + node.soleKeys.forgotten().length === 1;
+  if (!isOnlyTeam) assertOtherKeys(host, teams, named);
+}
+
+function rootsOf(node: NodeCore): Entry[] {
+  return node.entries().filter(({ row }) => row.parentHash === undefined);
+}
+
+function teamsOf(node: NodeCore): Entry[] {
+  return rootsOf(node).filter((root) => !node.isOfAccount(root));
+}
+
+function endingUnheard({ node, words }: Host, root: NonNullable<Entry["store"]>): LatticeError {
+  const text =
+    node.departures.stateOf(root)?.kind === "leaving"
+      ? reason`no member knows yet that ${words.self} leaves: wait until its membership is "left", or ${FORCE}`
+      : reason`no member or keeper knows yet that "${root.system.name()}" is destroyed: ${RETRY} when one is online, or ${FORCE}`;
+  return new LatticeError("failed-precondition", coded("leaving", {}, text));
+}
+
+function assertTeamOutlastsDevice({ node, words }: Host, root: Entry): void {
+  if (isOnlyReader(node, root)) {
+    const text = reason`only ${words.self} has the keys of its team, so no keeper could bring it back: ${ADD_DEVICE}, or ${FORCE}`;
+    throw new LatticeError("failed-precondition", coded("only-here", {}, text));
   }
-  for (const root of teams) {
-    await release(host, root, { force });
-    signal.throwIfAborted();
+  if (isOnlyOwner(node, root)) {
+    const team = root.store!.system.name();
+    const text = reason`${words.self} is the only owner of its team, and nobody could replace it: ${ADD_DEVICE}, ${advice("hand-over", "hand the team over")}, or ${FORCE}`;
+    throw new LatticeError("failed-precondition", coded("only-owner", { team }, text));
   }
-  if (node.hasAccount) await (await node.account()).discard();
 }
 
 /** The user knows that they give up the team that the call names, but may not think of the others. */
@@ -111,7 +132,7 @@ export async function forget(host: Host, root: Entry, force: boolean): Promise<v
 async function release(
   { node, words }: Host,
   root: Entry,
-  how: { force: boolean; isDryRun?: boolean },
+  how: { force: boolean; beforeRemoval?: () => Promise<void> },
 ): Promise<void> {
   const risks = await node.forget(root, how);
   if (risks.length === 0) return;
@@ -124,6 +145,6 @@ function whyUnconfirmed(node: NodeCore, { store }: Entry): Reason {
     return "some stores are not open; pass their store types in the option types";
   if (node.departures.isOutside(store)) return "nobody confirms for a former member; save what you need";
   return node.livePeers(store).length === 0
-    ? reason`a member${node.keepersOf(store).length > 0 ? " or a keeper" : ""} must be online to confirm its copy; ${advice("retry", "try again")} then`
+    ? reason`a member${node.keepersOf(store).length > 0 ? " or a keeper" : ""} must be online to confirm its copy; ${RETRY} then`
     : "stop all writing and await confirmed()";
 }

@@ -49,6 +49,8 @@ export interface ProblemData {
   "files-not-kept": { team: string; count: number };
   "team-not-kept": { team: string };
   "team-not-left": { team: string };
+  "team-not-moved": { team: string };
+  "not-in-team": { team: string };
   // Joining and recovering.
   "nobody-reachable": Nothing;
   "admin-needed": Nothing;

@@ -119,6 +119,7 @@ export function makeMemberParts(
   });
   const retirements = new Retirements({
     ...memberPorts,
+    departures,
     random,
     stores,
     adoption,

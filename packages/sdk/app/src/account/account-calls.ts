@@ -3,7 +3,7 @@
  * account ties a person's devices and teams to one recovery phrase.
  *
  * The node does the work. A call here checks its options, because an app without types can pass anything, and sends a
- * request. Open teams may hold typing that the node lacks, so an export, a move, a sign-out and a deletion first run
+ * request. Open teams may hold typing that the node lacks, so an export, a move and each way of leaving first run
  * `saveEdits`. A function that only checks and forwards is still `async`, so that a failed check rejects.
  *
  * A device *moves* if it enters an account although it has another one, and takes its teams along. `bringTeams` asks
@@ -83,7 +83,10 @@ export function accountCalls(host: AccountHost): AccountCalls {
       checkOptions("leave", options, LEAVE_OPTIONS);
       const { phrase, withoutPhrase, force = false, signal } = options;
       const store = typeof team === "string" ? team : team.id;
-      return await request("leaveTeam", { store, phrase, withoutPhrase, force }, signal);
+      await saveEdits(options);
+      const problems = await request("leaveTeam", { store, phrase, withoutPhrase, force }, signal);
+      await removePreview(access);
+      return problems;
     },
 
     async save(options = {}) {
@@ -203,7 +206,7 @@ async function removeDevice(
 }
 
 async function signOut(access: AccountAccess, options?: Parameters<Account["signOut"]>[0]): Promise<void> {
-  const { device, previews } = await access.teamOptions();
+  const device = await access.device();
   await saveEdits(options);
   // The device checks the options. It refuses to delete the person's only key to a team, except for the team that
   // `store` names, which by default is its only one. An account's user means to keep all teams, so this names none.
@@ -214,7 +217,12 @@ async function signOut(access: AccountAccess, options?: Parameters<Account["sign
     const { phraseForSignOut } = await import("../passkeys/passkey-steps.ts");
     await device.signOut({ ...request, phrase: await phraseForSignOut(access, refusal, options?.signal) });
   });
-  // Without an argument, `write` removes the rows that the page has saved for a reload.
+  await removePreview(access);
+}
+
+/** Removes the rows that the page has saved for a reload. */
+async function removePreview(access: AccountAccess): Promise<void> {
+  const { previews } = await access.teamOptions();
   previews?.write();
 }
 
@@ -229,13 +237,19 @@ async function deleteAccount(
 
   // `withCalls` keeps the node running across the steps. `isWrite` keeps the deletion from running twice if another tab
   // takes over the node.
-  return await withCalls(await access.device(), async (calls) => {
+  const device = await access.device();
+  return await withCalls(device, async (calls) => {
     const deletion = { phrase, withoutPhrase, force };
     const problems = await calls.request("deleteAccount", deletion, { signal, isWrite: true });
+    await removePreview(access);
     // A team that was never in the account stays on the device. A sign-out would delete it, with the device's key.
     const remainingStores = await calls.request("list", undefined);
-    if (remainingStores.length === 0) await signOut(access);
-    return problems;
+    if (remainingStores.length > 0) return problems;
+    // The account is gone, so the call has succeeded even if the device must keep its key.
+    return await device.signOut({ store: NO_STORE }).then(
+      () => problems,
+      (error: unknown) => [...problems, problemOf(error)],
+    );
   });
 }
 

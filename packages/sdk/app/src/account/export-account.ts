@@ -10,7 +10,8 @@
  *   FOLDER/STORE.json                 the value of a store with one of the app's JSON types
  *
  * The export throws if a team, rows or a file are not available. With `force`, it lists them in `leftOut` of
- * `account.json` instead. Stores of other types cannot be exported, and are listed there too.
+ * `account.json` instead. Stores of other types, and teams that have removed the person, cannot be exported, and are
+ * always listed there.
  */
 import {
   Handle,
@@ -90,8 +91,14 @@ class Export {
     const stores = await calls.request("list", undefined, { signal });
     this.#stores = stores.filter(({ isDestroyed }) => !isDestroyed);
 
+    this.#noteMissingTeams(status);
     const teams = await this.#addTeams(status.teams);
-    if (status.state === "active") await this.#addPrivateTables(calls, privateFolder);
+    const accountId =
+      status.state === "active" ? await this.#addPrivateTables(calls, privateFolder) : undefined;
+    // Roots of other types cannot be exported.
+    for (const { id, name, type } of this.#roots)
+      if (type !== rowsService.type && id !== accountId)
+        this.#leftOut.push(`the store "${name}" of type ${type}`);
     // `ended` means that the account was deleted, or has removed this device. A deletion also destroys the teams
     // without other people, and the export cannot read those or the private tables. In the third state, `none`, there
     // is no account to export.
@@ -113,16 +120,22 @@ class Export {
     return this.#stores.filter(({ parent }) => parent === undefined);
   }
 
+  /** A team that has removed the person does not stop the export, because trying again would not help. */
+  #noteMissingTeams({ teams, problems }: AccountStatus): void {
+    for (const { name } of teams.filter(({ state }) => state === "missing")) {
+      const what = `the team "${name}"`;
+      const cause = coded("team-missing", { team: name }, `${what} is not on this device`);
+      const isOut = problems.some((problem) => problem.code === "not-in-team" && problem.data.team === name);
+      if (isOut) this.#leftOut.push(what);
+      else this.#leaveOut(what, new LatticeError("unavailable", cause));
+    }
+  }
+
   /**
    * Adds every team on this device, also one that the account does not list. `listed` are the account's teams. A root
    * store is a team if it has the type of tables. Returns the entries for `account.json`.
    */
   async #addTeams(listed: readonly TeamInfo[]): Promise<object[]> {
-    for (const { name } of listed.filter(({ state }) => state === "missing")) {
-      const cause = coded("team-missing", { team: name }, `the team "${name}" is not on this device`);
-      this.#leaveOut(`the team "${name}"`, new LatticeError("unavailable", cause));
-    }
-
     const entries: object[] = [];
     for (const info of this.#roots.filter(({ type }) => type === rowsService.type)) {
       // Each handle needs a share of its own, because closing the handle closes that.
@@ -150,21 +163,17 @@ class Export {
     return { id: root.id, name: root.name, role: ownRole, folder, members };
   }
 
-  async #addPrivateTables(calls: Calls, folder: string): Promise<void> {
+  /** Returns the id of the account's root. */
+  async #addPrivateTables(calls: Calls, folder: string): Promise<string | undefined> {
     const opened = await calls.request("openAccount", rowsService.type, { signal: this.#options.signal });
     // The device has lost its account since the status was read.
-    if (opened === undefined) return;
+    if (opened === undefined) return undefined;
     const [accountRoot, tablesInfo] = opened;
 
     await using tablesStore = new Handle(this.#share.another(rowsService), tablesInfo, rowsService);
     await this.#addTables(tablesStore, folder);
     await this.#addChildren(accountRoot.id, { folder, tablesId: tablesStore.id });
-
-    // `#addTeams` has skipped all roots of other types. One of them is the account, and only now is it known which. The
-    // rest are not exported.
-    for (const { id, name, type } of this.#roots)
-      if (type !== rowsService.type && id !== accountRoot.id)
-        this.#leftOut.push(`the store "${name}" of type ${type}`);
+    return accountRoot.id;
   }
 
   /**

@@ -25,6 +25,7 @@ import { strangersIn, wasRemoved } from "./removal/device-history.ts";
 import { deviceSelector, teamSelector } from "./selectors.ts";
 import { missingTeams } from "./teams/team-copies.ts";
 import { isRoleUnconfirmed } from "./teams/unconfirmed-role.ts";
+import { isPersonOut } from "./teams/team-settings.ts";
 
 export function accountFindings(parts: AccountParts): Reason[] {
   const { own } = parts;
@@ -73,6 +74,10 @@ function absentTeams({ own, joiner }: AccountParts): ListedTeam[] {
 export function teamMissing({ own, joiner }: AccountParts, listed: ListedTeam): Reason {
   if (joiner.isLeftBehind(listed)) return leftBehind(own, listed);
   const team = listed.name;
+  if (isPersonOut(own.ports.inventory, listed.genesisHash)) {
+    const text = reason`you are no longer in "${team}": ${advice("leave-team", "leave it", team)}, or ${advice("ask-readmission", "ask an admin to readmit you")} and then ${advice("recover-account", "enter with the phrase")}`;
+    return coded("not-in-team", { team }, text);
+  }
   const why = joiner.whyMissing(listed) || "it has not been fetched";
   const text = reason`team "${team}" is not on this device (${why}): start a device that has it, and ${advice("recover-account", "enter with the phrase")} if it stays away; if you are no longer in it, ${advice("leave-team", "leave it", teamSelector(own, listed))}`;
   return coded("team-missing", { team }, text);

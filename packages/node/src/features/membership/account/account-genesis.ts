@@ -6,7 +6,7 @@
  * account separately get the same store.
  */
 import { createGenesis, parseGenesis, type Offered, type Store } from "@lattice/kernel";
-import { equalBytes, sha256Parts, signerFromSeed, utf8, type Hash } from "@lattice/model";
+import { equalBytes, sha256Parts, signerFromSeed, utf8, type Hash, type Intention } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
 import { ACCOUNT_TIMESTAMP } from "../people/account-timestamp.ts";
 import { keysOfPhrase, secretOfPhrase } from "../people/phrase/phrase.ts";
@@ -51,7 +51,12 @@ export function accountGenesis(phrase: string, type: StoreType): Offered & { has
  * would then get into all future teams.
  */
 export function isPhraseKeyOf({ history }: Store, phraseKey: Uint8Array): boolean {
-  const { nonce } = parseGenesis(history.genesis.intention);
+  return isGenesisOfPhrase(history.genesis.intention, phraseKey);
+}
+
+/** Like `isPhraseKeyOf`, for a root of which this node has only the genesis. */
+export function isGenesisOfPhrase(genesis: Intention, phraseKey: Uint8Array): boolean {
+  const { nonce } = parseGenesis(genesis);
   return nonce.length >= NONCE_BYTES_MIN && equalBytes(nonce, nonceOf(phraseKey, nonce.length));
 }
 

@@ -46,9 +46,10 @@ import { dataChildName } from "./data-store.ts";
 import { removeDevice } from "./device-removal.ts";
 import { ensureAccount, prepareForNewTeam } from "./ensure-account.ts";
 import { deleteAccount } from "./leaving/delete-account.ts";
+import { deliverEnding } from "./leaving/deliver-ending.ts";
 import type { LeaveRequest } from "./leaving/leave-request.ts";
 import { destroyTeam, leaveTeam } from "./leaving/leave-team.ts";
-import { signOut } from "./leaving/sign-out.ts";
+import { assertMaySignOut, hasLeftTeam, stepDown } from "./leaving/sign-out.ts";
 import { awaitLinked, joinByLink } from "./linking.ts";
 import { lostRecoveryKeys, newerRecoveryKeys, seniorPhrase } from "./move/former-phrases.ts";
 import type { MoveRequest } from "./move/move-request.ts";
@@ -420,19 +421,35 @@ export class Account {
   }
 
   /** Destroys a team for all its members. Returns warnings. */
-  destroyTeam(genesisHash: Hash): Promise<Reason[]> {
-    return destroyTeam(this.#own, genesisHash);
+  destroyTeam(genesisHash: Hash, signal: AbortSignal = new AbortController().signal): Promise<Reason[]> {
+    return destroyTeam(this.#own, genesisHash, signal);
+  }
+
+  /** Whether the person has left this team, and this device has only an old copy of it. */
+  hasLeft(root: Store): boolean {
+    return hasLeftTeam(this.#own, root);
+  }
+
+  /** Tells other nodes that this device has left or destroyed a root. Resolves with false if none has heard. */
+  deliverEnding(root: Store, signal: AbortSignal): Promise<boolean> {
+    return deliverEnding(this.#own, root, signal);
   }
 
   /**
    * Leaves or destroys all teams, and destroys the account. If it has ended already, this only removes the copies.
    * Returns warnings.
    */
-  delete(request: LeaveRequest): Promise<Reason[]> {
-    // All work that changes which account this node has takes turns. Even a failed deletion may have ended teams.
-    return this.#own
-      .inTurn(() => deleteAccount(this.#parts, request))
-      .finally(() => this.#tasks.noteChange());
+  async delete(request: LeaveRequest): Promise<Reason[]> {
+    try {
+      // All work that changes which account this node has takes turns.
+      const warnings = await this.#own.inTurn(() => deleteAccount(this.#parts, request));
+      // A device that was moving into the deleted account still has the one that it came from.
+      await this.#move.goBack();
+      return warnings;
+    } finally {
+      // Even a failed deletion may have ended teams.
+      this.#tasks.noteChange();
+    }
   }
 
   /**
@@ -440,14 +457,25 @@ export class Account {
    * back.
    */
   async signOut(signal: AbortSignal, phrase?: string): Promise<void> {
+    await this.assertMaySignOut(signal, phrase);
+    await this.stepDown();
+  }
+
+  /** The checks of `signOut`, for a caller that has more of its own. It changes nothing. */
+  async assertMaySignOut(signal: AbortSignal, phrase?: string): Promise<void> {
     // Background work that is still due, such as listing a new team, would make the account look unsaved.
     await this.settle();
-    await signOut(this.#parts, signal, phrase);
+    await assertMaySignOut(this.#parts, signal, phrase);
+  }
+
+  /** The rest of `signOut`. It never refuses, and the device stays listed wherever its step down does not arrive. */
+  stepDown(): Promise<void> {
+    return stepDown(this.#own);
   }
 
   /** Removes the account from this device, whatever is lost with it. This is the last step of emptying a device. */
   async discard(): Promise<void> {
-    await this.#own.inTurn(() => this.#own.discard());
+    await this.#own.inTurn(() => this.#own.discardAll());
     this.#tasks.noteChange();
   }
 }

@@ -48,7 +48,7 @@ import type { AccountPorts } from "./account-ports.ts";
 import { accountHexIn, setAccountHex, setUnsavedPhrase, unsavedPhraseIn } from "./account-settings.ts";
 import { dataChildName, hasNoData } from "./data-store.ts";
 import { newerRecoveryKeys } from "./move/former-phrases.ts";
-import { pendingMove } from "./move/pending-move.ts";
+import { pendingMove, setPendingMove } from "./move/pending-move.ts";
 import {
   needsExistingPhrase,
   PHRASE_IN_BOUND_PASSKEY,
@@ -130,13 +130,17 @@ export class OwnAccount {
     return reason`the account is not open: ${entry.problem}`;
   }
 
-  /** Set if the account was deleted, or has removed this device. */
+  /** Set if the account was deleted or archived, or has removed this device. */
   get whyEnded(): Reason | undefined {
     const { entry, root, ports } = this;
     if (root === undefined) return undefined;
     const otherwise = reason`otherwise ${advice("delete-account", "delete it here too")}`;
-    // A root has a closure if it is destroyed or archived, and both count as a deletion here.
-    if (ports.lifecycle.closureOf(entry!) !== undefined)
+    const closure = ports.lifecycle.closureOf(entry!);
+    if (closure?.kind === "archived") {
+      const text = reason`the account was archived: ${advice("unarchive", "unarchive it", STORE_NAME)}`;
+      return coded("account-ended", {}, text);
+    }
+    if (closure !== undefined)
       return coded(
         "account-deleted",
         {},
@@ -427,6 +431,13 @@ export class OwnAccount {
     await setUnsavedPhrase(inventory, undefined);
     // The teams that this node is still joining were meant for this account, and must not be listed in the next one.
     await clearEntering(inventory);
+  }
+
+  /** Like `discard`, but also removes the account that this device is moving out of, and its saved phrase. */
+  async discardAll(): Promise<void> {
+    await this.#remove(this.formerEntry);
+    if (this.isMoving) await setPendingMove(this.ports.inventory, undefined);
+    await this.discard();
   }
 
   /**

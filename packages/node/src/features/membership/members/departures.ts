@@ -84,6 +84,8 @@ export class Departures implements NodeFeature {
   readonly #handOvers = new WeakMap<Store, Promise<void>>();
   /** The writes and files that no member confirmed in the last attempt. */
   readonly #risks = new WeakMap<Store, readonly Risk[]>();
+  /** The number of running calls of `whileWritesPause`. */
+  #pauseCount = 0;
 
   constructor(options: DeparturesOptions) {
     this.#options = options;
@@ -104,11 +106,7 @@ export class Departures implements NodeFeature {
       // A root has no entry once its copy is deleted.
       const isMember =
         catalog.entryOf(root) && root.roster.can(root.author, "read") && !this.#claims.isShutOut(root);
-      if (!isMember)
-        throw new LatticeError(
-          "failed-precondition",
-          reason`this node is not a member: ${advice("delete-copy", "deleting the store")} removes its copy`,
-        );
+      if (!isMember) throw notAMember();
       assertNotLastOwner(root);
       // The nonce identifies this departure's step down in the log, also after a restart.
       await this.#save(root, { nonce: random.bytes(NONCE_BYTES) });
@@ -147,7 +145,18 @@ export class Departures implements NodeFeature {
    */
   attach(store: Store): void {
     const { catalog } = this.#options;
-    store.gate.set("leaving", () => catalog.rootOf(store)?.row.leaving && { kind: "leaving" });
+    const isBlocked = (): boolean => this.#pauseCount > 0 || catalog.rootOf(store)?.row.leaving !== undefined;
+    store.gate.set("leaving", () => (isBlocked() ? { kind: "leaving" } : undefined));
+  }
+
+  /** Blocks the user's writes in all stores during `work`, so that none comes between a check and a deletion. */
+  async whileWritesPause(work: () => Promise<void>): Promise<void> {
+    this.#pauseCount += 1;
+    try {
+      await work();
+    } finally {
+      this.#pauseCount -= 1;
+    }
   }
 
   /** Takes the next step if one is due. Never rejects; a later call tries again. */
@@ -371,6 +380,12 @@ export class Departures implements NodeFeature {
     // after all states them again.
     receipts.announce([root, ...catalog.below(root)]);
   }
+}
+
+/** The refusal for a node that wants to leave a store which it is out of. */
+export function notAMember(): LatticeError {
+  const text = reason`this node is not a member: ${advice("delete-copy", "deleting the store")} removes its copy`;
+  return new LatticeError("failed-precondition", text);
 }
 
 /** Whether the log has the member's step down with this nonce, even if that is void because no other owner was left. */

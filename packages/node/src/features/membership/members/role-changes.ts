@@ -34,6 +34,7 @@ import { isUnconfirmed, presentKeys } from "../people/grants.ts";
 import { mayCloseLater, needsClosing, withdrawInvite } from "../people/closings.ts";
 import { unseenJoins } from "./preview/cut-warnings.ts";
 import { keysToReadmit } from "../people/has-gone-alone.ts";
+import { notAMember } from "./departures.ts";
 import { handOver } from "./hand-over.ts";
 import { keepWrites, type KeepRequest, type Kept } from "./keep-writes.ts";
 import { includesBytes } from "./key-checks.ts";
@@ -58,6 +59,7 @@ import { syncBeforeCut } from "./sync-before-cut.ts";
 export type RoleChangesOptions = RevokerOptions &
   RescueOptions & {
     readonly features: Features;
+    readonly departures: { isOutside(root: Store): boolean };
     readonly account: {
       /**
        * After a move to a new account, the new phrase also opens the old one, which may rank higher. This returns the
@@ -221,11 +223,16 @@ export class RoleChanges {
 
   /**
    * Takes the first step when a whole person leaves: it removes all its keys except this node, which then leaves like
-   * any device. With `isPartial`, the keys that the actor does not outrank stay, and are not an error.
+   * any device. With `isPartial`, the keys that the actor does not outrank stay, and are not an error. A dry run
+   * still fetches what only those devices hold.
    */
   async removeOwnKeys(
     store: Store,
-    request: Pick<RoleRequest, "phrase"> & { force: boolean; signal: AbortSignal; isPartial?: boolean },
+    request: Pick<RoleRequest, "phrase" | "isDryRun"> & {
+      force: boolean;
+      signal: AbortSignal;
+      isPartial?: boolean;
+    },
   ): Promise<void> {
     const root = this.#options.catalog.openRootOf(store);
     const { system, roster, author } = root;
@@ -233,6 +240,8 @@ export class RoleChanges {
 
     const actor = this.#actorOf(root, request.phrase);
     const isSynced = await this.#sync(root, { ...request, member: author });
+    // The sync may have shown that this node is out. Its ops would then count only in its own copy.
+    if (this.#options.departures.isOutside(root)) throw notAMember();
     assertNotLastOwner(root, { isPerson: true });
 
     // This node leaves afterwards, and a recovery key that acts steps down below.
@@ -242,6 +251,7 @@ export class RoleChanges {
     const targets = presentKeys(system, author).filter((key) => !isSkipped(key));
     const revocation = { ...request, actor, targets, role: Role.UNSPECIFIED, isSynced };
     const remove = async (): Promise<void> => {
+      if (request.isDryRun === true) return;
       if (targets.length > 0) await this.#revoker.revoke(root, revocation);
       // A recovery key cannot revoke itself, so it steps down, once it no longer needs its rank.
       if (!equalBytes(actor.key, author))

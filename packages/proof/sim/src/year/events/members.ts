@@ -96,7 +96,7 @@ export async function depart(turn: Turn, club: Club, device: Device): Promise<vo
     attempt: (edge, choices) => edge.leave(club.id, choices),
     remedies: { ...FORCE, "name-owner": () => nameOwner },
   });
-  const departure = part(club, device.human, { key: device.key, wasRemoved: false });
+  part(club, device.human, { key: device.key, wasRemoved: false });
   const hasKeysLeft = done!.result.some(({ code }) => code === "keys-remain");
   await town.visit(device, () => look(town, device));
   const [admin] = membersOf(club, "owner");
@@ -182,7 +182,7 @@ function heirOf(club: Club): Human | undefined {
     .find(({ uses }) => uses !== "plain app");
 }
 
-function part(club: Club, human: Human, how: Pick<Departure, "key" | "wasRemoved">): Departure {
+function part(club: Club, human: Human, how: Pick<Departure, "key" | "wasRemoved">): void {
   const departure = {
     ...how,
     role: club.roles.get(human)!,
@@ -190,5 +190,4 @@ function part(club: Club, human: Human, how: Pick<Departure, "key" | "wasRemoved
   club.roles.delete(human);
   club.former.set(human, departure);
   giveUp(club, (row) => row.device.human === human && !row.isConfirmed);
-  return departure;
 }

@@ -1,140 +1,108 @@
 /**
- * Deletes a person's account, for all their devices (accounts.md).
+ * Deletes a person's account, for all their devices (accounts.md). It has three steps:
  *
- * First `endAccount` leaves the teams that have other people, destroys the rest, and destroys the account. Then this
- * device makes sure that other nodes have heard of all that, and only then deletes its copies. If the account has ended
- * already, only the second half runs. So repeating a deletion finishes what has failed, and it also cleans up the
- * person's other devices.
+ *   planDeletion   runs every check, and ends nothing
+ *   endAll         leaves the teams that have other people, and destroys the rest, the former accounts and the account
+ *   deleteCopies   makes sure that other nodes have heard of all that, and only then deletes this device's copies
+ *
+ * If the account has ended already, only the last step runs. So repeating a deletion finishes what has failed, and it
+ * also cleans up the person's other devices.
  */
 import type { Store } from "@lattice/kernel";
-import { assert, coded, codeIn, equalBytes, LatticeError, type PubKey, type Reason } from "@lattice/model";
+import { advice, coded, LatticeError, reason, reasonOf, withOutcome, type Reason } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
 import type { AccountParts } from "../account-parts.ts";
 import { MOVE_UNFINISHED } from "../move/move-findings.ts";
 import type { OwnAccount } from "../own-account.ts";
-import { missingTeams } from "../teams/team-copies.ts";
-import { assertNotOnlyOwner, phraseFor, teamUnreachable, type LeaveRequest } from "./leave-request.ts";
-import { allKeysRemain, destroyTeam, leaveAsPerson, noteTeamGone } from "./leave-team.ts";
+import { enteringTeams, setAbsence } from "../teams/team-settings.ts";
+import { planDeletion, type DeletionPlan } from "./deletion-plan.ts";
+import { deliverEnding } from "./deliver-ending.ts";
+import { formerAccountCopies } from "./former-accounts.ts";
+import { notSynced, type LeaveRequest } from "./leave-request.ts";
+import { leaveAsPerson, noteTeamGone } from "./leave-team.ts";
 
-const NOT_DELETED =
+const DEVICE_REMOVED =
   "the account itself is not deleted, because it had removed this device: use another one, or recover first";
+const BACK_IN_FORMER = reason`this device was moving from an earlier account, and is back in that one: ${advice("delete-account", "delete it too")}`;
 
 /** Returns a warning for everything that remains. */
 export async function deleteAccount(parts: AccountParts, request: LeaveRequest): Promise<Reason[]> {
   const { own } = parts;
+  const { lifecycle, departures } = own.ports;
   const account = own.rootOrThrow();
-  const { whyEnded } = own;
-  // During a move from another account, some of the person's teams are not listed here yet, and would be missed. If the
-  // account has ended, the move cannot be finished any more, so it must not block the cleanup.
-  if (own.isMoving && whyEnded === undefined) throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
-  const warnings = whyEnded === undefined ? await endAccount(parts, request) : [];
-
-  // This includes the teams that are noted as gone, whose copies are still here.
-  const teams = [...own.notes.teams.values()].flatMap(({ genesisHash }) => own.storeOf(genesisHash) ?? []);
-  const endedTeams = teams.filter((root) => !own.isActive(root));
-  // A root that this device is out of no longer takes its writes, so there is nothing to deliver.
-  const toDeliver = [...endedTeams, account].filter((root) => !own.ports.departures.isOutside(root));
-  for (const root of toDeliver) await deliverLastWrites(own, root, request);
-  for (const root of endedTeams) await own.removeCopy(root);
-  await own.discard();
-
-  const wasRemoved = whyEnded !== undefined && codeIn(whyEnded)?.code === "device-removed";
-  if (wasRemoved) warnings.push(coded("account-not-deleted", {}, NOT_DELETED));
-  const keptTeams = teams.filter((root) => !endedTeams.includes(root));
-  return [...warnings, ...keptTeams.map(teamNotLeft)];
-}
-
-async function endAccount({ own, joiner }: AccountParts, request: LeaveRequest): Promise<Reason[]> {
-  const phrase = phraseFor(own, request, "deleting an account");
-  // Another device may have listed further teams. With `force`, the deletion goes on even if this sync fails.
-  await syncBeforeEnding(own, own.rootOrThrow(), request);
-
-  // Only a member can leave or destroy a team, so this device first enters those that it lacks. There is no phrase if
-  // the user says that it is lost, and those teams then only get a warning.
-  if (phrase !== undefined) {
-    const [failure] = await joiner.enterAll({ phrase, signal: request.signal });
-    const [missing] = missingTeams(own);
-    if (missing !== undefined && request.force !== true) throw teamUnreachable(missing.name, failure?.error);
+  // An archived account is out of use too, but it has yet to be deleted.
+  const isDestroyed = lifecycle.isDestroyed(own.entry!);
+  if (isDestroyed || departures.isOutside(account)) {
+    const remaining = [...(isDestroyed ? [] : [DEVICE_REMOVED]), ...(own.isMoving ? [BACK_IN_FORMER] : [])];
+    const warnings = await deleteCopies(own, request);
+    return [...remaining.map((text) => coded("account-not-deleted", {}, text)), ...warnings];
   }
-  const ofMissingTeams = missingTeams(own).map(allKeysRemain);
-  const ofLeftTeams = await endTeams(own, request);
 
-  const account = own.ports.catalog.entryOf(own.rootOrThrow());
-  assert(account !== undefined, "an open account is in the catalog");
-  await own.ports.lifecycle.setStatus(account, "destroyed");
-  return [...ofMissingTeams, ...ofLeftTeams];
+  // During a move from another account, some of the person's teams are not listed here yet, and would be missed.
+  if (own.isMoving) throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
+  const plan = await planDeletion(parts, request);
+  try {
+    const ofLeftTeams = await endAll(own, plan, request);
+    return [...plan.warnings, ...ofLeftTeams, ...(await deleteCopies(own, request))];
+  } catch (cause) {
+    const text = reason`the deletion has begun, and you may be out of your teams; repeat it to finish: ${reasonOf(cause)}`;
+    throw withOutcome(cause, "written", text);
+  }
 }
 
-/**
- * A team's other members decide whether it is left or destroyed, so all teams are synced and checked before any is
- * changed.
- */
-async function endTeams(own: OwnAccount, request: LeaveRequest): Promise<Reason[]> {
-  const teams = own.teams();
-  const areSynced = await Promise.all(teams.map((root) => syncBeforeEnding(own, root, request)));
-  // A team that has not synced may have members that this device does not know, so it stays as it is.
-  const synced = teams.filter((root, index) => areSynced[index] && own.isActive(root));
-  for (const root of synced.filter(hasOtherPeople)) assertNotOnlyOwner(root);
-
+/** The account goes last, because a repeated deletion needs its lists. Returns warnings. */
+async function endAll(own: OwnAccount, plan: DeletionPlan, request: LeaveRequest): Promise<Reason[]> {
+  const { catalog, lifecycle } = own.ports;
   const warnings: Reason[] = [];
-  // If the person is alone in a team without being its owner, the team stays, and the caller warns of it. The warning
-  // of `destroyTeam` about a keeper is dropped, because `deliverLastWrites` checks that again.
-  for (const root of synced) {
-    if (hasOtherPeople(root)) {
-      warnings.push(...(await leaveAsPerson(own, root, request)));
-      await noteTeamGone(own, root.genesisHash);
-    } else if (root.roster.can(root.author, "own")) await destroyTeam(own, root.genesisHash);
+  for (const team of plan.toLeave) {
+    // The plan has run the checks that `force` skips. A second run could refuse after the first team is left.
+    warnings.push(...(await leaveAsPerson(own, own.storeOf(team)!, { ...request, force: true })));
+    await noteTeamGone(own, team);
   }
+  for (const root of plan.toDestroy) {
+    await lifecycle.setStatus(catalog.byGenesis(root)!, "destroyed");
+    await noteTeamGone(own, root);
+  }
+  await lifecycle.setStatus(own.entry!, "destroyed");
   return warnings;
 }
 
-/**
- * Syncs a root, and resolves with whether that has worked. Without `force`, it throws instead of resolving with false.
- */
-async function syncBeforeEnding(own: OwnAccount, root: Store, request: LeaveRequest): Promise<boolean> {
-  const { membership, custody } = own.ports;
-  // A root without other members or keepers has no news.
-  if (membership.peersOf(root).length === 0) return true;
+/** Without `force`, throws if a departure or a destruction would be lost with the copies. Returns warnings. */
+async function deleteCopies(own: OwnAccount, request: LeaveRequest): Promise<Reason[]> {
+  const { inventory } = own.ports;
+  // This includes the teams that are noted as gone, whose copies are still here.
+  const listed = [...own.notes.teams.values()].map(({ genesisHash }) => genesisHash);
+  const teams = listed.flatMap((team) => own.storeOf(team) ?? []);
+  const keptTeams = teams.filter((root) => own.isActive(root));
+  const ended = [...teams, ...formerAccountCopies(own)].filter((root) => !own.isActive(root));
 
-  let isSynced = await custody.catchUp(root, request.signal);
-  // `catchUp` succeeds if it reaches one peer. But a root without other people would be destroyed, and any of its
-  // keepers may know of a newcomer. So `tell` must then reach all of them.
-  if (isSynced && !hasOtherPeople(root)) isSynced = await own.encryption.keepers.tell(root);
-  if (!isSynced && request.force !== true) throw teamUnreachable(teamName(root));
-  return isSynced;
-}
+  const warnings = keptTeams.map(teamNotLeft);
+  for (const root of [...ended, own.rootOrThrow()]) {
+    if (await deliverEnding(own, root, request.signal)) continue;
+    if (request.force !== true) throw notSynced(own, root);
+    warnings.push(notDelivered(root, { isTeam: teams.includes(root) }));
+  }
 
-/** A person counts while they have a device or a recovery phrase in the root. */
-function hasOtherPeople({ system, author }: Store): boolean {
-  const isPresent = (key: PubKey): boolean =>
-    system.isMember(key) || system.recoveryKeys().some((each) => equalBytes(each, key));
-  const isOwn = (key: PubKey): boolean => equalBytes(system.personOf(key), system.personOf(author));
-  return system.allKeys().some((key) => isPresent(key) && !isOwn(key));
-}
-
-/**
- * Sends a departure or a destruction to other nodes. Without `force`, it throws if that would be lost with this
- * device's copy.
- */
-async function deliverLastWrites(own: OwnAccount, root: Store, request: LeaveRequest): Promise<void> {
-  const { departures } = own.ports;
-  // Repeating `leave` only syncs again, and waits briefly for a member's confirmation.
-  if (departures.stateOf(root)?.kind === "leaving") await departures.leave(root, { signal: request.signal });
-  else await own.encryption.keepers.tell(root);
-  if (!areLastWritesDelivered(own, root) && request.force !== true) throw teamUnreachable(teamName(root));
-}
-
-function areLastWritesDelivered({ ports }: OwnAccount, root: Store): boolean {
-  const { departures, holdings, membership } = ports;
-  // A departure is delivered once this node is outside. A destruction is delivered once another node has it, or if the
-  // root has no other node.
-  if (departures.isOutside(root)) return true;
-  const isDeparturePending = departures.stateOf(root) !== undefined;
-  if (isDeparturePending) return false;
-  return membership.peersOf(root).length === 0 || !holdings.hasUnsentWrites(root);
+  for (const root of ended) await own.removeCopy(root);
+  // This also drops the invites with which the device has asked to come back.
+  for (const team of [...listed, ...enteringTeams(inventory)]) await setAbsence(inventory, team, undefined);
+  await own.discard();
+  return warnings;
 }
 
 function teamNotLeft(root: Store): Reason {
   const team = teamName(root);
   return coded("team-not-left", { team }, `this device is still a member of "${team}", and keeps its copy`);
+}
+
+function notDelivered(root: Store, { isTeam }: { readonly isTeam: boolean }): Reason {
+  const team = teamName(root);
+  if (isTeam)
+    return coded(
+      "team-not-left",
+      { team },
+      `nobody in "${team}" has heard of the deletion, so you stay in it`,
+    );
+  const text = reason`no keeper or other device has heard of the deletion, so the account stays there: ${advice("recover-account", "recover with the phrase")} when one is online, and delete it again`;
+  return coded("account-not-deleted", {}, text);
 }

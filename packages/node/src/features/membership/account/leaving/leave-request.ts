@@ -1,8 +1,11 @@
-/** What leaving a team and deleting an account have in common: the user's choices, and the checks that refuse them. */
+/** What leaving a team and deleting an account have in common: the user's choices, the refusals and the warnings. */
 import type { Store } from "@lattice/kernel";
-import { advice, coded, LatticeError, reason, reasonOf } from "@lattice/model";
+import { advice, coded, codeIn, LatticeError, reason, reasonOf, type Reason } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
+import type { ListedTeam } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
+
+const FORCE = advice("force", "force it");
 
 export interface LeaveRequest {
   /** The recovery phrase. Only its key outranks all devices of the person, and so can take them out of a team. */
@@ -45,8 +48,39 @@ export function assertNotOnlyOwner(root: Store): void {
   throw new LatticeError("failed-precondition", coded("only-owner", { team }, text));
 }
 
-export function teamUnreachable(team: string, cause?: LatticeError): LatticeError {
-  const why = cause === undefined ? "" : reason` (${reasonOf(cause)})`;
-  const text = reason`cannot reach a keeper or a member of "${team}"${why}: ${advice("retry", "try again")} when one is online, or ${advice("force", "force it")}`;
+/** The error for a root that has not synced. A keeper that has answered with a refusal is not called unreachable. */
+export function notSynced(own: OwnAccount, root: Store): LatticeError {
+  const { keepers } = own.encryption;
+  const team = teamName(root);
+  const [trouble] = [...keepers.losses(root), ...keepers.quotas.warnings(root)];
+  if (trouble === undefined) return unreachable(team);
+  return new LatticeError("unavailable", reason`"${team}" cannot sync, because ${trouble}; or ${FORCE}`);
+}
+
+/** The error for a team that this device could not enter. */
+export function notEntered(team: string, cause: LatticeError): LatticeError {
+  const why = reasonOf(cause);
+  if (codeIn(why)?.code === "nobody-reachable") return unreachable(team, reason` (${why})`);
+  const text = reason`this device must enter "${team}" to leave it, but ${why}; or ${FORCE}`;
+  return new LatticeError("unavailable", coded("team-missing", { team }, text));
+}
+
+function unreachable(team: string, detail: Reason = ""): LatticeError {
+  const text = reason`cannot reach a keeper or a member of "${team}"${detail}: ${advice("retry", "try again")} when one is online, or ${FORCE}`;
   return new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
+}
+
+/** The warning for a team that this device could not enter, and so could not leave. */
+export function allKeysRemain({ name }: ListedTeam): Reason {
+  return keysRemain(
+    name,
+    "all your devices that are in it, and the recovery phrase",
+    advice("ask-admin", "ask an admin", "an admin"),
+  );
+}
+
+export function keysRemain(team: string, keys: string, seniors: Reason | undefined): Reason {
+  const remedy = seniors ? reason`${seniors} to remove you` : "nobody outranks them, so they stay";
+  const text = reason`this device cannot take these out of "${team}": ${keys}; ${remedy}`;
+  return coded("keys-remain", { team, keys }, text);
 }

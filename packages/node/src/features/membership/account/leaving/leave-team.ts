@@ -2,7 +2,7 @@
  * Takes a person out of a team with all their devices and phrases, or destroys the team, and notes in their account
  * that the team is gone (accounts.md). Leaving starts in any of these states:
  *
- *   missing  --enterWithPhrase--> any of the others; it stays missing if the phrase is lost
+ *   missing  --enterToLeave-----> any of the others; it stays missing without the phrase, or by force
  *   member   --leaveAsPerson----> out
  *   shut-out --only with force--> out
  *
@@ -29,8 +29,17 @@ import { usableRecoveryKeys } from "../move/former-phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { otherDevices } from "../sources/holders.ts";
 import { usableCopyOf } from "../teams/team-copies.ts";
-import { setAbsence, setEntering } from "../teams/team-settings.ts";
-import { assertNotOnlyOwner, phraseFor, teamUnreachable, type LeaveRequest } from "./leave-request.ts";
+import { namesFormerMember } from "../teams/team-joiner.ts";
+import { isPersonOut, setAbsence, setEntering } from "../teams/team-settings.ts";
+import { deliverEnding } from "./deliver-ending.ts";
+import {
+  allKeysRemain,
+  assertNotOnlyOwner,
+  keysRemain,
+  notEntered,
+  phraseFor,
+  type LeaveRequest,
+} from "./leave-request.ts";
 
 type TeamState =
   /** The account lists the team, but this device lacks it. */
@@ -48,12 +57,19 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
   // without any account can still leave a team.
   if (own.root !== undefined) own.activeRootOrThrow();
 
+  // The keepers may know that the team has removed this device.
+  const copy = own.storeOf(team);
+  if (copy !== undefined && own.isActive(copy)) await own.encryption.keepers.tell(copy);
+
   let state = stateOf(own, team);
-  if (state.kind === "missing") state = await enterWithPhrase(parts, state.listed, request);
-  if (state.kind === "shut-out" && request.force !== true) throw shutOut(state.root);
   let remaining: Reason[] = [];
+  if (state.kind === "missing") {
+    const phrase = phraseFor(own, request, "leaving a team");
+    remaining = await enterToLeave(parts, state.listed, { ...request, phrase });
+    state = stateOf(own, team);
+  }
+  if (state.kind === "shut-out" && request.force !== true) throw shutOut(state.root);
   if (state.kind === "member") remaining = await leaveAsPerson(own, state.root, request);
-  if (state.kind === "missing") remaining = [allKeysRemain(state.listed)];
 
   const root = own.storeOf(team);
   // `remaining` has a warning if keys of the person stay in the team. If one of them is another device of the account,
@@ -83,19 +99,31 @@ function stateInCopy(own: OwnAccount, genesisHash: Hash): TeamState {
   return isPhraseStillIn ? { kind: "shut-out", root } : { kind: "out" };
 }
 
-/** Only a member can remove the person's keys, so this device first enters a team that it lacks. */
-async function enterWithPhrase(
+/**
+ * Only a member can remove the person's keys, so this device enters a team that it lacks or is out of. `request` has no
+ * phrase if that is lost. Returns a warning if the person's keys stay for that reason, or because of `force`.
+ */
+export async function enterToLeave(
   { own, joiner }: AccountParts,
   listed: ListedTeam,
-  request: LeaveRequest,
-): Promise<TeamState> {
-  const phrase = phraseFor(own, request, "leaving a team");
-  if (phrase === undefined) return { kind: "missing", listed };
-  const [failure] = await joiner.enterAll({ phrase, signal: request.signal }, [listed]);
-  const hasEntered = usableCopyOf(own, listed) !== undefined;
-  if (!hasEntered && request.force !== true) throw teamUnreachable(listed.name, failure?.error);
-  // After a forced attempt that has brought no copy, this is `out`, so the team only goes off the list.
-  return stateInCopy(own, listed.genesisHash);
+  { phrase, force, signal }: LeaveRequest,
+): Promise<Reason[]> {
+  const [failure] = phrase === undefined ? [] : await joiner.enterAll({ phrase, signal }, [listed]);
+  const { kind } = stateOf(own, listed.genesisHash);
+  if (kind === "member" || kind === "out") return [];
+  // Without an attempt, the team's last answer counts. A former member has no keys left to take out.
+  const isOut = failure
+    ? namesFormerMember(failure.error)
+    : isPersonOut(own.ports.inventory, listed.genesisHash);
+  if (isOut) return [];
+  if (failure !== undefined && force !== true) throw notEntered(listed.name, failure.error);
+  return [allKeysRemain(listed)];
+}
+
+/** Throws whatever `leaveAsPerson` would refuse, and changes nothing. */
+export async function assertMayLeave(own: OwnAccount, root: Store, request: LeaveRequest): Promise<void> {
+  root.gate.assert("device-write");
+  await removeOtherKeys(own, root, { ...request, isDryRun: true });
 }
 
 /**
@@ -104,9 +132,7 @@ async function enterWithPhrase(
  */
 export async function leaveAsPerson(own: OwnAccount, root: Store, request: LeaveRequest): Promise<Reason[]> {
   const { system } = root;
-  const { force = false, signal } = request;
-  assertNotOnlyOwner(root);
-  await new RoleChanges(own.ports).removeOwnKeys(root, { ...authorityIn(own, root, request), force, signal });
+  await removeOtherKeys(own, root, { ...request, isDryRun: false });
 
   // The other keys have gone now, so any that is left is one that could not be removed.
   const remaining = otherKeysIn(root);
@@ -115,10 +141,21 @@ export async function leaveAsPerson(own: OwnAccount, root: Store, request: Leave
     system.isMember(key) ? system.deviceName(key) || "a device" : "a recovery phrase",
   );
   const team = teamName(root);
-  await own.ports.departures.leave(root, { signal });
+  await own.ports.departures.leave(root, { signal: request.signal });
   return remainingNames.length === 0
     ? []
     : [keysRemain(team, [...new Set(remainingNames)].join(", "), seniors)];
+}
+
+async function removeOtherKeys(
+  own: OwnAccount,
+  root: Store,
+  request: LeaveRequest & { readonly isDryRun: boolean },
+): Promise<void> {
+  const { force = false, isDryRun, signal } = request;
+  assertNotOnlyOwner(root);
+  const authority = authorityIn(own, root, request);
+  await new RoleChanges(own.ports).removeOwnKeys(root, { ...authority, force, isDryRun, signal });
 }
 
 /**
@@ -150,18 +187,34 @@ function otherKeysIn({ system, author }: Store): PubKey[] {
 }
 
 /** Destroys a team for all its members. Only an owner may do that. Returns warnings. */
-export async function destroyTeam(own: OwnAccount, genesisHash: Hash): Promise<Reason[]> {
-  const entry = own.ports.catalog.byGenesis(genesisHash);
-  if (entry?.store === undefined)
+export async function destroyTeam(own: OwnAccount, team: Hash, signal: AbortSignal): Promise<Reason[]> {
+  const { catalog, lifecycle, departures } = own.ports;
+  const { keepers } = own.encryption;
+  const openRoot = (): Store => {
+    const root = own.storeOf(team);
+    if (root !== undefined) return root;
     throw new LatticeError("failed-precondition", "the team is not open on this device");
-  await own.ports.lifecycle.setStatus(entry, "destroyed");
-  // An account that has ended takes no more notes.
-  if (own.whyEnded === undefined) await noteTeamGone(own, genesisHash);
+  };
+  // `tell` syncs with the keepers for a short time. They may know that this device is no longer an owner.
+  await keepers.tell(openRoot());
+  const root = openRoot();
+  const name = teamName(root);
+  if (departures.isOutside(root)) {
+    const text = `this device is out of "${name}", and only an owner can destroy it`;
+    throw new LatticeError("permission-denied", coded("team-ended", { team: name }, text));
+  }
 
-  // `tell` syncs with the keepers for a short time, and says whether all of them have the latest writes.
-  const areKeepersTold = await own.encryption.keepers.tell(entry.store);
-  const text = "a keeper has not heard of that yet: keep this device online until it has";
-  return areKeepersTold ? [] : [coded("keeper-unreachable", {}, text)];
+  await lifecycle.setStatus(catalog.entryOf(root)!, "destroyed");
+  // An account that has ended takes no more notes.
+  if (own.whyEnded === undefined) await noteTeamGone(own, team);
+
+  if (!(await keepers.tell(root))) {
+    const text = "a keeper has not heard of that yet: keep this device online until it has";
+    return [coded("keeper-unreachable", {}, text)];
+  }
+  if (await deliverEnding(own, root, signal)) return [];
+  const text = "no other member has heard of that yet: keep this device online until one has";
+  return [coded("members-offline", { team: name }, text)];
 }
 
 /** Stops this device's attempts to enter a team, and takes the team off the account's list. */
@@ -175,21 +228,6 @@ export async function noteTeamGone(own: OwnAccount, genesisHash: Hash): Promise<
   // With this mark, the device fetches the team again if another device puts it back on the list.
   await setAbsence(inventory, genesisHash, "left");
   await own.encryption.keepers.tell(own.rootOrThrow());
-}
-
-/** The warning for a team that this device could not enter, and so could not leave. */
-export function allKeysRemain({ name }: ListedTeam): Reason {
-  return keysRemain(
-    name,
-    "all your devices that are in it, and the recovery phrase",
-    advice("ask-admin", "ask an admin", "an admin"),
-  );
-}
-
-function keysRemain(team: string, keys: string, seniors: Reason | undefined): Reason {
-  const remedy = seniors ? reason`${seniors} to remove you` : "nobody outranks them, so they stay";
-  const text = reason`this device cannot take these out of "${team}": ${keys}; ${remedy}`;
-  return coded("keys-remain", { team, keys }, text);
 }
 
 function shutOut(root: Store): LatticeError {

@@ -18,7 +18,14 @@ import { withFormerPhrases } from "../move/former-phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { sourcesOfTeam } from "../sources/whom-to-ask.ts";
 import { listTeam } from "./team-listing.ts";
-import { absenceFrom, keptInvite, noteLossyKeeper, setKeptInvite } from "./team-settings.ts";
+import {
+  absenceFrom,
+  isPersonOut,
+  keptInvite,
+  noteLossyKeeper,
+  setAbsence,
+  setKeptInvite,
+} from "./team-settings.ts";
 
 export interface TeamFailure {
   readonly team: string;
@@ -201,7 +208,7 @@ export class TeamJoiner {
   /**
    * Tries the account's phrase, and then those of the person's earlier accounts. A stolen device can remove the phrase
    * that it has added when it moved to this account, but not the older one. If all fail, it throws the error of the
-   * first.
+   * first, unless the team has recognized a former member by another.
    */
   async #joinWithAnyPhrase(team: ListedTeam, choices: ChoicesWithPhrase): Promise<Store> {
     const errors: unknown[] = [];
@@ -212,7 +219,12 @@ export class TeamJoiner {
         errors.push(error);
       }
     }
-    throw errors[0];
+    const ofFormerMember = errors.find(namesFormerMember);
+    const { inventory } = this.#own.ports;
+    // Only a phrase gets this answer, and the device does not keep the phrase. So it saves the answer.
+    if (ofFormerMember !== undefined && !team.isGone && !isPersonOut(inventory, team.genesisHash))
+      await setAbsence(inventory, team.genesisHash, "refused");
+    throw ofFormerMember ?? errors[0];
   }
 
   /** Tries the team's links from the best to the worst. If all fail, it throws the error of the best. */
@@ -244,6 +256,11 @@ export class TeamJoiner {
     this.#failures.set(bytesKey(team.genesisHash), why);
     throw error;
   }
+}
+
+/** Whether a team has refused a phrase because its whole person has left or was removed. */
+export function namesFormerMember(error: unknown): boolean {
+  return codeIn(reasonOf(error))?.code === "awaiting-admin";
 }
 
 /**

@@ -10,10 +10,12 @@ import type { Inventory } from "../../../../stores/inventory.ts";
 /** Its value is a list of genesis hashes in hex, separated by commas. */
 const ENTERING = "account-entering";
 
-/** Why the person is out of a team. In both cases, the device fetches the team again when the person is back in. */
+/** Why the person is out of a team. In each case, the device fetches the team again when the person is back in. */
 type Absence =
   /** This device has taken the person out. */
   | "left"
+  /** The team has answered this device's recovery that the person is a former member. */
+  | "refused"
   /** This device has asked to come back, and waits for an admin. */
   | "asked-back";
 
@@ -39,6 +41,12 @@ export function clearEntering(inventory: Inventory): Promise<void> {
 
 export function absenceFrom(inventory: Inventory, team: Hash): Absence | undefined {
   return (inventory.setting(absenceSetting(team)) || undefined) as Absence | undefined;
+}
+
+/** Whether the team has last told this device that its whole person is a former member. */
+export function isPersonOut(inventory: Inventory, team: Hash): boolean {
+  const absence = absenceFrom(inventory, team);
+  return absence === "refused" || absence === "asked-back";
 }
 
 /**

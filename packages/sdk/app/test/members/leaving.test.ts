@@ -1,0 +1,247 @@
+/** Signing out, leaving and deleting an account: a refusal changes nothing, and a success is real. */
+import { strFromU8, unzipSync } from "fflate";
+import { describe, expect, it, vi } from "vitest";
+import { failureOf } from "../../../../../test/harness/failure-of.ts";
+import { codesOf, refusalOf, scene } from "./account-scene.ts";
+
+type World = ReturnType<typeof scene>;
+
+/** Ann owns the team, and Ben has joined it. Like pages, they meet only through the keeper. */
+async function annAndBen(world: World, role: "reader" | "writer" = "writer") {
+  const ann = await world.start("ann");
+  const ben = await world.start("ben");
+  world.mesh.cut(world.mesh.device("ann"), world.mesh.device("ben"));
+  const hers = await ann.found("flat");
+  const his = await ben.join(await hers.invite({ role }));
+  const phrase = await ben.savePhrase();
+  await world.mesh.until(async () => (await ben.status()).saved);
+  return { ann, ben, hers, his, phrase };
+}
+
+describe("a sign-out", () => {
+  it("leaves no team if the keeper is down, and works when it is back", async () => {
+    await using world = scene();
+    const { ann, ben, his } = await annAndBen(world);
+    await world.keeper.stop();
+    expect(await refusalOf(ben.account.signOut())).toBe("team-not-kept: retry,force");
+    await his.tables.costs.insert({ amount: 1 });
+    world.keeper.start();
+    await world.mesh.pass(120_000);
+    expect([await ben.teamNames(), ann.people("flat")]).toEqual([["flat: member"], ["ann", "ben"]]);
+    await ben.account.signOut();
+    await world.mesh.until(() => expect(ann.people("flat")).toEqual(["ann"]));
+  });
+
+  it("takes no write after its checks, and erases although the keeper has stopped by then", async () => {
+    await using world = scene();
+    const { ben, his } = await annAndBen(world);
+    const account = await ben.node.account();
+    const stepDown = account.stepDown.bind(account);
+    let lateWrite: unknown;
+    his.onError(() => undefined);
+    vi.spyOn(account, "stepDown").mockImplementation(async () => {
+      lateWrite = await failureOf(his.tables.costs.insert({ amount: 1 }));
+      await world.keeper.stop();
+      await stepDown();
+    });
+    await ben.account.signOut();
+    expect([lateWrite, ben.node.entries()]).toMatchObject([{ code: "permission-denied" }, []]);
+  });
+
+  it("does not undo a destruction that nobody has heard of", async () => {
+    await using world = scene();
+    const { ann, hers, his } = await annAndBen(world);
+    await world.keeper.stop();
+    expect(codesOf(await hers.destroy())).toEqual(["keeper-unreachable"]);
+    const account = await ann.node.account();
+    vi.spyOn(account, "assertMaySignOut").mockResolvedValue();
+    expect(await refusalOf(ann.account.signOut())).toBe("leaving: retry,force");
+    world.keeper.start();
+    await ann.account.signOut();
+    await world.mesh.until(() => expect(his.tables.costs.list()).rejects.toThrow("destroyed"), 120_000);
+  });
+
+  it("erases both accounts of an unfinished move by force", async () => {
+    await using world = scene();
+    const { phrase } = await annAndBen(world);
+    const desk = await world.start("desk");
+    await desk.found("club");
+    const account = await desk.node.account();
+    const recover = account.recover.bind(account);
+    vi.spyOn(account, "recover").mockImplementation((request) =>
+      recover(request).then(() => Promise.reject(new Error("no power"))),
+    );
+    await failureOf(desk.recover({ phrase, bringTeams: true }));
+    expect(await refusalOf(desk.account.signOut())).toBe("move-unfinished: save-account,force");
+    await desk.account.signOut({ force: true });
+    await world.mesh.device("desk").stop();
+    const { node } = await world.start("desk");
+    expect([node.entries(), node.hasAccount, (await node.account()).unsavedPhrase]).toEqual([
+      [],
+      false,
+      undefined,
+    ]);
+  });
+});
+
+it.each(["signOut", "leave", "delete"] as const)(
+  "lets a reader %s while no writer is online",
+  async (call) => {
+    await using world = scene();
+    const { ben, his, phrase } = await annAndBen(world, "reader");
+    await world.mesh.device("ann").stop();
+    if (call === "signOut") await ben.account.signOut();
+    else expect(await (call === "leave" ? his.leave : ben.account.delete)({ phrase })).toEqual([]);
+    await world.mesh.device("ben").stop();
+    const ann = await world.start("ann");
+    await world.mesh.until(() => expect(ann.people("flat")).toEqual(["ann"]));
+  },
+);
+
+describe("a removed person on a new device", () => {
+  async function recovered(world: World) {
+    const { ben, hers, phrase } = await annAndBen(world);
+    await (await ben.account.open())!.tables.notes.insert({ text: "Dear diary" });
+    await world.mesh.until(async () => (await ben.status()).saved);
+    await world.mesh.device("ben").stop();
+    await hers.remove("ben", { force: true });
+    await (await world.start("tablet")).recover({ phrase });
+    await world.mesh.device("tablet").stop();
+    return { tablet: await world.start("tablet"), phrase };
+  }
+
+  it("is told why, and exports the rest", async () => {
+    await using world = scene();
+    const { tablet } = await recovered(world);
+    expect(codesOf((await tablet.account.status.ready()).problems)).toContain("not-in-team");
+    const files = unzipSync(new Uint8Array(await (await tablet.account.export()).arrayBuffer()));
+    expect(strFromU8(files["private/notes.jsonl"]!)).toContain("Dear diary");
+    expect(JSON.parse(strFromU8(files["account.json"]!))).toMatchObject({ leftOut: ['the team "flat"'] });
+  });
+
+  it("takes the team off the list", async () => {
+    await using world = scene();
+    const { tablet, phrase } = await recovered(world);
+    expect([await tablet.account.leave("flat", { phrase }), await tablet.teamNames()]).toEqual([[], []]);
+  });
+
+  it("deletes the account", async () => {
+    await using world = scene();
+    const { tablet, phrase } = await recovered(world);
+    expect([await tablet.account.delete({ phrase }), tablet.node.entries()]).toEqual([[], []]);
+  });
+});
+
+it("warns that keys remain after a forced leave of a team that is out of reach", async () => {
+  await using world = scene();
+  const { ann, ben, phrase } = await annAndBen(world);
+  const other = world.mesh.keeper("other");
+  other.start();
+  await ben.join(await (await ann.create({ name: "club", token: other.token() })).invite());
+  await world.mesh.until(async () => (await ben.status()).saved);
+  for (const each of [other, world.mesh.device("ann"), world.mesh.device("ben")]) await each.stop();
+  const tablet = await world.start("tablet");
+  await tablet.recover({ phrase });
+  expect(await refusalOf(tablet.account.delete({ phrase }))).toContain("force");
+  expect(await tablet.teamNames()).toEqual(["club: missing", "flat: member"]);
+  expect(codesOf(await tablet.account.leave("club", { phrase, force: true }))).toEqual(["keys-remain"]);
+});
+
+it("destroys no team for an owner that the keeper knows to be an admin now", async () => {
+  await using world = scene();
+  const { hers, his } = await annAndBen(world);
+  await hers.setRole("ben", "owner");
+  await his.synced();
+  world.mesh.cut(world.mesh.device("ben"), world.keeper);
+  await hers.setRole("ben", "admin");
+  world.mesh.heal(world.mesh.device("ben"), world.keeper);
+  await expect(his.destroy()).rejects.toThrow("cannot destroy");
+});
+
+describe("a deletion", () => {
+  it("leaves no team if another one refuses", async () => {
+    await using world = scene();
+    const { ann, ben, phrase } = await annAndBen(world);
+    const phone = await world.start("phone");
+    await ben.join(await (await ann.found("club")).invite());
+    await phone.recover({ phrase });
+    const account = await ben.node.account();
+    const [, last] = account.teams();
+    last!.gate.set("missing-own-writes", () => ({ kind: "missing-own-writes", cause: "backup" }));
+    await failureOf(ben.account.delete({ phrase }));
+    await world.mesh.pass(5_000);
+    expect([ann.people("flat"), ann.people("club")]).toEqual([
+      ["ann", "ben,phone"],
+      ["ann", "ben,phone"],
+    ]);
+  });
+
+  it("destroys an account that was only archived", async () => {
+    await using world = scene();
+    const { ann, ben, phrase } = await annAndBen(world);
+    await ben.node.lifecycle.setStatus(ben.node.resolve("my-account"), "archived");
+    expect((await ben.status()).warnings.join()).toContain("the account was archived");
+    expect(await ben.account.delete({ phrase })).toEqual([]);
+    await world.mesh.until(() => expect(ann.people("flat")).toEqual(["ann"]));
+  });
+
+  /** Whether the phrase still opens an account. */
+  async function opensAccount(world: World, phrase: string): Promise<boolean> {
+    const finder = await world.start("finder");
+    // The refusal does not matter, because the status shows what the phrase has opened.
+    await finder.recover({ phrase }).catch(() => undefined);
+    return (await finder.status()).state === "active";
+  }
+
+  it.each(["the device that has moved", "a recovered device"])(
+    "destroys the former account on %s",
+    async (where) => {
+      await using world = scene();
+      const { ben, phrase: oldPhrase } = await annAndBen(world);
+      await (await ben.account.open())!.tables.notes.insert({ text: "Dear diary" });
+      await ben.account.newPhrase();
+      const phrase = await ben.savePhrase();
+      let device = ben;
+      if (where === "a recovered device") {
+        await world.mesh.device("ben").stop();
+        device = await world.start("tablet");
+        await device.recover({ phrase });
+      }
+      // The lost phrase outranks the new one in the team.
+      expect(codesOf(await device.account.delete({ phrase }))).toEqual(["keys-remain"]);
+      expect([device.node.entries(), await opensAccount(world, oldPhrase)]).toEqual([[], false]);
+    },
+  );
+
+  it("reports a former account that is two lost phrases away", async () => {
+    await using world = scene();
+    const { ben } = await annAndBen(world);
+    const phrases: string[] = [];
+    for (let count = 0; count < 2; count++) {
+      await ben.account.newPhrase();
+      phrases.push(await ben.savePhrase());
+    }
+    await world.mesh.device("ben").stop();
+    const tablet = await world.start("tablet");
+    await tablet.recover({ phrase: phrases[1]! });
+    expect(codesOf(await tablet.account.delete({ phrase: phrases[1]! }))).toContain("account-not-deleted");
+    // The account in between has the present phrase.
+    expect(await opensAccount(world, phrases[0]!)).toBe(false);
+  });
+
+  it("refuses while only the former account lists a team", async () => {
+    await using world = scene();
+    const { ann, ben, phrase: oldPhrase } = await annAndBen(world);
+    const phone = await world.start("phone");
+    await phone.recover({ phrase: oldPhrase });
+    await ben.account.newPhrase();
+    const phrase = await ben.savePhrase();
+    await phone.join(await (await ann.found("club")).invite());
+    const storeCount = ben.node.entries().length;
+    expect(await refusalOf(ben.account.delete({ phrase }))).toBe("team-not-moved: force");
+    expect([await ben.teamNames(), ben.node.entries().length]).toEqual([["flat: member"], storeCount]);
+    expect(await ben.account.delete({ phrase, force: true })).toContainEqual(
+      expect.objectContaining({ code: "keys-remain", data: expect.objectContaining({ team: "club" }) }),
+    );
+  });
+});
