@@ -1,12 +1,17 @@
 /**
  * Removes from the bundle of `@lattice/browser` the parts of libraries and of generated code that a page never runs, but no bundler
- * can prove unused. Lattice's own code stays out by not being imported; see `NodeCore`.
+ * can prove unused. Lattice's own code stays out by not being imported; see `NodeCore`. Long lists are packed.
  *
  * If one of these files or exports moves or goes, the build fails and names it. Before you add an entry, make sure that no call of
  * a page leads to it: only the tests in real browsers run this bundle.
  */
 import { readFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
 import type { Plugin } from "esbuild";
+import { toSlashes } from "../run.ts";
+import { packFields } from "./packed/pack-fields.ts";
+import { packWords } from "./packed/pack-words.ts";
+import { withoutErrorTexts } from "./without-error-texts.ts";
 
 const ALL = "\\w+";
 
@@ -14,8 +19,6 @@ const ALL = "\\w+";
 const LEFT_OUT: Readonly<Record<string, string>> = {
   // Members have only Ed25519 keys.
   "@libp2p/crypto/dist/src/keys/(secp256k1|ecdsa|rsa)/(utils|der).js": ALL,
-  // Ed25519 has its own square root, and X25519 needs none.
-  "@noble/curves/abstract/modular.js": "FpSqrt",
   // Members are named by keys, never by CIDs.
   "@libp2p/peer-id/dist/src/index.js": "peerIdFromCID",
   // Noise and the keys decode whole messages.
@@ -64,11 +67,14 @@ export const slimPage: Plugin = {
   name: "slim-page",
   setup(bundler) {
     const unseen = new Set<string>();
-    const change = (file: string, edit: (text: string) => string): void => {
+    const change = (file: string, edit: (text: string, path: string) => string): void => {
       unseen.add(file);
       bundler.onLoad({ filter: new RegExp(`/${file}$`.replaceAll("/", "[/\\\\]")) }, ({ path }) => {
         unseen.delete(file);
-        return { contents: edit(readFileSync(path, "utf8")), loader: path.endsWith(".ts") ? "ts" : "js" };
+        return {
+          contents: edit(readFileSync(path, "utf8"), path),
+          loader: path.endsWith(".ts") ? "ts" : "js",
+        };
       });
     };
     bundler.onEnd(() => ({
@@ -82,13 +88,11 @@ export const slimPage: Plugin = {
     );
     change("multiformats/dist/src/cid.js", () => CID);
     change("src/gen/.*.client.ts", (text) => text.replace(CLIENT_METHOD, lineBreaksOf));
-    change("src/gen/.*.ts", (text) =>
-      text
-        .replace(GENERATED_METHOD, "")
-        .replace(BARE_MESSAGE, "export const $1 = new MessageType$2")
-        .replace(NODE_OPTION, "")
-        .replace(EMPTY_OPTIONS, ""),
-    );
+    change("src/gen/.*.ts", slimMessages);
+    change("@scure/bip39/wordlists/english.js", packedWordList);
+    // Ed25519 has its own square root, and X25519 needs none.
+    change("@noble/curves/abstract/modular.js", (text) => withoutErrorTexts(withoutExports(text, "FpSqrt")));
+    change("@noble/(curves|hashes|ciphers)/.*.js", withoutErrorTexts);
     change(LABELLING, (text) => text.replace(/^import \{ multiaddr \} .*/m, LABEL));
     change("@libp2p/(noise/dist/src/proto/payload|crypto/dist/src/keys/keys).js", (text) =>
       text.replace(STREAM_DECODER, lineBreaksOf),
@@ -101,6 +105,27 @@ export const slimPage: Plugin = {
     );
   },
 };
+
+function slimMessages(text: string, path: string): string {
+  const bare = text
+    .replace(GENERATED_METHOD, "")
+    .replace(BARE_MESSAGE, "export const $1 = new MessageType$2")
+    .replace(NODE_OPTION, "")
+    .replace(EMPTY_OPTIONS, "");
+  return `import { unpackFields } from ${unpacker("unpack-fields.ts", path)}; ${packFields(bare)}`;
+}
+
+function packedWordList(text: string, path: string): string {
+  const words = /`(abandon\n[a-z\n]+\nzoo)`/.exec(text)?.[1]?.split("\n");
+  if (words === undefined) throw new Error(`slim-page.ts: there is no list of words in ${path}`);
+  return `import { unpackWords } from ${unpacker("unpack-words.ts", path)};
+    export const wordlist = /* @__PURE__ */ unpackWords("${packWords(words)}");`;
+}
+
+/** Returns the quoted path for an import. It is relative, because source maps publish it. */
+function unpacker(file: string, importer: string): string {
+  return JSON.stringify(toSlashes(relative(dirname(importer), join(import.meta.dirname, "packed", file))));
+}
 
 /** Renames the original, which the bundler then drops. Line numbers stay. */
 function withoutExports(text: string, names: string): string {

@@ -1,6 +1,15 @@
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { runInNewContext } from "node:vm";
 import { describe, expect, it } from "vitest";
 import { importDirectly } from "../../scripts/bundle/direct-namespaces.ts";
 import { internalMethods } from "../../scripts/bundle/internal-methods.ts";
+import { packFields } from "../../scripts/bundle/packed/pack-fields.ts";
+import { packWords } from "../../scripts/bundle/packed/pack-words.ts";
+import { unpackFields } from "../../scripts/bundle/packed/unpack-fields.ts";
+import { unpackWords } from "../../scripts/bundle/packed/unpack-words.ts";
+import { withoutErrorTexts } from "../../scripts/bundle/without-error-texts.ts";
+import { root } from "../../scripts/run.ts";
 
 describe("the methods that a page's bundle shortens", () => {
   const DECLARED = {
@@ -53,3 +62,52 @@ describe("a namespace of messages", () => {
     expect(importDirectly(source, SYNC)).toBe(source);
   });
 });
+
+describe("a packed list", () => {
+  it("of fields is restored for every generated message", () => {
+    const messages = globSync("packages/{*,types/*}/src/gen/**/*.ts", { cwd: root })
+      .map((path) => readFileSync(join(root, path), "utf8"))
+      .flatMap((text) => text.match(/(?<=^ {8}super)\(".*\n(?: {8}.*\n)*/gm) ?? [])
+      .map((call) => `new MessageType${call}`);
+    expect(messages.length).toBeGreaterThan(300);
+    const source = messages.join("");
+    expect(packFields(source).length).toBeLessThan(source.length);
+    expect(descriptionsIn(packFields(source))).toStrictEqual(descriptionsIn(source));
+  });
+
+  it("of the words for phrases is restored", async () => {
+    const file = join(root, "packages/node/node_modules/@scure/bip39/wordlists/english.js");
+    const { wordlist } = (await import(file)) as { wordlist: string[] };
+    expect(packWords(wordlist)).toMatch(/^0abandon2ility2le/);
+    expect(unpackWords(packWords(wordlist))).toEqual(wordlist);
+  });
+});
+
+describe("a check of a cryptographic library", () => {
+  it("loses its text, and stays on its lines", () => {
+    expect(withoutErrorTexts('// é\nif (!a) throw new RangeError("expected " +\n  b); // why\nuse();')).toBe(
+      '// é\nif (!a) throw new RangeError("invalid argument of a cryptographic function"\n); // why\nuse();',
+    );
+  });
+
+  it.each(['throw new Error("invalid tag");', "throw new Error();", "throw error;"])(
+    "stays as it is in %s",
+    (source) => {
+      expect(withoutErrorTexts(source)).toBe(source);
+    },
+  );
+});
+
+/** Runs code that makes messages, and returns their arguments. A function that returns a type becomes its text. */
+function descriptionsIn(source: string): unknown {
+  const descriptions: unknown[] = [];
+  function MessageType(...description: unknown[]): void {
+    descriptions.push(description);
+  }
+  runInNewContext(source, { MessageType, unpackFields });
+  return JSON.parse(
+    JSON.stringify(descriptions, (_key, value: unknown) =>
+      typeof value === "function" ? String(value) : value,
+    ),
+  );
+}

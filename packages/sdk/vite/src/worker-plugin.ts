@@ -12,7 +12,7 @@ export function workerPlugin(): Plugin {
   return {
     name: "lattice:bundling",
     // Only a worker that is a module can load rare code later.
-    config: () => ({ worker: { format: "es", plugins: () => [firstFilesPlugin(files)] } }),
+    config: () => ({ worker: { format: "es", plugins: () => [firstFilesPlugin(files), commentsPlugin()] } }),
     configResolved: (config) => void ({ base } = config),
     transformIndexHtml: (_html, { path, bundle = {} }) =>
       [...files]
@@ -40,6 +40,18 @@ function firstFilesPlugin(files: Set<string>): Plugin {
       for (const chunk of Object.values(bundle))
         if (chunk.type === "chunk" && chunk.moduleIds.some((id) => ENTRY.test(id) || MEMBER.test(id)))
           for (const file of [chunk.fileName, ...chunk.imports]) files.add(file);
+    },
+  };
+}
+
+/** Vite removes the comments for tools, such as `@__PURE__`, from a minified page, but not from its workers. */
+function commentsPlugin(): Plugin {
+  return {
+    name: "lattice:worker-comments",
+    outputOptions(options) {
+      // Vite 7 lacks these options, and an app's own choice comes first.
+      if (!("rolldownVersion" in this.meta) || options.minify !== true) return options;
+      return { comments: { annotation: false, jsdoc: false }, ...options };
     },
   };
 }
