@@ -9,8 +9,8 @@
  * tests these rules.
  */
 import type { IMessageType } from "@protobuf-ts/runtime";
-import type { MethodInfo, ServiceInfo } from "@protobuf-ts/runtime-rpc";
-import { LatticeError, type IntentionId } from "@lattice/model";
+import type { MethodInfo } from "@protobuf-ts/runtime-rpc";
+import { LatticeError } from "@lattice/model";
 import type { Contest } from "./contest.ts";
 import type { CommandContext, QueryContext, StreamContext } from "./context.ts";
 import {
@@ -29,9 +29,9 @@ import type { StoreIndexes } from "./indexes.ts";
 import { roleProblem } from "./method-role.ts";
 import type { PruningHooks } from "./pruning.ts";
 import type { PastUse } from "./past-use.ts";
-import type { AppliedOp, Authority, AuthorRole, Op, Seeing, StateReader, StateTx } from "./state.ts";
+import type { Authority, AuthorRole, Op, Seeing, StateReader, StateTx } from "./state.ts";
+import { branded, type Awaitable, type StoreMethod, type StoreType, type Undo } from "./store-type.ts";
 
-type Awaitable<T> = T | Promise<T>;
 type Reply<T> = T extends object ? PartialReply<T> : never;
 
 /** A partial message, as `create` takes it, except that its lists may be readonly. */
@@ -166,93 +166,8 @@ export interface StoreDefinition<Client, Payload extends object, Event> extends 
   readonly describe?: (payload: Payload) => readonly Effect[];
 }
 
-type Undo<Payload> = (
-  tx: StateTx,
-  op: AppliedOp<Payload>,
-  applied: (id: IntentionId) => AppliedOp<Payload> | undefined,
-) => void;
-
-export type StoreMethod =
-  | {
-      readonly kind: "command";
-      readonly info: MethodInfo;
-      run(context: CommandContext<any>, request: object): Awaitable<object>;
-    }
-  | {
-      readonly kind: "query";
-      readonly info: MethodInfo;
-      run(context: QueryContext<any>, request: object): Awaitable<object>;
-    }
-  | {
-      readonly kind: "stream";
-      readonly info: MethodInfo;
-      run(context: StreamContext<any, any>, request: object, signal: AbortSignal): AsyncIterable<object>;
-    };
-
-/** A defined store type. `Client` only carries the types of its methods. */
-export interface StoreType<Client = unknown> extends PruningHooks<any> {
-  readonly type: string;
-  readonly schema: number;
-  /** Undefined if every operation needs `schema`, as in types made by older copies of this package. */
-  readonly schemaOf?: ((payload: any) => number) | undefined;
-  /** Default: `schema`. */
-  readonly firstSchema?: number | undefined;
-  /** Default: 1. */
-  readonly layout?: number | undefined;
-  readonly layoutOf?: ((schema: number) => number) | undefined;
-  readonly service: ServiceInfo;
-  readonly payload: IMessageType<any>;
-  readonly payloadOf?: ((schema: number) => IMessageType<any>) | undefined;
-  readonly tables: readonly string[];
-  readonly indexes?: StoreIndexes | undefined;
-  readonly files?: FileUse<any> | undefined;
-  readonly past?: PastUse<any> | undefined;
-  readonly replaceIds?: ((payload: any, newIdOf: (id: Uint8Array) => Uint8Array) => any) | undefined;
-  /** If true, each operation for `apply` and `applyCut` must have `hasSeen`. */
-  readonly tracksSeen?: boolean | undefined;
-  readonly recreate?:
-    | ((
-        read: StateReader,
-        warn?: (text: string) => void,
-        target?: StateReader,
-        relations?: string,
-      ) => Iterable<any>)
-    | undefined;
-  readonly beforeRecreate?: (() => Promise<unknown>) | undefined;
-  /** An operation without a role counts as a writer's. */
-  apply(tx: StateTx, op: Op<any>): readonly unknown[];
-  readonly allows?: ((op: Op<any> & Authority) => boolean) | undefined;
-  readonly applyCut?: ((tx: StateTx, op: Op<any>) => readonly unknown[]) | undefined;
-  readonly undo?: Undo<any> | undefined;
-  /** Methods by camelCase name, such as `put`. */
-  readonly methods: ReadonlyMap<string, StoreMethod>;
-  readonly explain?: ((context: QueryContext<any>, subject: Uint8Array) => Contest) | undefined;
-  readonly describe?: ((payload: any) => readonly Effect[]) | undefined;
-  readonly client?: Client;
-}
-
-/**
- * Recognizes store types from any copy of this package in the process. Its value is the version of the
- * contract.
- */
-const BRAND = Symbol.for("lattice.store-type");
-const CONTRACT = 1;
-/**
- * Marks types with `tracksSeen`, so that release 0.1 refuses to load them. It would reject each operation that calls
- * `hasSeen`, and so show another state.
- */
-const CONTRACT_WITH_SEEN = 2;
-/** Marks types with `allows` or `layoutOf` likewise, because release 0.3 would ignore those. */
-const CONTRACT_WITH_RULES = 3;
 /** Larger numbers in an operation are protocol levels of the store, not schemas of its type. */
 const SCHEMA_MAX = 2 ** 30 - 1;
-
-/** Whether `defineStore` made this value, in any copy of this package with the same contract. */
-export function isStoreType(value: unknown): value is StoreType {
-  if (typeof value !== "object" || value === null) return false;
-  const contract = (value as { [BRAND]?: unknown })[BRAND];
-  return contract === CONTRACT || contract === CONTRACT_WITH_SEEN || contract === CONTRACT_WITH_RULES;
-}
 
 /** Defines a store type. Throws `invalid-argument` if the definition is invalid or a method has no handler. */
 export function defineStore<Client, Payload extends object, Event>(
@@ -318,12 +233,7 @@ export function defineStore<Client, Payload extends object, Event>(
     beforeErasure: definition.beforeErasure,
     convertRow: definition.convertRow,
   };
-  return Object.assign(defined, { [BRAND]: contractOf(defined) });
-}
-
-function contractOf({ allows, layoutOf, tracksSeen }: StoreType): number {
-  if (allows !== undefined || layoutOf !== undefined) return CONTRACT_WITH_RULES;
-  return tracksSeen === true ? CONTRACT_WITH_SEEN : CONTRACT;
+  return branded(defined);
 }
 
 function hasRole(op: Op<any>): op is Op<any> & { readonly role: AuthorRole } {

@@ -19,13 +19,7 @@ export { Caches, type Cache, type CacheSource } from "./cache.ts";
 export type * from "./contest.ts";
 export type * from "./context.ts";
 export { damagedState } from "./damaged-state.ts";
-export {
-  defineStore,
-  isStoreType,
-  type StoreDefinition,
-  type StoreMethod,
-  type StoreType,
-} from "./define-store.ts";
+export { defineStore, type StoreDefinition } from "./define-store.ts";
 export type { Effect } from "./effect.ts";
 export type { FileUse } from "./file-use.ts";
 export { allTables, type StoreIndexes } from "./indexes.ts";
@@ -71,3 +65,4 @@ export {
   type StateTableReader,
   type StateTx,
 } from "./state.ts";
+export { isStoreType, type StoreMethod, type StoreType } from "./store-type.ts";

@@ -1,4 +1,4 @@
-import type { StoreType } from "../define-store.ts";
+import type { StoreType } from "../store-type.ts";
 import type { Effect } from "../effect.ts";
 import type { AuthorRole, StateReader } from "../state.ts";
 import type { JsonClient } from "./json-service.ts";

@@ -1,0 +1,113 @@
+/**
+ * A store type as a node uses it, after `defineStore` has checked its definition. It has a file of its own, so that a page
+ * can recognize a type without loading those checks.
+ */
+import type { IMessageType } from "@protobuf-ts/runtime";
+import type { MethodInfo, ServiceInfo } from "@protobuf-ts/runtime-rpc";
+import type { IntentionId } from "@lattice/model";
+import type { Contest } from "./contest.ts";
+import type { CommandContext, QueryContext, StreamContext } from "./context.ts";
+import type { Effect } from "./effect.ts";
+import type { FileUse } from "./file-use.ts";
+import type { StoreIndexes } from "./indexes.ts";
+import type { PruningHooks } from "./pruning.ts";
+import type { PastUse } from "./past-use.ts";
+import type { AppliedOp, Authority, Op, StateReader, StateTx } from "./state.ts";
+
+export type Awaitable<T> = T | Promise<T>;
+
+export type Undo<Payload> = (
+  tx: StateTx,
+  op: AppliedOp<Payload>,
+  applied: (id: IntentionId) => AppliedOp<Payload> | undefined,
+) => void;
+
+export type StoreMethod =
+  | {
+      readonly kind: "command";
+      readonly info: MethodInfo;
+      run(context: CommandContext<any>, request: object): Awaitable<object>;
+    }
+  | {
+      readonly kind: "query";
+      readonly info: MethodInfo;
+      run(context: QueryContext<any>, request: object): Awaitable<object>;
+    }
+  | {
+      readonly kind: "stream";
+      readonly info: MethodInfo;
+      run(context: StreamContext<any, any>, request: object, signal: AbortSignal): AsyncIterable<object>;
+    };
+
+/** A defined store type. `Client` only carries the types of its methods. */
+export interface StoreType<Client = unknown> extends PruningHooks<any> {
+  readonly type: string;
+  readonly schema: number;
+  /** Undefined if every operation needs `schema`, as in types made by older copies of this package. */
+  readonly schemaOf?: ((payload: any) => number) | undefined;
+  /** Default: `schema`. */
+  readonly firstSchema?: number | undefined;
+  /** Default: 1. */
+  readonly layout?: number | undefined;
+  readonly layoutOf?: ((schema: number) => number) | undefined;
+  readonly service: ServiceInfo;
+  readonly payload: IMessageType<any>;
+  readonly payloadOf?: ((schema: number) => IMessageType<any>) | undefined;
+  readonly tables: readonly string[];
+  readonly indexes?: StoreIndexes | undefined;
+  readonly files?: FileUse<any> | undefined;
+  readonly past?: PastUse<any> | undefined;
+  readonly replaceIds?: ((payload: any, newIdOf: (id: Uint8Array) => Uint8Array) => any) | undefined;
+  /** If true, each operation for `apply` and `applyCut` must have `hasSeen`. */
+  readonly tracksSeen?: boolean | undefined;
+  readonly recreate?:
+    | ((
+        read: StateReader,
+        warn?: (text: string) => void,
+        target?: StateReader,
+        relations?: string,
+      ) => Iterable<any>)
+    | undefined;
+  readonly beforeRecreate?: (() => Promise<unknown>) | undefined;
+  /** An operation without a role counts as a writer's. */
+  apply(tx: StateTx, op: Op<any>): readonly unknown[];
+  readonly allows?: ((op: Op<any> & Authority) => boolean) | undefined;
+  readonly applyCut?: ((tx: StateTx, op: Op<any>) => readonly unknown[]) | undefined;
+  readonly undo?: Undo<any> | undefined;
+  /** Methods by camelCase name, such as `put`. */
+  readonly methods: ReadonlyMap<string, StoreMethod>;
+  readonly explain?: ((context: QueryContext<any>, subject: Uint8Array) => Contest) | undefined;
+  readonly describe?: ((payload: any) => readonly Effect[]) | undefined;
+  readonly client?: Client;
+}
+
+/**
+ * Recognizes store types from any copy of this package in the process. Its value is the version of the
+ * contract.
+ */
+const BRAND = Symbol.for("lattice.store-type");
+const CONTRACT = 1;
+/**
+ * Marks types with `tracksSeen`, so that release 0.1 refuses to load them. It would reject each operation that calls
+ * `hasSeen`, and so show another state.
+ */
+const CONTRACT_WITH_SEEN = 2;
+/** Marks types with `allows` or `layoutOf` likewise, because release 0.3 would ignore those. */
+const CONTRACT_WITH_RULES = 3;
+
+/** Whether `defineStore` made this value, in any copy of this package with the same contract. */
+export function isStoreType(value: unknown): value is StoreType {
+  if (typeof value !== "object" || value === null) return false;
+  const contract = (value as { [BRAND]?: unknown })[BRAND];
+  return contract === CONTRACT || contract === CONTRACT_WITH_SEEN || contract === CONTRACT_WITH_RULES;
+}
+
+/** Marks a type, so that `isStoreType` recognizes it. */
+export function branded<Client>(type: StoreType<Client>): StoreType<Client> {
+  return Object.assign(type, { [BRAND]: contractOf(type) });
+}
+
+function contractOf({ allows, layoutOf, tracksSeen }: StoreType): number {
+  if (allows !== undefined || layoutOf !== undefined) return CONTRACT_WITH_RULES;
+  return tracksSeen === true ? CONTRACT_WITH_SEEN : CONTRACT;
+}
