@@ -61,7 +61,7 @@ function bundleAppForPages(options: Omit<BundleOptions, "entries">): Promise<Bun
     store: join(SOURCES, "store.ts"),
     "page-worker": join(SOURCES, "devices/page-worker.ts"),
   };
-  return bundlePage({ ...options, entries });
+  return bundlePage({ ...options, entries, hasOwnProtobuf: true });
 }
 
 // The benchmark of apps runs this file with a folder, to measure what is published.
