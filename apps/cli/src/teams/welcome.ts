@@ -15,10 +15,6 @@ type Arrival = "created" | "copied" | "joined";
 
 /** The API has warnings only as text. `account status` still shows these two. */
 const USUAL_WARNING = /^the recovery phrase is only on this device|: it has no keeper, /;
-const FIRST_WRITE_BY_TYPE: Readonly<Record<string, string>> = {
-  "core:kvstore": "put KEY VALUE",
-  "core:rows": "insert TABLE FIELD=VALUE --new",
-};
 const SAVE_PHRASE =
   'run "account phrase", and write down its twelve words: they let you back in if you lose this device';
 
@@ -63,8 +59,5 @@ function firstStep({ session }: Context, team: daemon.Store, { teams }: daemon.A
   const hasNamesake = teams.filter(({ name }) => name === team.name).length > 1;
   const selector = hasNamesake ? shortHex(team.id) : quoteWord(oneLine(team.name));
   const flag = mustChoose ? ` --team ${selector}` : "";
-  const write = FIRST_WRITE_BY_TYPE[team.type];
-  return write === undefined
-    ? `invite somebody with "peer invite${flag}"`
-    : `write to it with "${write}${flag}"`;
+  return `invite somebody with "peer invite${flag}"`;
 }

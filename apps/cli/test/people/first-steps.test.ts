@@ -22,7 +22,7 @@ it("says what the first team is, asks for a name once, and names one next step",
   const laptop = await RealNode.serving("laptop");
   const desk = await RealNode.serving("desk");
   const created = await screenWithName(laptop, ["team", "create", "notes"], "Ann");
-  expect(created).toMatch(/created the team "notes"[^]*next, write to it with "put KEY VALUE"\n$/);
+  expect(created).toMatch(/created the team "notes"[^]*next, invite somebody with "peer invite"\n$/);
   expect(created).not.toMatch(/warning|keeper|phrase/);
   expect(created).not.toMatch(ID);
 
@@ -36,7 +36,7 @@ it("says what the first team is, asks for a name once, and names one next step",
 
   for (const flags of ["", " --type rows"]) {
     const screen = await laptop.answer(`team create shop${flags}`, TERMINAL);
-    await laptop.answer(/next, write to it with "(.*)"/.exec(screen)![1]!);
+    await laptop.answer(/next, invite somebody with "(.*)"/.exec(screen)![1]!);
   }
 });
 

@@ -104,12 +104,10 @@ export async function createPasskey(
   throw unsupported();
 }
 
-/**
- * Tells the password manager to delete a passkey that opens nothing. That is only a courtesy: not every browser has the
- * call, and its failure must not replace the caller's error.
- */
+/** Tells the password manager to delete a passkey that opens nothing. Not every browser has the call. */
 export function discardPasskey({ id }: NewPasskey, { domain = location.hostname }: Prompt): void {
   void PublicKeyCredential.signalUnknownCredential?.({ rpId: domain, credentialId: id }).catch(
+    // This is only a courtesy, whose failure must not replace the caller's error.
     () => undefined,
   );
 }

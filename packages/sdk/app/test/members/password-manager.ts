@@ -25,7 +25,7 @@ export function passwordManager() {
     passkeys: [] as { id: string; key: Buffer; handle: Uint8Array }[],
     prf: "always" as "always" | "never" | "at sign-in" | "unstable",
     backup: "done" as keyof typeof FLAGS,
-    attachment: "platform" as AuthenticatorAttachment,
+    attachment: "platform" as "platform" | "cross-platform",
     /** The name of the error with which each read fails. */
     readError: undefined as string | undefined,
     readCount: 0,

@@ -13,31 +13,10 @@ import type { account } from "@lattice/proto";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { recoveryKeysFor } from "../../people/phrases.ts";
 import type { Notes } from "../account-notes.ts";
-import type { OwnAccount } from "../own-account.ts";
 
 const CONTEXT = utf8("lattice/former-phrase/1");
 
-/**
- * Writes the note about a former phrase, unless the account has one that says as much. Without the words, the note only
- * says that this phrase was the person's, so that no device takes it for a thief's. The node must already use the new
- * account's phrase, for which the words are encrypted.
- */
-export async function noteFormerPhrase(
-  own: OwnAccount,
-  phraseKey: Uint8Array,
-  words?: string,
-): Promise<void> {
-  const { random, people } = own.ports;
-  const earlier = own.notes.formerPhrases.filter((each) => equalBytes(each.phraseKey, phraseKey));
-  const isNoted = words === undefined ? earlier.length > 0 : earlier.some(hasWords);
-  if (isNoted) return;
-
-  const sealed =
-    words === undefined ? new Uint8Array(0) : sealFormerPhrase(words, people.newcomer.phraseKey!, random);
-  await own.write({ oneofKind: "formerPhrase", formerPhrase: { phraseKey, sealed } });
-}
-
-function hasWords({ sealed }: account.FormerPhrase): boolean {
+export function hasWords({ sealed }: account.FormerPhrase): boolean {
   return sealed.length > 0;
 }
 

@@ -13,7 +13,7 @@ import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { isAddedByRemovedDevice, type Notes } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { listTeam } from "../teams/team-listing.ts";
-import { noteFormerPhrase, seniorPhrase, withFormerPhrases } from "./former-phrases.ts";
+import { hasWords, sealFormerPhrase, seniorPhrase, withFormerPhrases } from "./former-phrases.ts";
 import { linkFormerAccount } from "./link-former-account.ts";
 import { actorsOf, mayMerge, mergePersons, twoMembers } from "./merge-persons.ts";
 import { moveWarnings } from "./move-findings.ts";
@@ -99,4 +99,20 @@ async function joinPerson(
   const warning = twoMembers(root, root.author);
   await ports.people.cover(root);
   return [warning];
+}
+
+/**
+ * Writes the note about a former phrase, unless the account has one that says as much. Without the words, the note only
+ * says that this phrase was the person's, so that no device takes it for a thief's. The node must already use the new
+ * account's phrase, for which the words are encrypted.
+ */
+async function noteFormerPhrase(own: OwnAccount, phraseKey: Uint8Array, words?: string): Promise<void> {
+  const { random, people } = own.ports;
+  const earlier = own.notes.formerPhrases.filter((each) => equalBytes(each.phraseKey, phraseKey));
+  const isNoted = words === undefined ? earlier.length > 0 : earlier.some(hasWords);
+  if (isNoted) return;
+
+  const sealed =
+    words === undefined ? new Uint8Array(0) : sealFormerPhrase(words, people.newcomer.phraseKey!, random);
+  await own.write({ oneofKind: "formerPhrase", formerPhrase: { phraseKey, sealed } });
 }
