@@ -5,7 +5,7 @@
  * the former account. Each part can be repeated, so a second attempt finishes what a crash has interrupted.
  */
 import type { Store } from "@lattice/kernel";
-import type { Reason } from "@lattice/model";
+import { equalBytes, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { isOwnPerson } from "../../members/role-steps.ts";
 import type { Actor } from "../../people/actor.ts";
