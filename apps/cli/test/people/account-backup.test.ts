@@ -287,7 +287,8 @@ it("fails a backup after the phrase was given up as lost, until a copy of it is 
 });
 
 it("asks for a phrase before it removes the device that has made a newer one", async () => {
-  const [laptop, phone] = [await started("laptop"), await started("phone")];
+  const laptop = await started("laptop");
+  const phone = await started("phone");
   const folder = temporaryDirectory();
   const paper = join(folder, "new");
   await laptop.answer("team", "create", "flat");

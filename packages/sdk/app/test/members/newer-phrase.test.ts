@@ -89,11 +89,9 @@ it("warns both devices if each has replaced the same phrase, until one follows t
 
 it("finds the newer account on another device, if the team has no keeper", async () => {
   await using world = scene();
-  const [laptop, desk, phone] = [
-    await world.start("laptop"),
-    await world.start("desk"),
-    await world.start("phone"),
-  ];
+  const laptop = await world.start("laptop");
+  const desk = await world.start("desk");
+  const phone = await world.start("phone");
   const callsOf = (name: string) => world.mesh.device(name).client.node;
   await callsOf("laptop").createTeam({ name: "flat" });
   await laptop.savePhrase();
