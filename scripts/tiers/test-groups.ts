@@ -35,6 +35,8 @@ export const TEST_GROUPS: readonly TestGroup[] = [
       "packages/wire/grpc-front/test/native-call.test.ts",
       "packages/consensus/mvcc/test/key-counts.test.ts",
       "packages/net/test/frame-inbox.test.ts",
+      "packages/proof/sim/test/table.test.ts",
+      "packages/proof/sim/test/year.test.ts",
       "packages/runtime/test/open-tracing.test.ts",
       "packages/storage/test/sync.test.ts",
     ],

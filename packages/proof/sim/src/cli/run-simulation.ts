@@ -30,6 +30,8 @@ interface Verdict extends SeedAnswer {
 export async function runSimulation(run: Run): Promise<boolean> {
   const { name, simulation, given } = run;
   if (given.seed !== undefined) return runOne(run, simulation.planOf(given.seed, given.own));
+  const named = simulation.namedPlan?.(given.own);
+  if (named !== undefined) return runOne(run, named);
   if (given.saved === undefined) return searchSeeds(run);
   const regressions = new Regressions(name);
   const saved = regressions.all()[given.saved - 1];
@@ -119,6 +121,7 @@ function gapLines({ simulation: { events } }: Run, totals: Totals, pairs: Pairs)
 /** Prints the shortest plan that breaks the same rule, with its timeline, and saves it. */
 async function tell(run: Run, plan: SeededPlan, check: string): Promise<void> {
   const { name, simulation, given } = run;
+  if (simulation.hasFixedPlans === true) return;
   const fails = async (candidate: SeededPlan): Promise<boolean> =>
     (await simulation.simulate(candidate, { keepsTimeline: false })).violation?.check === check;
   const short = await shrink(plan, { fails, triesMax: simulation.shrinkTriesMax ?? SHRINK_TRIES_MAX });

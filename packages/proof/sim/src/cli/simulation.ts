@@ -18,6 +18,10 @@ export interface Simulation<Plan extends SeededPlan = SeededPlan, Figures extend
   /** How many runs may go into shortening a failing plan. Default: 300. */
   readonly shrinkTriesMax?: number;
   planOf(seed: string, options: Arguments["own"]): Plan;
+  /** The one plan that the options name, if they do. It then runs like a single seed. */
+  namedPlan?(options: Arguments["own"]): Plan | undefined;
+  /** Set if a seed always gives the same plan, so that there is nothing to shorten or to save. */
+  readonly hasFixedPlans?: boolean;
   simulate(plan: Plan, options: { keepsTimeline: boolean }): Promise<Figures & Told>;
   /** Default: all counts. */
   report?(totals: Totals<Figures>): string[];

@@ -14,6 +14,9 @@ import type { RaftPlan } from "../raft/action.ts";
 import { makeRaftPlan } from "../raft/make-raft-plan.ts";
 import { simulateRaft } from "../raft/simulate-raft.ts";
 import { simulate, type Outcome } from "../simulate.ts";
+import { cellsWith } from "../table/choose-cells.ts";
+import { simulateCell } from "../table/simulate-cell.ts";
+import { makeTablePlan, type TablePlan } from "../table/table-plan.ts";
 import { makeRowsPlan } from "../workloads/rows/make-rows-plan.ts";
 import { shippedWorkloads, workloadsOf } from "../workloads/shipped.ts";
 import { simulateYear, YEAR_EVENTS } from "../year/simulate-year.ts";
@@ -23,6 +26,8 @@ import { lifeReport } from "./life-report.ts";
 import { meshReport } from "./mesh-report.ts";
 import { raftReport } from "./raft-report.ts";
 import type { Simulation } from "./simulation.ts";
+import { tableReport } from "./table-report.ts";
+import { seedOf } from "../seed.ts";
 
 const FLAG = { type: "boolean" } as const;
 const MACHINE_COUNTS = { min: 2, max: 50 };
@@ -54,6 +59,18 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
     events: YEAR_EVENTS,
     planOf: makeYearPlan,
     simulate: simulateYear,
+  },
+  table: {
+    about:
+      "each call about people and accounts in each situation; --cell A,B,… keeps to cells with these values",
+    vital: "cells completed",
+    options: { cell: { type: "string" } },
+    hasFixedPlans: true,
+    planOf: (seed, { cell }) => makeTablePlan(seed, typeof cell === "string" ? cell : undefined),
+    namedPlan: ({ cell }) =>
+      typeof cell === "string" && cellsWith(cell).length === 1 ? makeTablePlan(seedOf(1n), cell) : undefined,
+    simulate: ({ cell }: TablePlan, options) => simulateCell(cell, options),
+    report: tableReport,
   },
   kernel: {
     about: "people, keys and pruning on the kernel's stores, without nodes",

@@ -2,6 +2,7 @@
 import { problemOf, type Advice, type Problem } from "@lattice/app";
 import { LatticeError } from "@lattice/model";
 import { DAY_MS } from "@lattice/model/internal/time-units";
+import { checkSaved, watchCall } from "../laws/laws.ts";
 import { Violation } from "../violation.ts";
 import type { Choices, Edge } from "./edges/edge.ts";
 import { giveUp, membersOf, type Club, type Device } from "./model.ts";
@@ -20,11 +21,13 @@ interface Situation {
 type Remedy = (
   at: Situation & { choices: Choices; problem: Problem; subject: string },
 ) => (() => unknown) | false | undefined;
-type Remedies = { readonly [Kind in Advice["kind"]]?: Remedy };
+export type Remedies = { readonly [Kind in Advice["kind"]]?: Remedy };
 
 export interface Goal<T> extends Situation {
   readonly what: string;
   readonly attempt: (edge: Edge, choices: Choices) => Promise<T>;
+  /** What the person adds to their first attempt. */
+  readonly given?: Choices;
   /** For advice that only this goal gives a meaning. */
   readonly remedies?: Remedies;
   /** Whether the model confirms that a refusal is final. */
@@ -147,12 +150,15 @@ const OF_WARNINGS: Remedies = {
 /** Resolves with undefined if the goal is truly impossible. */
 export async function pursue<T>(goal: Goal<T>): Promise<{ result: T; choices: Choices } | undefined> {
   const { town, device, club, what, attempt, isImpossible } = goal;
-  const choices: Choices = {};
+  const choices: Choices = { ...goal.given };
+  const operation = what.split(" ")[0]!;
   const taken: string[] = [];
   const tell = (text: string): void =>
     town.world.tell(device, `${what}${club ? ` in ${club.name}` : ""}: ${text}`);
   for (;;) {
-    const outcome = await attempt(await town.open(device), choices).then(
+    const edge = await town.open(device);
+    const judgeRefusal = watchCall({ town, device, club, operation, phrase: choices.phrase });
+    const outcome = await attempt(edge, choices).then(
       (result) => ({ result }),
       (error: unknown) => refusalOf(goal, error),
     );
@@ -162,10 +168,11 @@ export async function pursue<T>(goal: Goal<T>): Promise<{ result: T; choices: Ch
           "; ",
         ),
       );
-      town.world.trace.count(`done ${what.split(" ")[0]!}`);
+      town.world.trace.count(`done ${operation}`);
       return { ...outcome, choices };
     }
     tell(lineOf(outcome));
+    judgeRefusal(outcome);
     if (isImpossible?.(outcome) === true) {
       town.world.trace.count("impossible goals");
       return undefined;
@@ -176,7 +183,7 @@ export async function pursue<T>(goal: Goal<T>): Promise<{ result: T; choices: Ch
       throw new YearViolation(
         "dead end",
         `${what} on ${device.name}, after [${taken.join(", ")}]: ${lineOf(outcome)}`,
-        { device, club, goal: what, code: outcome.code },
+        { device, club, goal: what, code: outcome.code, problem: outcome },
       );
     taken.push(step.kind);
     await step.take();
@@ -193,13 +200,13 @@ export async function everybodyDropsBy(town: Town, except?: Device): Promise<voi
 const looking = new WeakSet<Device>();
 
 /** The person reads what an open device shows, follows its warnings, and relies on what it calls saved. */
-export async function look(town: Town, device: Device): Promise<void> {
+export async function look(town: Town, device: Device, remedies: Remedies = {}): Promise<void> {
   const edge = await town.open(device);
   const { human } = device;
   looking.add(device);
   for (const { problem, club } of await warningsOn(town, device)) {
     town.world.tell(device, `warns: ${lineOf(problem)}`);
-    await stepsFor(problem, { town, device, club, choices: {} }, OF_WARNINGS)[0]?.take();
+    await stepsFor(problem, { town, device, club, choices: {} }, { ...OF_WARNINGS, ...remedies })[0]?.take();
   }
   for (const { id, rows } of town.clubsOf(human)) {
     const open = rows.filter((row) => row.device === device && !row.isConfirmed);
@@ -211,6 +218,7 @@ export async function look(town: Town, device: Device): Promise<void> {
       }
   }
   human.isSaved = (await edge.account()).isSaved;
+  if (human.isSaved) checkSaved(town, device);
   looking.delete(device);
 }
 

@@ -5,13 +5,15 @@ import type { Person } from "../life/person.ts";
 import type { Edge, NewRow } from "./edges/edge.ts";
 
 export interface Human {
-  readonly name: string;
+  name: string;
   /** A plain app has no accounts, and offers no phrase. */
   readonly uses: "app" | "plain app" | "command";
   /** Those that still work. */
   devices: Device[];
   /** The phrase, once it is written down. */
   paper: string | undefined;
+  /** The phrase that a passkey has last given to an app. The person has not seen it. */
+  phraseInPasskey?: string | undefined;
   /** Whether their account has shown as saved, and nothing has taken that back. */
   isSaved: boolean;
   /** They open no device, whoever asks. */

@@ -8,6 +8,8 @@
  *  4. An account that shows as saved survives the loss of all its devices.
  *  5. After a calm week, a healthy setup has no warnings.
  *
+ * After each event, all answers so far must also have kept the laws of laws/laws.ts.
+ *
  * If the people use keepers, a crisis follows the ordinary year, with thefts and power failures. Rules 1 to 4 still hold, and:
  *  6. After its removal, a thief reads nothing new, and no device shows what it has written.
  *  7. An account that does not show as saved says why.
@@ -15,10 +17,13 @@
  */
 import { cacheSignatureVerdicts } from "@lattice/model";
 import { HOUR_MS } from "@lattice/model/internal/time-units";
+import { headingOf } from "../laws/breach.ts";
+import { exceptionFor } from "../laws/exceptions.ts";
 import { assertNoWarnings } from "../life/simulate-life.ts";
 import type { LifeOutcome } from "../life/team.ts";
 import type { Events } from "../pairs.ts";
 import { settled } from "../scheduler.ts";
+import { Violation } from "../violation.ts";
 import { watchForBugs } from "../watch-for-bugs.ts";
 import { everybodyDropsBy, savePhrase as writeDown } from "./advice.ts";
 import { assertCalm, assertNothingLost } from "./checks.ts";
@@ -148,6 +153,7 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
       }
       world.tell(undefined, `--- ${kind}`);
       await world.finish(perform(kind, turnOf(pick)), STUCK_MS);
+      assertLawsKept(town);
     }
   };
   const crisis = plan.actions.filter(({ isInCrisis }) => isInCrisis);
@@ -159,6 +165,7 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
       await play(crisis);
       await world.finish(endOfCrisis(turnOf(-3)), STUCK_MS);
     }
+    assertLawsKept(town);
     assertNoWarnings(world);
   } catch (error) {
     const known = error instanceof YearViolation && knownFaultOf(error);
@@ -169,12 +176,18 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
   // An app's module remembers its open teams, which must not outlive this run.
   world.violation = undefined;
   // The outcome is known already.
-  await Promise.allSettled([
-    world.finish(town.close(...town.devices, ...town.thieves).then(() => world.pause(10_000))),
-  ]);
+  await Promise.allSettled([world.finish(town.closeAll())]);
   await settled();
   for (const end of endings) end();
   return outcome;
+}
+
+function assertLawsKept({ breaches, world }: Town): void {
+  for (const breach of breaches.splice(0)) {
+    const exception = exceptionFor(breach);
+    if (exception === undefined) throw new Violation(headingOf(breach), breach.text);
+    world.trace.meetKnownFault(exception, headingOf(breach));
+  }
 }
 
 async function age(town: Town): Promise<void> {

@@ -2,6 +2,7 @@
 import { equalBytes, idText, toHex } from "@lattice/model";
 import { DAY_MS, HOUR_MS } from "@lattice/model/internal/time-units";
 import { TICKET_LEVEL } from "@lattice/systemstore";
+import { headingOf, type Breach } from "../laws/breach.ts";
 import { SimKeeper } from "../life/keeper/sim-keeper.ts";
 import { Person } from "../life/person.ts";
 import { Team } from "../life/team.ts";
@@ -21,6 +22,14 @@ export interface Turn {
   readonly random: Prng;
 }
 
+interface TownOptions {
+  readonly keepsTimeline: boolean;
+  /** Default: the seed decides. */
+  readonly usesKeepers?: boolean;
+  /** Apps then run in Node, and reach each other. Default: they run in pages. */
+  readonly hasAppsInNode?: boolean;
+}
+
 export class Town {
   /** Has the network, the time and the trace. */
   readonly world: Team;
@@ -32,7 +41,7 @@ export class Town {
   readonly ended: Club[] = [];
   /** The one that the app's server has tokens for. */
   keeper: SimKeeper;
-  /** Otherwise all use the command, and their machines run whenever somebody waits for a sync. */
+  /** Otherwise nobody uses a page, and all machines run whenever somebody waits for a sync. */
   readonly usesKeepers: boolean;
   /** A keeper or a device has lost its data, so some files may be nowhere. */
   mayLackFiles = false;
@@ -45,13 +54,18 @@ export class Town {
   readonly secrets: string[] = [];
   /** The teams whose keeper has a quota that is too small for any write. */
   readonly fullClubs = new Set<Club>();
+  readonly breaches: Breach[] = [];
+  /** Also has those that no person owns any longer. */
+  readonly #everyDevice: Device[] = [];
+  readonly #hasAppsInNode: boolean;
   readonly #counts = new Map<string, number>();
 
-  constructor(seed: string, options: { keepsTimeline: boolean }) {
+  constructor(seed: string, options: TownOptions) {
     this.world = new Team({ seed, roles: [], isEncrypted: true, actions: [], untilMs: 0 }, options);
     const { queue: scheduler, network, random, keeper } = this.world;
     const other = new SimKeeper({ name: "other keeper", scheduler, network, random: random.fork("other") });
-    this.usesKeepers = random.fork("keepers").chance(0.75);
+    this.usesKeepers = options.usesKeepers ?? random.fork("keepers").chance(0.75);
+    this.#hasAppsInNode = options.hasAppsInNode ?? false;
     this.keepers = [(this.keeper = keeper!), other];
   }
 
@@ -61,6 +75,11 @@ export class Town {
 
   clubsOf(human: Human): Club[] {
     return this.clubs.filter(({ roles }) => roles.has(human));
+  }
+
+  noteBreach(breach: Breach): void {
+    this.world.tell(breach.device, `BREAKS ${headingOf(breach)}`);
+    this.breaches.push(breach);
   }
 
   /** Such as "row3". */
@@ -89,8 +108,9 @@ export class Town {
     return await (await this.goOnline(survivor)).link("my-account");
   }
 
+  /** A page needs a keeper, so without one the person uses the command instead. */
   newHuman(wanted: Human["uses"]): Human {
-    const uses = this.usesKeepers ? wanted : "command";
+    const uses = this.usesKeepers || this.#hasAppsInNode ? wanted : "command";
     const number = Number(this.next(""));
     const name = NAMES[number - 1] ?? `guest${number}-`;
     const human = { name, uses, devices: [], paper: undefined, isSaved: false, isAway: false };
@@ -116,6 +136,7 @@ export class Town {
       isOffline: false,
       outranksPaper: false,
     });
+    this.#everyDevice.push(human.devices.at(-1)!);
     this.#wire();
     return human.devices.at(-1)!;
   }
@@ -124,12 +145,14 @@ export class Town {
   async open(device: Device): Promise<Edge> {
     if (device.edge !== undefined) return device.edge;
     const { host, human, name } = device;
-    await host.start({ isPage: human.uses !== "command" });
+    await host.start({ isPage: this.#isPage(device) });
     const node = host.machine.node!;
     if (node.name === "") await node.setName(name);
     const app = {
       hasAccounts: human.uses === "app",
       isOffline: () => device.isOffline,
+      isPage: this.#isPage(device),
+      keeperAddress: async () => this.keeper.address(),
       keeperToken: async () => this.token(),
     };
     return (device.edge = human.uses === "command" ? commandEdge(node) : appEdge(node, app));
@@ -141,6 +164,12 @@ export class Town {
       device.edge = undefined;
       await device.host.stop();
     }
+  }
+
+  /** Ends a run. */
+  async closeAll(): Promise<void> {
+    await this.close(...this.thieves, ...this.#everyDevice);
+    await this.world.pause(10_000);
   }
 
   /** Opens a device and lets it sync, before and after `use`. Then closes it, unless it was open. */
@@ -203,10 +232,13 @@ export class Town {
     );
   }
 
+  #isPage({ human }: Device): boolean {
+    return !this.#hasAppsInNode && human.uses !== "command";
+  }
+
   /** Two pages never reach each other. */
   #wire(): void {
     const { network } = this.world;
-    const isPage = ({ human }: Device): boolean => human.uses !== "command";
     const set = (one: string, other: string, isCut: boolean): void => {
       network[isCut ? "cut" : "heal"](one, other);
       network[isCut ? "cut" : "heal"](other, one);
@@ -217,7 +249,7 @@ export class Town {
         set(
           device.name,
           other.name,
-          device.isOffline || other.isOffline || (isPage(device) && isPage(other)),
+          device.isOffline || other.isOffline || (this.#isPage(device) && this.#isPage(other)),
         );
     }
   }

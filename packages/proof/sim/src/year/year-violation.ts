@@ -10,6 +10,7 @@ export type YearCheck =
   | "forged"
   | "lost"
   | "nagging"
+  | "outsider"
   | "role"
   | "thief"
   | "twice"
@@ -29,6 +30,8 @@ export interface Facts {
   readonly goal?: string;
   /** The code of the refusal or warning. */
   readonly code?: Problem["code"] | undefined;
+  /** The refusal at which a goal has ended. */
+  readonly problem?: Problem;
 }
 
 /** A broken rule of a year. */

@@ -68,6 +68,20 @@ export const MUTANTS: readonly Mutant[] = [
     replace: "sinceMs",
   },
   {
+    world: "table",
+    about: "a wrong phrase is blamed on the keeper",
+    file: "packages/node/src/features/membership/account/phrase-errors.ts",
+    find: 'coded("phrase-wrong", {}, text)',
+    replace: 'coded("keeper-unreachable", {}, text)',
+  },
+  {
+    world: "table",
+    about: "a deletion leaves the account as it is",
+    file: "packages/node/src/features/membership/account/leaving/delete-account.ts",
+    find: 'await own.ports.lifecycle.setStatus(account, "destroyed");',
+    replace: "",
+  },
+  {
     world: "kernel",
     about: "a rebuild applies the writes beyond a covered cut",
     file: "packages/kernel/src/state/projection-step.ts",

@@ -7,7 +7,7 @@ import { isReadable } from "../cells.ts";
 import { holds, isNamed, isWithin, labelOf, type Item, type KnownStore } from "../data-model.ts";
 import { DEATH_MS_MAX } from "../life-plan.ts";
 import type { Person } from "../person.ts";
-import { about, allOf, picked, rootOf, rootOn, type Step } from "../step.ts";
+import { about, allOf, picked, rootOf, rootOn, streamOf, type Step } from "../step.ts";
 import { isDone, type Backup, type Team } from "../team.ts";
 
 export async function exportRoot({ team, person, pick }: Step): Promise<void> {
@@ -128,8 +128,4 @@ function contains({ stores }: daemon.ExportHeader, { id }: KnownStore): boolean 
 /** An archived store refuses reads, and `restore` has looked at its disk. */
 export function isClosedStore(error: unknown): boolean {
   return advises(error, "unarchive");
-}
-
-async function* streamOf(parts: readonly Uint8Array[]): AsyncIterable<Uint8Array> {
-  yield* parts;
 }

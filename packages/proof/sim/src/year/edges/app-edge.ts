@@ -1,5 +1,6 @@
 /** An app like the starter, in a page. It makes only the public calls of `@lattice/app`. */
-import { defineApp, file, LatticeError, table, type Problem, type Team } from "@lattice/app";
+import { inflateRawSync } from "node:zlib";
+import { defineApp, file, LatticeError, table, type Problem, type Table, type Team } from "@lattice/app";
 import { LocalDevice } from "@lattice/handle/host";
 import type { Node } from "@lattice/node";
 import { z } from "zod";
@@ -12,22 +13,32 @@ const TABLES = {
   prices: table(FIELDS, { write: "admins" }),
 };
 
+const PRIVATE_TABLES = { drafts: table({ text: z.string() }) };
+
+const ZIP_ENTRY = "PK\u0003\u0004";
+const ZIP_NAME_LENGTH_AT = 26;
+const ZIP_HEADER_BYTES = 30;
+
 type OpenTeam = Team<{ tables: typeof TABLES }>;
 
 export interface AppOptions {
   readonly hasAccounts: boolean;
+  readonly isPage: boolean;
   readonly isOffline: () => boolean;
+  readonly keeperAddress: () => Promise<string>;
   /** Asks the app's server. */
   readonly keeperToken: () => Promise<string>;
 }
 
-export function appEdge(node: Node, { hasAccounts, isOffline, keeperToken }: AppOptions): Edge {
+export function appEdge(node: Node, options: AppOptions): Edge {
+  const { hasAccounts, isPage, isOffline, keeperAddress, keeperToken } = options;
   let isClosed = false;
-  const running = { node, isPage: true, isOffline, isForPages: () => true, close: async () => undefined };
+  const running = { node, isPage, isOffline, isForPages: () => isPage, close: async () => undefined };
   // A live value starts its device again, but a closed tab runs nothing.
   const start = (): Promise<typeof running> => new Promise((resolve) => isClosed || resolve(running));
   const device = new LocalDevice({ start, erase: () => undefined });
-  const app = defineApp({ tables: TABLES, keeperToken, ...(hasAccounts && { account: {} }) }).on({ device });
+  const accounts = { account: { tables: PRIVATE_TABLES, keeper: keeperAddress } };
+  const app = defineApp({ tables: TABLES, keeperToken, ...(hasAccounts && accounts) }).on({ device });
   const { account } = app;
   const teams = new Map<string, OpenTeam>();
   const shut = async (id: string): Promise<void> => {
@@ -55,9 +66,28 @@ export function appEdge(node: Node, { hasAccounts, isOffline, keeperToken }: App
     open(id)
       .then(call)
       .then(() => problems(id));
+  const withDrafts = async <T>(
+    use: (drafts: Table<typeof PRIVATE_TABLES.drafts.fields>) => Promise<T>,
+  ): Promise<T> => {
+    const own = (await account.open())!;
+    try {
+      return await use(own.tables["drafts"] as never);
+    } finally {
+      await own.close();
+    }
+  };
   return {
-    create: async (name, token) => (await keep(await app.create({ name, token }))).id,
-    copy: async (id, wanted) => (await keep(await (await open(id)).copy(wanted))).id,
+    ofApp: {
+      addPasskey: ({ phrase }) => account.addPasskey({ phrase, name: "passkey" }),
+      phraseFromPasskey: () => account.phraseFromPasskey(),
+      exportAccount: async ({ force }) => unzippedText(await account.export({ force })),
+      writePrivate: (text) => withDrafts((drafts) => drafts.insert({ id: text, text })),
+      hasPrivate: (text) => withDrafts(async (drafts) => (await drafts.get(text)) !== undefined),
+    },
+    create: async (name, token) =>
+      (await keep(await (token ? app.create({ name, token }) : app.create(name)))).id,
+    copy: async (id, { name, token }) =>
+      (await keep(await (await open(id)).copy(token ? { name, token } : { name }))).id,
     join: async (invite, { phrase }) => (await keep(await app.join(invite, { phrase }))).store.joinProblems,
     invite: async (id, wanted) => await (await open(id)).invite(wanted),
     link: async (id) => await (await open(id)).link(),
@@ -72,6 +102,13 @@ export function appEdge(node: Node, { hasAccounts, isOffline, keeperToken }: App
     readmit: async (id, member) => await (await open(id)).readmit(member),
     keepWrites: async (id, member) => await (await open(id)).keepWrites(member),
     leave: async (id, choices) => await ((await find(id))?.leave(choices) ?? account.leave(id, choices)),
+    leaveStore: async (id, { asPerson: person, phrase, force }) =>
+      await (await open(id)).store.leave({ person, phrase, force }),
+    destroy: async (id) => await (await open(id)).destroy(),
+    addDevice: async (id) => await (await open(id)).addDevice(),
+    revokeDevice: async (id, { device: lost, ...choices }) =>
+      await (await open(id)).removeDevice(lost, choices),
+    setPhrase: async (id, { phrase, oldPhrase }) => await (await open(id)).setPhrase(phrase, { oldPhrase }),
     addKeeper: async (id, token) => await (await open(id)).store.addKeeper({ token }),
     keepers: async (id) => (await (await open(id)).store.keepers()).map(({ key }) => key),
     removeKeeper: (id, { keeper, force }) => change(id, ({ store }) => store.removeKeeper(keeper, { force })),
@@ -81,13 +118,17 @@ export function appEdge(node: Node, { hasAccounts, isOffline, keeperToken }: App
       await account.confirmPhrase(phrase);
       return phrase;
     },
-    saveAccount: account.save,
+    showPhrase: account.showPhrase,
+    confirmPhrase: account.confirmPhrase,
+    saveAccount: ({ token, ...choices }) => account.save({ ...choices, token: token || undefined }),
     linkDevice: () => account.link(),
+    awaitLink: (link) => account.linked(link),
     joinAccount: async (link, choices) => (await app.joinAccount(link, choices)).problems ?? [],
     newPhrase: account.newPhrase,
     recover: app.recover,
     removeDevice: ({ device: lost, sinceMs: since, ...choices }) =>
       account.removeDevice(lost, { since, ...choices }),
+    deleteAccount: account.delete,
     signOut: async (id, choices) => await (hasAccounts ? account : await open(id)).signOut(choices),
     async insert(id, { table: name, text, hasFile }) {
       const { tables, upload } = await open(id);
@@ -111,13 +152,25 @@ export function appEdge(node: Node, { hasAccounts, isOffline, keeperToken }: App
       return { name: team.name, people };
     },
     problems,
-    account: async () => (hasAccounts ? await account.status.ready() : { isSaved: false, problems: [] }),
+    account: async () =>
+      hasAccounts ? await account.status.ready() : { state: "none", isSaved: false, problems: [] },
     async close() {
       for (const id of teams.keys()) await shut(id);
       isClosed = true;
       await device.stop();
     },
   };
+}
+
+/** The text of all entries. Each begins with a header that has the length of its name, and is deflated. */
+async function unzippedText(zip: Blob): Promise<string> {
+  const bytes = Buffer.from(await zip.arrayBuffer());
+  let text = "";
+  for (let at = bytes.indexOf(ZIP_ENTRY); at >= 0; at = bytes.indexOf(ZIP_ENTRY, at + 1))
+    text += inflateRawSync(
+      bytes.subarray(at + ZIP_HEADER_BYTES + bytes.readUInt16LE(at + ZIP_NAME_LENGTH_AT)),
+    ).toString();
+  return text;
 }
 
 /** An app opens a team again if it has ended meanwhile. */

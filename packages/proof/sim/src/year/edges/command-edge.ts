@@ -1,12 +1,13 @@
 /** The API of a node, as the command calls it. Warnings are read before they become the command's words. */
 import { downloadFile, inProcessClient, methodsOfStore, nodeHandlers, uploadFile } from "@lattice/api";
-import type { Problem, Role } from "@lattice/app";
+import { importExport } from "@lattice/api/backup";
+import type { AccountStatus, Problem, Role } from "@lattice/app";
 import { problemIn } from "@lattice/handle";
-import { concatBytes, idText, LatticeError, toHex, utf8, type Reason } from "@lattice/model";
+import { concatBytes, idText, LatticeError, reason, toHex, utf8, type Reason } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import { rows, RowsClient } from "@lattice/rows";
 import { authorsId } from "@lattice/rows/client";
-import { allOf } from "../../life/step.ts";
+import { allOf, streamOf } from "../../life/step.ts";
 import type { Edge } from "./edge.ts";
 
 const STORED = { notes: "notes", costs: "costs@author", prices: "prices@admins" } as const;
@@ -28,16 +29,28 @@ export function commandEdge(node: Node): Edge {
     const reply = await run(message, { signal: new AbortController().signal });
     // The command fails if a team still has the device.
     if (name === "removeFromAccount" && reply.failures?.[0])
-      throw new LatticeError("unavailable", reply.failures[0]);
+      throw new LatticeError("unavailable", reason`some teams still have the device: ${reply.failures[0]}`);
     return problemsIn(reply);
   };
   const dataOf = (team: string): string =>
     idText((node.dataChildOf(node.resolve(team)) ?? node.resolve(team)).row.id);
   const rowsOf = (team: string) => methodsOfStore(client, { store: dataOf(team), service: RowsClient });
   return {
+    ofCommand: {
+      exportTeam: async (store) =>
+        concatBytes(...(await allOf(client.store.export({ store }))).map(({ data }) => data)),
+      // These are the steps of `store import --phrase` on a node without an account.
+      async importTeam(file, phrase) {
+        const { store } = await importExport(client, streamOf([file]), { onlyRoot: true });
+        const { link: token } = await client.store.link({ store: idText(store.id) });
+        await allOf(client.node.join({ token, phrase }));
+        await importExport(client, streamOf([file]));
+      },
+    },
     create: async (name, keeper) =>
       idText((await client.node.createTeam({ name, keeper, type: rows.type })).id),
-    copy: async (store, wanted) => idText((await client.node.copyTeam({ store, ...wanted })).id),
+    copy: async (store, { name, token }) =>
+      idText((await client.node.copyTeam({ store, name, ...(token && { token }) })).id),
     join: async (token, choices) =>
       problemsIn((await allOf(client.node.joinTeam({ token, ...choices }))).at(-1)!),
     invite: async (store, wanted) => (await client.store.invite({ store, ...wanted })).token,
@@ -55,6 +68,12 @@ export function commandEdge(node: Node): Edge {
     readmit: (store, member) => call("readmit", { store, member }),
     keepWrites: (store, member) => call("keepWrites", { store, member }),
     leave: (team, choices) => call("leaveTeam", { team, ...choices }),
+    leaveStore: (store, { asPerson, ...choices }) =>
+      call(asPerson ? "leaveAsPerson" : "leave", { store, ...choices }),
+    destroy: (team) => call("destroyTeam", { team }),
+    addDevice: async (store) => (await client.store.addDevice({ store })).token,
+    revokeDevice: (store, change) => call("revokeDevice", { store, ...change }),
+    setPhrase: (_, change) => call("replacePhrase", change),
     addKeeper: (store, token) => call("addKeeper", { store, token }),
     keepers: async (store) =>
       (await client.store.listKeepers({ store })).keepers.map(({ peer }) => toHex(peer)),
@@ -65,12 +84,16 @@ export function commandEdge(node: Node): Edge {
       await client.node.confirmPhrase({ phrase });
       return phrase;
     },
+    showPhrase: async () => (await client.node.showPhrase({})).phrase || undefined,
+    confirmPhrase: (phrase) => call("confirmPhrase", { phrase }),
     saveAccount: ({ token: keeper, ...choices }) => call("saveAccount", { keeper, ...choices }),
     linkDevice: async () => (await client.node.linkDevice({})).token,
+    awaitLink: (link) => call("awaitLink", { link }),
     joinAccount: (link, choices) => call("joinAccount", { link, ...choices }),
     newPhrase: (choices) => call("renewAccount", choices),
     recover: (wanted) => call("recoverAccount", wanted),
     removeDevice: (change) => call("removeFromAccount", { ...change, sinceMs: BigInt(change.sinceMs) }),
+    deleteAccount: (choices) => call("deleteAccount", choices),
     async insert(store, { table, text, hasFile }) {
       const { person } = (await client.store.listPeers({ store })).peers.find(({ self }) => self)!;
       const id = table === "costs" ? authorsId(toHex(person!.id), text) : text;
@@ -118,10 +141,10 @@ export function commandEdge(node: Node): Edge {
           .familyOf(node.open(team))
           .open.flatMap(({ store }) => node.warningsOf(node.entryOf(store))),
       }),
-    account: async () => ({
-      isSaved: (await client.node.getAccount({})).saved,
-      problems: await call("getAccount", {}),
-    }),
+    async account() {
+      const { state, saved: isSaved } = await client.node.getAccount({});
+      return { state: state as AccountStatus["state"], isSaved, problems: await call("getAccount", {}) };
+    },
     close: async () => undefined,
   };
 }

@@ -1,5 +1,5 @@
 /** What a person can do on one device, with an app or with the command. A `team` is an id, and a `member` a key. */
-import type { Problem, Role } from "@lattice/app";
+import type { AccountStatus, Problem, Role } from "@lattice/app";
 
 /** What a person adds to a call because advice has asked for it. */
 export interface Choices {
@@ -27,7 +27,25 @@ export interface ShownTeam {
 
 type Warnings = Promise<readonly Problem[]>;
 
+/** What only an app can do. */
+interface AppCalls {
+  addPasskey(choices: Choices): Warnings;
+  phraseFromPasskey(): Promise<string>;
+  /** Resolves with the text of all files in the export. */
+  exportAccount(choices: Choices): Promise<string>;
+  writePrivate(text: string): Promise<unknown>;
+  hasPrivate(text: string): Promise<boolean>;
+}
+
+/** What only the command can do. */
+interface CommandCalls {
+  exportTeam(team: string): Promise<Uint8Array>;
+  importTeam(file: Uint8Array, phrase: string): Promise<unknown>;
+}
+
 export interface Edge {
+  readonly ofApp?: AppCalls;
+  readonly ofCommand?: CommandCalls;
   /** These two resolve with the id of the new team. */
   create(name: string, token: string): Promise<string>;
   copy(team: string, wanted: { name: string; token: string }): Promise<string>;
@@ -42,6 +60,12 @@ export interface Edge {
   readmit(team: string, member: string): Warnings;
   keepWrites(team: string, member: string): Promise<unknown>;
   leave(team: string, choices: Choices): Warnings;
+  /** Leaves as in a store without accounts: with this device alone, or with all keys of the person. */
+  leaveStore(team: string, choices: Choices & { asPerson: boolean }): Promise<unknown>;
+  destroy(team: string): Warnings;
+  addDevice(team: string): Promise<string>;
+  revokeDevice(team: string, change: Choices & { device: string }): Promise<unknown>;
+  setPhrase(team: string, change: { phrase: string; oldPhrase: string | undefined }): Promise<unknown>;
   addKeeper(team: string, token: string): Promise<unknown>;
   keepers(team: string): Promise<string[]>;
   removeKeeper(team: string, change: Choices & { keeper: string }): Warnings;
@@ -49,12 +73,17 @@ export interface Edge {
   rename(team: string, name: string): Promise<unknown>;
   /** Writes the phrase down, and types it back. */
   savePhrase(): Promise<string>;
+  /** Undefined once the phrase has left the device. */
+  showPhrase(): Promise<string | undefined>;
+  confirmPhrase(phrase: string): Promise<unknown>;
   saveAccount(choices: Choices & { token?: string }): Promise<unknown>;
   linkDevice(): Promise<string>;
+  awaitLink(link: string): Promise<unknown>;
   joinAccount(link: string, choices?: Choices): Warnings;
   newPhrase(choices: Choices): Warnings;
   recover(wanted: Choices & { phrase: string; keeper: string }): Warnings;
   removeDevice(change: Choices & { device: string; sinceMs: number; keep: string[] }): Warnings;
+  deleteAccount(choices: Choices): Warnings;
   /** The command cannot do that. */
   signOut?(team: string, choices: Choices): Promise<void>;
 
@@ -68,6 +97,6 @@ export interface Edge {
   /** Undefined if the device is not in the team. */
   show(team: string): Promise<ShownTeam | undefined>;
   problems(team: string): Warnings;
-  account(): Promise<{ readonly isSaved: boolean; readonly problems: readonly Problem[] }>;
+  account(): Promise<Pick<AccountStatus, "state" | "isSaved" | "problems">>;
   close(): Promise<void>;
 }

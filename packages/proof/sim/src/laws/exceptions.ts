@@ -1,0 +1,54 @@
+/** The breaches of the laws that do not fail a run: limits that the docs name, and open faults. Each matches only its own cause. */
+import { isOut, type Cell } from "../table/cell.ts";
+import type { Breach } from "./breach.ts";
+
+interface Exception {
+  /** The page that names this limit. An exception without one is an open fault. */
+  readonly docs?: string;
+  /** A cell that needs the exception. A test fails once it no longer does. */
+  readonly example: string;
+  /** A year has no cell. */
+  readonly matches: (breach: Breach, cell: Cell | undefined) => boolean;
+}
+
+export const EXCEPTIONS: Readonly<Record<string, Exception>> = {
+  "a lost phrase that keeps its rank": {
+    docs: "docs/use/phrase.md",
+    example: "handOver,renewedOwner,only,up,right,command",
+    matches: ({ law, cause, device }) =>
+      law === 3 && cause === "no advice gets past outranked" && device.human.hasLostPaper === true,
+  },
+  "a former role from a keeper that does not know of its restore": {
+    example: "followWarnings,reader,recovered,restored,right,app",
+    matches: ({ cause }, cell) =>
+      cell?.person === "reader" &&
+      cell.keeper === "restored" &&
+      (cell.device === "recovered" || cell.device === "behind" || cell.operation === "recover") &&
+      (cause === "a confirmed row is missing" || cause === "saved, but a recovery lacks a row"),
+  },
+  "an unmoved device that doubts the newer phrase": {
+    example: "newPhrase,removed,behind,restored,right,command",
+    matches: ({ law, problem, device }, cell) =>
+      law === 3 && problem?.code === "phrase-wrong" && cell?.device === "behind" && device.outranksPaper,
+  },
+  "a deletion on an unmoved device that spares the newer account": {
+    example: "deleteAccount,renewedOwner,behind,replaced,earlier,command",
+    matches: ({ cause }, cell) =>
+      cause === "the account still opens" && cell?.device === "behind" && cell.secret === "earlier",
+  },
+  "a former member's recovery from their own device, without a keeper": {
+    example: "recoverByLink,removed,only,none,right,command",
+    matches: ({ cause }, cell) =>
+      cell?.keeper === "none" &&
+      isOut(cell) &&
+      (cell.operation === "recoverByLink"
+        ? cause === "others do not list the device"
+        : ["recovered", "behind"].includes(cell.device) &&
+          cause === "a device shows a team that its person is not in"),
+  },
+};
+
+/** Returns the name of the exception. */
+export function exceptionFor(breach: Breach, cell?: Cell): string | undefined {
+  return Object.entries(EXCEPTIONS).find(([, { matches }]) => matches(breach, cell))?.[0];
+}

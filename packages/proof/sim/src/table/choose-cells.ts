@@ -1,0 +1,92 @@
+/** Lists the cells of the table, and chooses the few that CI runs. */
+import { LatticeError } from "@lattice/model";
+import { Prng } from "../prng.ts";
+import { hasNewPhrase, hasPasskey, isOut, nameOf, SITUATIONS, valuesOf, type Cell } from "./cell.ts";
+import { OPERATIONS } from "./operations/all-operations.ts";
+
+/** These cells have shown a fault that needs more than two of their values. */
+const ONCE_BROKEN: readonly string[] = [
+  "join,removed,secondRuns,up,right,app",
+  "signOut,writer,only,down,right,app",
+  "followWarnings,renewed,behind,up,right,app",
+  "followWarnings,writer,recovered,up,boundPasskey,app",
+  "signOut,writer,only,up,deletedPasskey,app",
+  "addPasskey,writer,only,up,right,app",
+  "deleteAccount,renewed,only,up,right,app",
+  "signOut,reader,only,up,right,app",
+  "deleteAccount,reader,only,up,right,app",
+  "export,removed,recovered,up,right,app",
+  "deleteAccount,removed,recovered,up,right,app",
+  "import,owner,only,none,wrong,command",
+  "handOver,renewedOwner,only,up,right,command",
+  "leave,renewedOwner,only,up,right,app",
+  "signOut,writer,only,restored,right,app",
+  "followWarnings,reader,recovered,restored,right,app",
+];
+
+/** Each of these is close to another value. CI has time only for their cells above, and soak tries the rest. */
+const VARIANTS: ReadonlySet<string> = new Set(["renewedOwner", "boundPasskey", "deletedPasskey"]);
+
+/** Six values make this many pairs. */
+const PAIRS_OF_CELL = 15;
+
+export function allCells(): Cell[] {
+  let cells: object[] = Object.keys(OPERATIONS).map((operation) => ({ operation }));
+  for (const [name, values] of Object.entries(SITUATIONS))
+    cells = cells.flatMap((cell) => values.map((value) => ({ ...cell, [name]: value })));
+  return (cells as Cell[]).filter(isPossible);
+}
+
+function isPossible(cell: Cell): boolean {
+  const { takesPhrase = false, appliesTo } = OPERATIONS[cell.operation]!;
+  if (hasPasskey(cell) && (cell.edge === "command" || cell.keeper === "none")) return false;
+  // An app asks only its present keeper for a passkey's account, and somebody without a team has none there.
+  if (hasPasskey(cell) && cell.keeper === "replaced" && isOut(cell)) return false;
+  if (cell.secret === "earlier" && !hasNewPhrase(cell)) return false;
+  // A passkey changes what is saved, so it matters to every operation. The other secrets matter only if they are given.
+  if (!takesPhrase && !hasPasskey(cell) && cell.secret !== "right") return false;
+  return appliesTo?.(cell) ?? true;
+}
+
+/** The cells that have all these values, which are separated by commas. Throws `invalid-argument` if there is none. */
+export function cellsWith(values: string): Cell[] {
+  const wanted = values.split(",");
+  const cells = allCells().filter((cell) => wanted.every((value) => valuesOf(cell).includes(value)));
+  if (cells.length > 0) return cells;
+  const known = [Object.keys(OPERATIONS), ...Object.values(SITUATIONS)].map((each) => each.join(" "));
+  throw new LatticeError(
+    "invalid-argument",
+    `no cell has "${values}": give at most one value of each line\n${known.join("\n")}`,
+  );
+}
+
+/** Each two values that can meet do so in one of these cells. The choice is greedy, prefers cheap cells, and is always the same. */
+export function coveringCells(): Cell[] {
+  const candidates = new Prng(0n)
+    .shuffled(allCells())
+    .toSorted((a, b) => costOf(a) - costOf(b))
+    .map((cell) => ({ cell, openPairs: pairsOf(cell) }));
+  const chosen = ONCE_BROKEN.map((name) => candidates.find(({ cell }) => nameOf(cell) === name)!.cell);
+  const met = new Set(chosen.flatMap(pairsOf));
+  // The number of a cell's open pairs only falls, so one pass for each number finds the best cells in turn.
+  for (let wanted = PAIRS_OF_CELL; wanted > 0; wanted--)
+    for (const each of candidates) {
+      if (each.openPairs.length >= wanted) each.openPairs = each.openPairs.filter((pair) => !met.has(pair));
+      if (each.openPairs.length < wanted) continue;
+      chosen.push(each.cell);
+      for (const pair of each.openPairs) met.add(pair);
+    }
+  return chosen;
+}
+
+/** Roughly how much a situation adds to the time of a cell. */
+function costOf({ device, keeper, edge }: Cell): number {
+  const ofDevice = { only: 0, recovered: 1, secondOff: 2, secondRuns: 3, behind: 4 }[device];
+  return ofDevice + (keeper === "restored" || keeper === "replaced" ? 2 : 0) + (edge === "app" ? 1 : 0);
+}
+
+/** The pairs of values that CI must try. */
+export function pairsOf(cell: Cell): string[] {
+  const values = valuesOf(cell).filter((value) => !VARIANTS.has(value));
+  return values.flatMap((one, at) => values.slice(at + 1).map((other) => `${one} ${other}`));
+}

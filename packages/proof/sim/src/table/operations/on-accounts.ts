@@ -1,0 +1,111 @@
+/** The operations on the person's account and phrase. */
+import { newPhrase } from "@lattice/node/internal/people";
+import { look } from "../../year/advice.ts";
+import { accountAddress, losePhrase } from "../arrange.ts";
+import { remediesForWarnings, writePhraseDown } from "../remedies.ts";
+import { findPhrase, noteUnreal, type Scene } from "../scene.ts";
+import { noteDeparture } from "./on-members.ts";
+import { inApps, withKeeper, type Operations } from "./operation.ts";
+
+export const ON_ACCOUNTS: Operations = {
+  followWarnings: {
+    calls: ["getAccount", "account.status", "account.isSaved", "account.open"],
+    run: (scene) => look(scene.town, scene.device, remediesForWarnings(scene)),
+  },
+  saveAccount: {
+    calls: ["saveAccount", "account.save"],
+    takesPhrase: true,
+    async run({ town }, attempt) {
+      await attempt((edge, choices) => edge.saveAccount({ ...choices, token: town.token() }));
+    },
+  },
+  newPhrase: {
+    calls: [
+      "renewAccount",
+      "showPhrase",
+      "confirmPhrase",
+      "account.newPhrase",
+      "account.showPhrase",
+      "account.confirmPhrase",
+    ],
+    async run(scene, attempt) {
+      if (!(await attempt((edge, choices) => edge.newPhrase(choices)))) return;
+      losePhrase(scene);
+      await writePhraseDown(scene, scene.device);
+    },
+  },
+  setPhrase: {
+    calls: ["newPhrase", "replacePhrase", "createPerson"],
+    needs: "reader",
+    async run({ town, club, person }, attempt) {
+      const phrase = newPhrase(town.world.random.fork("next phrase"));
+      // An account's phrase changes only by a move, so the person hears where to do that.
+      const done = await attempt((edge) => edge.setPhrase(club.id, { phrase, oldPhrase: person.paper }), {
+        isImpossible: () => true,
+      });
+      if (done !== undefined) person.paper = phrase;
+    },
+  },
+  addPasskey: {
+    calls: ["account.addPasskey", "account.canUsePasskeys"],
+    takesPhrase: true,
+    appliesTo: (cell) => inApps(cell) && withKeeper(cell),
+    async run({ club, person, passkeys }, attempt) {
+      passkeys.failsFirstRead = true;
+      const done = await attempt((edge, choices) => edge.ofApp!.addPasskey(choices), {
+        // A keeper takes an account only for the sake of a team.
+        isImpossible: ({ code }) => code === "passkey-not-kept" && !club.roles.has(person),
+      });
+      // They trust the passkey from now on.
+      if (done?.result.length === 0) person.paper = undefined;
+    },
+  },
+  export: {
+    calls: ["account.export"],
+    appliesTo: inApps,
+    async run(scene, attempt) {
+      const { club, person, privateRows, device } = scene;
+      const done = await attempt((edge, choices) => edge.ofApp!.exportAccount(choices));
+      if (done === undefined || done.choices.force === true) return;
+      // The first rows are older than all faults, so every device has them.
+      const rows = [privateRows[0]!, ...(club.roles.has(person) ? [club.rows[0]!] : [])];
+      if (rows.some(({ text }) => !done.result.includes(text)))
+        noteUnreal(scene, device, "the export lacks a row");
+    },
+  },
+  deleteAccount: {
+    calls: ["deleteAccount", "account.delete"],
+    takesPhrase: true,
+    async run(scene, attempt) {
+      const { town, person, device } = scene;
+      const phrases = [await findPhrase(scene, device), scene.earlierPhrase];
+      const keeper = town.usesKeepers ? await accountAddress(scene) : undefined;
+      const done = await attempt((edge, choices) => edge.deleteAccount(choices));
+      if (done === undefined) return undefined;
+      await town.destroy(device);
+      await noteDeparture(scene, done.result);
+      const isWhole = done.result.every(({ code }) => code === "keys-remain") && done.choices.force !== true;
+      for (const each of person.devices) await town.destroy(each);
+      if (!isWhole || keeper === undefined) return undefined;
+      return async () => {
+        for (const phrase of phrases)
+          if (phrase !== undefined) await assertOpensNothing(scene, { phrase, keeper });
+      };
+    },
+  },
+};
+
+async function assertOpensNothing(scene: Scene, wanted: { phrase: string; keeper: string }): Promise<void> {
+  const { town, person } = scene;
+  const device = town.newDevice(person);
+  const edge = await town.open(device);
+  // A refusal is the wanted outcome, and the status below decides.
+  await edge.recover(wanted).catch(() => undefined);
+  if ((await edge.account()).state === "active")
+    noteUnreal(
+      scene,
+      device,
+      `the ${wanted.phrase === scene.earlierPhrase ? "former " : ""}account still opens`,
+    );
+  await town.destroy(device);
+}

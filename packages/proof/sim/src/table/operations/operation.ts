@@ -1,0 +1,38 @@
+import type { Account, Role } from "@lattice/app";
+import type { OPERATIONS } from "@lattice/api/internal";
+import type { Choices, Edge } from "../../year/edges/edge.ts";
+import type { Cell } from "../cell.ts";
+import type { Scene, Step } from "../scene.ts";
+
+/** A call of the product: an entry of the node's table of operations, or a member of `app.account`. */
+export type ProductCall = keyof typeof OPERATIONS | `account.${keyof Account}`;
+
+/** What a person can try. It says what a success means, and never whether a cell succeeds. */
+export interface Operation {
+  /** The calls that it makes. A test compares them with the product's lists. */
+  readonly calls: readonly ProductCall[];
+  /** The role that it takes. A refusal of somebody with a lower role is final. */
+  readonly needs?: Role;
+  readonly takesPhrase?: boolean;
+  /** Default: all cells. */
+  readonly appliesTo?: (cell: Cell) => boolean;
+  readonly run: (scene: Scene, attempt: Attempt) => Promise<Proof | undefined | void>;
+}
+
+/**
+ * Makes the call with the secret of the cell, and follows the advice of each refusal. Resolves with undefined if a
+ * refusal is final.
+ */
+export type Attempt = <T>(
+  call: (edge: Edge, choices: Choices) => Promise<T>,
+  options?: Pick<Step<T>, "remedies" | "isImpossible">,
+) => Promise<{ readonly result: T; readonly choices: Choices } | undefined>;
+
+/** Checks a success that the model of members and rows does not show. It runs after everybody has synced. */
+export type Proof = () => Promise<unknown>;
+
+export type Operations = Readonly<Record<string, Operation>>;
+
+export const inApps = ({ edge }: Cell): boolean => edge === "app";
+export const withSibling = ({ device }: Cell): boolean => device !== "only";
+export const withKeeper = ({ keeper }: Cell): boolean => keeper !== "none";

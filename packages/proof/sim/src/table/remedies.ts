@@ -1,0 +1,107 @@
+/** What the people of a cell do with advice, beside what those of a year do. */
+import { pursue, type Remedies } from "../year/advice.ts";
+import { membersOf, type Device } from "../year/model.ts";
+import { askOther, findPhrase, reunite, type Scene } from "./scene.ts";
+
+export function remediesForErrors(scene: Scene): Remedies {
+  const { town, club, person, other, passkeys } = scene;
+  return {
+    retry: () => () => reunite(scene),
+    "stay-online": () => () => reunite(scene),
+    "give-phrase": ({ device, choices }) =>
+      (person.paper !== undefined || passkeys.hasPasskey) &&
+      (async () => (choices.phrase = await findPhrase(scene, device))),
+    "give-old-phrase": ({ choices }) =>
+      person.paper !== undefined && (() => (choices.oldPhrase = person.paper)),
+    "confirm-phrase":
+      ({ device }) =>
+      () =>
+        writePhraseDown(scene, device),
+    "check-phrase":
+      ({ device }) =>
+      () =>
+        writePhraseDown(scene, device),
+    // People force a call only if waiting is not advised, so that useless waiting shows as a dead end.
+    force: ({ problem, choices }) =>
+      !problem.advice.some(({ kind }) => kind === "retry") && (() => (choices.force = true)),
+    "name-owner": (at) => async () => {
+      await pursue({
+        ...at,
+        what: "setRole",
+        remedies: remediesForErrors(scene),
+        attempt: (edge, choices) => edge.setRole(club.id, { ...choices, member: other.name, role: "owner" }),
+      });
+      club.roles.set(other, "owner");
+    },
+    "ask-readmission": () => async () => {
+      for (const keeper of town.keepers) keeper.start();
+      await readmit(scene);
+      if (!club.roles.has(person)) club.roles.set(person, "writer");
+    },
+  };
+}
+
+/** People follow a warning as it stands, and add nothing that it has not asked for. */
+export function remediesForWarnings(scene: Scene): Remedies {
+  const { town, club, person } = scene;
+  const remedies = remediesForErrors(scene);
+  return {
+    "bring-teams": (at) =>
+      at.problem.code === "newer-phrase" &&
+      (async () => {
+        const phrase = await findPhrase(scene, at.device);
+        if (phrase === undefined) return;
+        const keeper = town.usesKeepers ? town.keeper.address() : "";
+        await pursue({
+          ...at,
+          what: "move",
+          remedies,
+          attempt: (edge, choices) => edge.recover({ ...choices, phrase, keeper, bringTeams: true }),
+        });
+      }),
+    revoke: (at) =>
+      !club.roles.has(person) &&
+      (() =>
+        pursue({
+          ...at,
+          what: "remove",
+          remedies,
+          attempt: (edge, choices) => edge.remove(club.id, { ...choices, member: at.subject }),
+        })),
+    "remove-from-account": (at) =>
+      !at.device.human.devices.some(({ name, key }) => name === at.subject || key.startsWith(at.subject)) &&
+      (() =>
+        pursue({
+          ...at,
+          what: "removeDevice",
+          remedies,
+          attempt: (edge, choices) =>
+            edge.removeDevice({ ...choices, device: at.subject, sinceMs: 0, keep: [] }),
+        })),
+    "add-keeper": (at) =>
+      town.usesKeepers &&
+      membersOf(club, "admin").includes(at.device.human) &&
+      (() => pursue({ ...at, what: "addKeeper", attempt: (edge) => edge.addKeeper(club.id, town.token()) })),
+  };
+}
+
+/** The other member lets the person back in, unless their device has got in by itself. */
+export async function readmit(scene: Scene): Promise<void> {
+  const { club, person } = scene;
+  await askOther(scene, {
+    what: "readmit",
+    attempt: async (edge) => {
+      const isIn = (await edge.show(club.id))!.people.some(({ name }) => name === person.name);
+      return isIn ? [] : await edge.readmit(club.id, person.name);
+    },
+  });
+}
+
+/** The words come from the device, or else from a passkey. */
+export async function writePhraseDown(scene: Scene, device: Device): Promise<void> {
+  const { town } = scene;
+  const phrase = (await (await town.open(device)).showPhrase()) ?? (await findPhrase(scene, device));
+  if (phrase === undefined) return;
+  await pursue({ town, device, what: "confirmPhrase", attempt: (edge) => edge.confirmPhrase(phrase) });
+  device.human.paper = phrase;
+}
