@@ -64,8 +64,9 @@ export async function simulateCell(cell: Cell, { keepsTimeline = false } = {}): 
   const broken = judge(town, cell);
   const outcome = world.outcome();
 
-  // An app's module remembers its open teams, which must not outlive this run. The outcome is known already.
+  // An app's module remembers its open teams, which must not outlive this run.
   world.violation = undefined;
+  // The outcome is known already.
   await Promise.allSettled([world.finish(town.closeAll())]);
   await settled();
   for (const end of endings) end();

@@ -25,7 +25,7 @@ function lossOf(
   const lack = `${device.name} lacks ${row.text} of ${row.device.name} in ${row.table} of ${club.name}`;
   return typeof found === "object"
     ? new YearViolation("lost", `${lack}: ${lineOf(found)}`, { ...facts, code: found.code })
-    : new YearViolation("lost", `${lack}: ${String(found)}`, { ...facts, shownText: found });
+    : new YearViolation("lost", `${lack}: ${String(found)}`, facts);
 }
 
 async function reportsLostFiles(town: Town, { edge, human }: Device): Promise<boolean> {

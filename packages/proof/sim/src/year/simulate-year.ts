@@ -53,10 +53,8 @@ import { blunder, changeRole, handOver, leave, remove, withdraw } from "./events
 import { losePower } from "./events/power-failures.ts";
 import { comeBack, create, join, reopenLink, write } from "./events/teams.ts";
 import { steal } from "./events/theft.ts";
-import { knownFaultOf } from "./known-faults.ts";
 import { Town, type Turn } from "./town.ts";
 import type { YearAction, YearEvent, YearPlan } from "./year-plan.ts";
-import { YearViolation } from "./year-violation.ts";
 
 const EVENTS: Readonly<Record<YearEvent, (turn: Turn) => Promise<void>>> = {
   create,
@@ -168,9 +166,7 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
     assertLawsKept(town);
     assertNoWarnings(world);
   } catch (error) {
-    const known = error instanceof YearViolation && knownFaultOf(error);
-    if (known) world.trace.meetKnownFault(known, error.message);
-    else world.fail(error);
+    world.fail(error);
   }
   const outcome = world.outcome();
   // An app's module remembers its open teams, which must not outlive this run.

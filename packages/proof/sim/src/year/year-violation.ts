@@ -23,9 +23,8 @@ export interface Facts {
   readonly club?: Club | undefined;
   /** The person that the device lists wrongly. */
   readonly human?: Human;
-  /** The row that the device cannot read, and the text that it shows instead. */
+  /** The row that the device cannot read. */
   readonly row?: Row;
-  readonly shownText?: string | undefined;
   /** The goal that has failed, as the timeline names it. */
   readonly goal?: string;
   /** The code of the refusal or warning. */
