@@ -1,7 +1,7 @@
 import { toHex } from "@lattice/model";
 import { expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { join } from "../../../../test/harness/nodes/client-steps.ts";
+import { exportOf, importInto, join } from "../../../../test/harness/nodes/client-steps.ts";
 import { get, put } from "../../../../test/harness/nodes/steps.ts";
 import { backUpKeeper, founded, onKeeper, started } from "../scene.ts";
 import {
@@ -205,4 +205,17 @@ it("merges the copies of one account that two devices have founded apart", async
     );
   await createTeam(mesh, phone, "flat");
   await mesh.until(async () => expect(await read(ann, "flat", "of")).toBe("flat"), 60_000);
+});
+
+it("moves into an imported account, which the keeper of the device's own team lacks", async () => {
+  await using mesh = new Mesh();
+  const { laptop, phrase: oldPhrase } = await founder(mesh);
+  const old = await started(mesh, "old");
+  await old.client.node.createTeam({ name: "diary" });
+  const phrase = await savePhrase(old);
+  const backups = [await exportOf(old, { store: "my-account" }), await exportOf(old, { store: "diary" })];
+  await old.stop();
+  for (const backup of backups) await importInto(laptop, backup);
+  await laptop.client.node.recoverAccount({ phrase, oldPhrase, bringTeams: true });
+  expect(await teamsOf(laptop)).toEqual(["diary: member", "flat: member"]);
 });

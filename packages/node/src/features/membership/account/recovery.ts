@@ -58,8 +58,10 @@ async function runRecovery(
         explainForRecovery,
       );
     };
-    // A device that moves has teams, so its user need not give an address.
-    const ofTeams = own.isMoving && keeper === undefined ? sourcesOfNewerAccount(own) : [];
+    // A device that moves has teams, so its user need not give an address. A copy of the account knows its holders
+    // better, and can admit this device without them.
+    const needsSources = keeper === undefined && copy === undefined;
+    const ofTeams = own.isMoving && needsSources ? sourcesOfNewerAccount(own) : [];
     if (ofTeams.length > 0) await enterThroughAny(ofTeams, enter);
     else await enter(await sourcesOfAccount(own, copy, { keeper, ...choices }));
   }
