@@ -92,6 +92,22 @@ describe("a keeper that has just come back", () => {
     expect(await contentOnKeeper()).toEqual({ rent: "v" });
   });
 
+  it("is dialled by a wait for two copies, if the only other member lacks the write", async () => {
+    await using mesh = new Mesh();
+    const { ann, invite, recover } = await founded(mesh);
+    await (await invite("ben")).stop();
+    const restore = await backUpKeeper(mesh);
+    await put(ann, "rent");
+    await onKeeper(ann);
+    await mesh.keeper().stop();
+    await mesh.pass(SLOW_MS);
+    await restore();
+    await ann.client.store.wait({ ...TEAM, members: ["2"], timeoutMs: 20_000n });
+    mesh.cut(ann, mesh.keeper());
+    await ann.stop();
+    expect(await contentOf(await recover())).toEqual({ rent: "v" });
+  });
+
   it("is not online through a session whose end has gone unnoticed", async () => {
     await using mesh = new Mesh();
     const { ann, restore, contentOnKeeper } = await confirmed(mesh);

@@ -9,11 +9,11 @@ import { failedAmong } from "../store-status.ts";
 export async function untilConfirmed(host: Host, id: string, signal: AbortSignal): Promise<void> {
   const { node } = host;
   const shortfall = ({ length }: readonly unknown[]): number => Math.max(0, 2 - length);
+  const round = { shortfall, timeoutMs: CONFIRM_ROUND_MS, signal };
   for (;;) {
     const store = openedStore(host, id);
     await Promise.all(node.familyOf(store).open.map(async (part) => part.store.state?.rebuilt()));
-    // A member that has just come back may have lost what it has confirmed before.
-    await Promise.all(node.familyOf(store).open.map((part) => node.holdings.renewStale(part.store, signal)));
+    await node.custody.renewReceipts(store, round);
     const { unconfirmedCount, onlyHereFileCount, closed, parts: open } = await node.custody.report(store);
     const uncounted = open.map(({ path, filesProblem }) => ({ path, problem: filesProblem }));
     const failed = [...failedAmong(node, closed), ...uncounted].find(({ problem }) => problem !== "");
@@ -24,12 +24,7 @@ export async function untilConfirmed(host: Host, id: string, signal: AbortSignal
       );
     if (unconfirmedCount + onlyHereFileCount === 0) return;
     assertMember(node, store);
-    const parts = await node.custody.wait(store, {
-      shortfall,
-      scope: "family",
-      timeoutMs: CONFIRM_ROUND_MS,
-      signal,
-    });
+    const parts = await node.custody.wait(store, { ...round, scope: "family" });
     if (parts.every(({ short, store: { isOpen } }) => short === undefined && isOpen)) return;
     const full = parts.find((part) => part.full.length > 0);
     if (full !== undefined)

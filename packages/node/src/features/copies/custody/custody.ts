@@ -82,6 +82,8 @@ interface ReportOptions {
   readonly pause?: (() => unknown) | undefined;
 }
 
+type DialOptions = Pick<WaitOptions, "shortfall" | "timeoutMs" | "signal">;
+
 const NO_FILES = {
   fileCount: 0,
   heldFileCounts: new Map(),
@@ -196,6 +198,16 @@ export class Custody {
     await Promise.all(refreshing);
   }
 
+  /** Call this before relying on `report`, because a member that has come back may have lost what it has confirmed. */
+  async renewReceipts(top: Store, options: DialOptions): Promise<void> {
+    const { catalog, holdings } = this.#options;
+    const renewing = familyOf(catalog, top).open.map(async ({ store }) => {
+      await this.#dialKeepers(store, options);
+      await holdings.renewStale(store, options.signal);
+    });
+    await Promise.all(renewing);
+  }
+
   /** Waits until enough members hold the data, or the time is up. Returns the open stores, the top one first. */
   async wait(top: Store, options: WaitOptions): Promise<(OpenPart & Waited)[]> {
     const { open } = familyOf(this.#options.catalog, top);
@@ -228,14 +240,21 @@ export class Custody {
     });
   }
 
-  /** A keeper that the wait depends on may be back from a restore, and the next dial may be a minute away. */
-  async #dialKeepers(store: Store, { shortfall, timeoutMs, signal }: WaitOptions): Promise<void> {
-    const { clock, connector, membership } = this.#options;
-    const away = membership.keepersOf(store).filter((key) => connector.session(store, key) === undefined);
+  /**
+   * Dials the keepers whose old receipts would end a wait. One may be back from a restore, and the next dial may be a
+   * minute away.
+   */
+  async #dialKeepers(store: Store, { shortfall, timeoutMs, signal }: DialOptions): Promise<void> {
+    const { clock, connector, holdings, membership } = this.#options;
+    const confirmers = holdings.confirmers(store);
+    const away = confirmers.filter(
+      (key) => membership.isKeeper(store, key) && !connector.session(store, key),
+    );
     if (away.length === 0) return;
-    const holders = membership.holdersOf(store).map(({ key }) => key);
-    const otherHolders = holders.filter((key) => !away.some((each) => equalBytes(each, key)));
-    if (shortfall(otherHolders) === 0) return;
+    const { fileCount, heldFileCounts } = await this.#countFiles(store);
+    const hasAllFiles = (key: PubKey): boolean => (heldFileCounts.get(bytesKey(key)) ?? 0) === fileCount;
+    const otherHolders = confirmers.filter((key) => !away.includes(key) && hasAllFiles(key));
+    if (shortfall([store.author, ...otherHolders]) === 0) return;
 
     connector.retrySoon(store);
     await withTimeout({ clock, timeoutMs: Math.min(timeoutMs / 2, CONFIRM_MS), signal }, (over) =>

@@ -127,6 +127,12 @@ export class Holdings {
     return store.history.local.isOnDisk(write) ? [store.author, ...others] : others;
   }
 
+  /** The other members whose last receipts confirm all entrusted writes. */
+  confirmers(store: Store): PubKey[] {
+    const writes = this.entrusted(store);
+    return this.#heardFrom(store).filter((key) => this.#confirms(store, key, writes));
+  }
+
   /** See `StoreHoldings`. */
   unconfirmedCount(store: Store): number {
     const receipts = this.#heardFrom(store).flatMap((key) => this.#receipt(store, key) ?? []);
