@@ -80,10 +80,11 @@ it("follows the backup of a passkey, also of one on a phone that scans a code", 
   Object.assign(manager, { attachment: "platform", backup: "not yet" });
   const phrase = await next.account.phraseFromPasskey();
   expect(codesOf(await next.account.addPasskey({ phrase }))).toEqual(["passkey-not-synced"]);
-  expect(await verdictOf(next)).toBe("phrase-unconfirmed");
+  expect(await refusalOf(next.account.signOut({ phrase }))).toMatch(/^phrase-unconfirmed/);
   manager.backup = "done";
   await next.account.addPasskey({ phrase });
   expect(await verdictOf(next)).toBe("saved");
+  await next.account.signOut({ phrase });
 });
 
 it("shows no words of an earlier account, and learns nothing from its passkey", async () => {
@@ -180,4 +181,21 @@ it("accepts no passkey at a sign-out that is no longer backed up, or that opens 
   expect(await refusalOf(laptop.account.signOut({ phrase }))).toMatch(/^phrase-unconfirmed/);
   await laptop.account.confirmPhrase(phrase);
   await laptop.account.signOut();
+});
+
+it.each(["laptop", "phone"])("keeps the %s saved if its user picks a bound passkey", async (name) => {
+  await using world = scene();
+  const { laptop, manager } = await withPasskey(world);
+  const phone = await world.start("phone");
+  await phone.joinAccount(await laptop.account.link());
+  const user = name === "laptop" ? laptop : phone;
+  manager.backup = "never";
+  expect(await refusalOf(user.account.signOut())).toBe("phrase-unconfirmed: check-phrase,force");
+  expect(await verdictOf(user)).toBe("saved");
+
+  // The phrase from that passkey does not count as typed either.
+  await signIn(user);
+  expect(await refusalOf(user.account.signOut())).toMatch(/^phrase-unconfirmed/);
+  manager.backup = "done";
+  await user.account.signOut();
 });

@@ -33,6 +33,7 @@ import { mayWriteUnasked } from "../../secrecy/encryption/key-distributor.ts";
 import {
   mayBeFromPasskey,
   noteEvidence,
+  notePasskey,
   phraseEvidence,
   type PhraseEvidence,
 } from "../passkeys/phrase-evidence.ts";
@@ -72,6 +73,8 @@ const NO_NOTES: Notes = {
 export class OwnAccount {
   /** The notes of each root, with their cache. A move has two roots, and one that opens again is a new `Store`. */
   readonly #notesByRoot = new WeakMap<Store, AccountNotes>();
+  /** The roots whose phrase has last come from a passkey without a backup. This is not saved. */
+  readonly #readWithBoundPasskey = new WeakSet<Store>();
   readonly #turns = new Turns();
   readonly ports: AccountPorts;
   readonly encryption: Encryption;
@@ -201,6 +204,13 @@ export class OwnAccount {
     return root && phraseEvidence(this.ports.inventory, root);
   }
 
+  /** Whether the phrase that a call is given may have come from a passkey without a backup. It then proves nothing. */
+  get mayBeFromBoundPasskey(): boolean {
+    const { root } = this;
+    if (root === undefined) return false;
+    return this.#readWithBoundPasskey.has(root) || this.phraseEvidence === "bound-passkey";
+  }
+
   /** Set if the user may not have the phrase after the loss of their devices. */
   get whyPhraseUnsaved(): Reason | undefined {
     if (this.unsavedPhrase !== undefined) return PHRASE_UNSAVED;
@@ -319,7 +329,9 @@ export class OwnAccount {
    */
   async confirmPhrase(phrase: string): Promise<void> {
     this.assertPhrase(phrase);
-    await noteEvidence(this.ports.inventory, this.rootOrThrow().genesisHash, "words");
+    const root = this.rootOrThrow();
+    this.#readWithBoundPasskey.delete(root);
+    await noteEvidence(this.ports.inventory, root.genesisHash, "words");
     await this.deleteUnsavedPhrase();
   }
 
@@ -327,7 +339,20 @@ export class OwnAccount {
   async confirmIfTyped(phrase: string): Promise<void> {
     this.assertPhrase(phrase);
     const mayBeUntyped = mayBeFromPasskey(this.ports.inventory, this.rootOrThrow().genesisHash);
-    if (!mayBeUntyped) await this.confirmPhrase(phrase);
+    if (!mayBeUntyped && !this.mayBeFromBoundPasskey) await this.confirmPhrase(phrase);
+  }
+
+  /**
+   * Remembers that a passkey has given the phrase of an account. One without a backup is evidence only at a sign-in,
+   * because it says nothing against the evidence that a device of the account has already.
+   */
+  async notePasskey(genesisHash: Hash, isSynced: boolean): Promise<void> {
+    const { root } = this;
+    if (root !== undefined && equalBytes(root.genesisHash, genesisHash)) {
+      if (!isSynced) return void this.#readWithBoundPasskey.add(root);
+      this.#readWithBoundPasskey.delete(root);
+    }
+    await notePasskey(this.ports.inventory, genesisHash, isSynced);
   }
 
   async deleteUnsavedPhrase(): Promise<void> {

@@ -12,7 +12,6 @@ import type { Named } from "../../../reach/dialler.ts";
 import { askAdmins } from "../joining/ask-admins.ts";
 import { otherMembers } from "../joining/follow-link.ts";
 import { claimOf, openWithPasskey, sealForPasskey, type Passkey } from "../passkeys/passkey-box.ts";
-import { notePasskey } from "../passkeys/phrase-evidence.ts";
 import { claimedBoxes, writeBox } from "../passkeys/stored-boxes.ts";
 import type { AccountTasks } from "./background/account-tasks.ts";
 import type { OwnAccount } from "./own-account.ts";
@@ -87,7 +86,7 @@ export class Passkeys {
     // A phrase that is not on this device has come from the user, who may have typed it.
     if (own.unsavedPhrase === undefined) await own.confirmIfTyped(phrase);
     if (passkey.isSynced) {
-      await notePasskey(own.ports.inventory, passkey.genesisHash, true);
+      await own.notePasskey(passkey.genesisHash, true);
       await own.deleteUnsavedPhrase();
     }
     this.#tasks.noteChange();
@@ -122,7 +121,7 @@ export class Passkeys {
 
   /** The app passes the phrase on as a plain text, so the device must remember now where it came from. */
   async #noteOpened({ genesisHash, isSynced }: ReadPasskey): Promise<void> {
-    await notePasskey(this.#own.ports.inventory, genesisHash, isSynced);
+    await this.#own.notePasskey(genesisHash, isSynced);
     this.#tasks.noteChange();
   }
 

@@ -11,7 +11,7 @@ export const PHRASE_UNSAVED: Reason = coded(
   reason`the recovery phrase is only on this device: ${advice("confirm-phrase", "write it down, and type it back")}`,
 );
 
-/** A sign-in or another call has got the phrase from a passkey that is not backed up. */
+/** A sign-in or a sign-out has got the phrase from a passkey that is not backed up. */
 export const PHRASE_IN_BOUND_PASSKEY: Reason = coded(
   "phrase-unconfirmed",
   {},

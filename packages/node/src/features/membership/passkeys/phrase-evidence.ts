@@ -15,7 +15,7 @@ export type PhraseEvidence =
   | "words"
   /** A passkey that is backed up holds the phrase. The user can delete it, and no device would hear of that. */
   | "synced-passkey"
-  /** The phrase came from a passkey that is not backed up, and so is lost with the one device that holds it. */
+  /** A sign-in has used a passkey that is not backed up, and so is lost with the one device that holds it. */
   | "bound-passkey"
   /** The user has said that the phrase is lost. */
   | "lost";
@@ -36,9 +36,10 @@ export function mayBeFromPasskey(inventory: Inventory, account: Hash): boolean {
   return noted === "synced-passkey" || noted === "bound-passkey";
 }
 
-/** Notes that a passkey has given the phrase. A user who has the words does not lose them by using a passkey. */
+/** Notes that a passkey has given the phrase. Using one takes neither the words nor a synced passkey from the user. */
 export async function notePasskey(inventory: Inventory, account: Hash, isSynced: boolean): Promise<void> {
-  if (notedEvidence(inventory, account) === "words") return;
+  const noted = notedEvidence(inventory, account);
+  if (noted === "words" || noted === "synced-passkey") return;
   await noteEvidence(inventory, account, isSynced ? "synced-passkey" : "bound-passkey");
 }
 

@@ -16,5 +16,5 @@ export function assertPhraseAtHand(own: OwnAccount, phrase: string | undefined):
 export function doubtSettledBy(own: OwnAccount, phrase: string | undefined): Reason | undefined {
   if (phrase === undefined) return undefined;
   own.assertPhrase(phrase);
-  return own.phraseEvidence === "bound-passkey" ? undefined : own.whyPhraseUnsaved;
+  return own.mayBeFromBoundPasskey ? undefined : own.whyPhraseUnsaved;
 }

@@ -18,6 +18,7 @@ import { confirmedGaps } from "../confirmed-gaps.ts";
 import { hasNoData } from "../data-store.ts";
 import { MOVE_UNFINISHED } from "../move/move-findings.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { PHRASE_IN_BOUND_PASSKEY } from "../phrase-errors.ts";
 import { usableCopyOf } from "../teams/team-copies.ts";
 import { assertPhraseAtHand, doubtSettledBy } from "./assert-phrase-at-hand.ts";
 
@@ -42,6 +43,10 @@ export async function assertMaySignOut(
   const gap = gaps.find((each) => each.kind !== "missing" && each.reason !== settledDoubt);
   if (gap !== undefined) throw notSaved(gap.reason);
   assertNoTeamHasRemovedDevice(own);
+  // A passkey without a backup does not show that the synced one still exists.
+  const needsSyncedPasskey = own.phraseEvidence === "synced-passkey";
+  if (needsSyncedPasskey && phrase !== undefined && own.mayBeFromBoundPasskey)
+    throw notSaved(PHRASE_IN_BOUND_PASSKEY);
   // This comes last, so that nobody is asked for a passkey and then refused.
   assertPhraseAtHand(own, phrase);
 }
