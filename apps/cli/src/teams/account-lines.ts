@@ -5,6 +5,8 @@ import type { Paint } from "../print/paint.ts";
 import { alignRows } from "../print/table.ts";
 import { oneLine } from "../print/text.ts";
 
+const SEE_WARNINGS = "no: see the warnings";
+
 export function teamLines({ teams, devices }: daemon.Account, paint: Paint): string[] {
   const head = ["TEAM", "ID", "ROLE", "COPY"].map((label) => paint("title", label));
   const rows = teams.map((team) => [
@@ -32,9 +34,10 @@ export function accountLines(
 }
 
 function sectionsOf(account: daemon.Account): Sections {
-  const { name, saved, phraseSaved, phraseLost, devices, teams, keepers } = account;
+  const { name, saved, needsMoreThanKeeper, phraseSaved, phraseLost, devices, teams, keepers } = account;
   const copies = devices.filter(({ hasEverything }) => hasEverything);
-  const unsaved = copies.length > 0 && !phraseLost ? "no: not on a keeper" : "no";
+  const despiteCopies = needsMoreThanKeeper ? SEE_WARNINGS : "no: not on a keeper";
+  const unsaved = copies.length > 0 ? despiteCopies : "no";
   const phrase = phraseSaved ? "written down" : "only on this device";
   return {
     name: name === "" ? [] : [oneLine(name)],
@@ -50,20 +53,23 @@ function sectionsOf(account: daemon.Account): Sections {
 }
 
 /** What a person at a terminal reads instead: one verdict with its consequence, and what each new word means. */
-function explainedSections({ saved, phraseSaved, devices, keepers }: daemon.Account): Sections {
-  const copies = devices.filter(({ hasEverything }) => hasEverything);
-  const unsaved =
-    copies.length === 0
-      ? ["no: if you lose this device, you may lose data"]
-      : [
-          `on your devices: everything is also on ${namesOf(copies, devices)}`,
-          'to survive the loss of all of them, run "account backup DIR" now and then',
-        ];
+function explainedSections(account: daemon.Account): Sections {
+  const { saved, phraseSaved, keepers } = account;
   return {
-    ...(!saved && { saved: unsaved, copies: [] }),
+    ...(!saved && { saved: explainUnsaved(account), copies: [] }),
     ...(!phraseSaved && { phrase: ["not written down (twelve words that open your account)"] }),
     ...(keepers.length === 0 && { keepers: ["none (a keeper is a server that holds an encrypted copy)"] }),
   };
+}
+
+function explainUnsaved({ needsMoreThanKeeper, devices }: daemon.Account): string[] {
+  const copies = devices.filter(({ hasEverything }) => hasEverything);
+  if (copies.length === 0) return ["no: if you lose this device, you may lose data"];
+  if (needsMoreThanKeeper) return [SEE_WARNINGS];
+  return [
+    `on your devices: everything is also on ${namesOf(copies, devices)}`,
+    'to survive the loss of all of them, run "account backup DIR" now and then',
+  ];
 }
 
 function copyText(

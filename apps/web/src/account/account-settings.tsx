@@ -15,7 +15,7 @@ import { sentence } from "../text/sentence.ts";
 import { shownText } from "../text/shown-text.ts";
 
 export function AccountSettings({ account }: { readonly account: daemon.Account }): ReactNode {
-  const { state, saved, phraseSaved, teams, devices, keepers, warnings } = account;
+  const { state, saved, needsMoreThanKeeper, phraseSaved, teams, devices, keepers, warnings } = account;
   const openDialog = useOpenDialog();
   const save = useMutation({
     mutationFn: () => lattice.node.saveAccount({}),
@@ -39,7 +39,7 @@ export function AccountSettings({ account }: { readonly account: daemon.Account 
   const unlisted = warnings.filter((warning) => !needs.some(({ text }) => warning.endsWith(text)));
   const verdict = saved
     ? "It brings back all your teams, with the address of a keeper."
-    : copies.length > 0
+    : copies.length > 0 && !needsMoreThanKeeper
       ? "It brings back all your teams, with the address of another device."
       : "It would not bring everything back yet.";
   return (

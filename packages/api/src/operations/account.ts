@@ -223,6 +223,7 @@ async function toAccount(own: Account, isFresh = false): Promise<WithReasons<dae
     phraseSaved: isPhraseSaved,
     ...(lostPhrase && { phraseLost: true }),
     saved: isSaved,
+    ...(gaps.some(({ kind }) => kind !== "unkept") && { needsMoreThanKeeper: true }),
     teams: teams.map(({ genesisHash, role, isSaved: saved, isRoleUnconfirmed, ...team }) => ({
       ...team,
       ...(isRoleUnconfirmed && { roleUnconfirmed: true }),

@@ -378,6 +378,12 @@ export interface Account {
      * @generated from protobuf field: optional bool phrase_lost = 10
      */
     phraseLost?: boolean;
+    /**
+     * Set if the account would not be saved even if a keeper had all of it. The warnings say why.
+     *
+     * @generated from protobuf field: optional bool needs_more_than_keeper = 11
+     */
+    needsMoreThanKeeper?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.AccountTeam
@@ -5484,7 +5490,8 @@ class Account$Type extends MessageType<Account> {
             { no: 7, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 8, name: "keepers", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 9, name: "backup_gaps", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
-            { no: 10, name: "phrase_lost", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 10, name: "phrase_lost", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 11, name: "needs_more_than_keeper", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
