@@ -2,13 +2,14 @@
  * What the command says after it has created or joined a team. A script gets the account's warnings. A person at a
  * terminal may be new, and gets one next step instead of those that every new team has.
  */
-import { equalBytes } from "@lattice/model";
+import { equalBytes, reasonOf, say } from "@lattice/model";
 import { shortHex } from "@lattice/model/internal/short-form";
 import type { daemon } from "@lattice/proto";
 import type { Context } from "../line/context.ts";
 import { quoteWord } from "../line/quote.ts";
 import { offerName } from "../people/offer-name.ts";
 import { oneLine } from "../print/text.ts";
+import { COMMAND_WORDING } from "../print/wording.ts";
 import { isAtTerminal } from "../terminal/at-terminal.ts";
 
 type Arrival = "created" | "copied" | "joined";
@@ -27,12 +28,23 @@ export async function welcomeToTeam(context: Context, team: daemon.Store, arriva
   for (const text of warnings) if (!USUAL_WARNING.test(text)) output.warn(text);
   // A link, or an invite for a device, leaves the team out of the account.
   if (!account.teams.some(({ id }) => equalBytes(id, team.id))) return;
-  if (account.teams.length === 1) await offerName(context, { mayAsk: true });
+  if (account.teams.length === 1) await askForName(context);
 
   // The phrase brings a team back only from a copy elsewhere.
   const hasOtherCopy = arrival === "joined" || account.keepers.length > 0;
   if (hasOtherCopy && !account.phraseSaved) output.note(`next, ${SAVE_PHRASE}`);
   else if (arrival === "created") output.note(`next, ${firstStep(context, team, account)}`);
+}
+
+/** The team exists, so the command must not fail over Ctrl-D or an invalid name. */
+async function askForName(context: Context): Promise<void> {
+  try {
+    await offerName(context, { mayAsk: true });
+  } catch (error) {
+    context.signal.throwIfAborted();
+    const why = say(reasonOf(error), COMMAND_WORDING);
+    context.output.note(`you have no name yet (${why}); "person rename NAME" gives you one`);
+  }
 }
 
 /** An invite gives the team its second copy, so the phrase begins to matter. */

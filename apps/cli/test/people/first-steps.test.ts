@@ -40,6 +40,18 @@ it("says what the first team is, asks for a name once, and names one next step",
   }
 });
 
+it.each([
+  { what: "Ctrl-D", keys: "\u0004" },
+  { what: "a name that is too long", keys: `${"n".repeat(300)}\r` },
+])("has still created the team after $what", async ({ keys }) => {
+  const laptop = await RealNode.serving("laptop");
+  const { input, output, exit } = laptop.start(["team", "create", "notes"], TERMINAL);
+  await output.until((text) => text.includes("Your name"));
+  input.write(keys);
+  expect(await exit).toBe(0);
+  expect(output.text).toMatch(/"person rename NAME"[^]*next, invite somebody/);
+});
+
 it("gives a script the id and the warnings, and asks it nothing", async () => {
   const laptop = await RealNode.serving("laptop");
   // The input is a terminal here, but the output is not, as in `id=$(lattice team create notes)`.
@@ -66,6 +78,12 @@ it("gives one verdict on an account that is on two devices", async () => {
   const screen = await laptop.answer("account status", TERMINAL);
   expect(screen).toMatch(/saved +on your devices: everything is also on desktop\n.*"account backup DIR"/);
   expect(screen).not.toContain("copies");
+
+  await laptop.answer("store create scratch --root");
+  expect(await laptop.answer("account status")).toMatch(/saved +no: see the warnings\n/);
+  const withUnlisted = await laptop.answer("account status", TERMINAL);
+  expect(withUnlisted).toMatch(/saved +no: see the warnings\n[^]*scratch: it is not in the account/);
+  expect(withUnlisted).not.toMatch(/everything|account backup/);
 });
 
 it.each([
