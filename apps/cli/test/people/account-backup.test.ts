@@ -167,6 +167,24 @@ it("fails for an encrypted store that the phrase cannot open, until the account 
   expect(await next.answer("get", "mood", "--store", "diary")).toBe("fine");
 });
 
+it("backs up a plain store that the phrase does not cover, because a restore can read it", async () => {
+  const ben = await started("ben");
+  const laptop = await started("laptop");
+  const paper = join(temporaryDirectory(), "paper");
+  const backup = temporaryDirectory();
+  await ben.answer("store", "create", "board");
+  await ben.answer("put", "topic", "roof");
+  await laptop.answer("join", await ben.answer("peer", "invite"));
+  await laptop.answer("account", "phrase", "--save-phrase", paper);
+  expect((await laptop.run(["account", "save"])).err).toContain("does not cover");
+  await laptop.answer("account", "backup", backup);
+  await Promise.all([laptop.stop(), ben.stop()]);
+  const next = await started("next");
+  const { err } = await next.run(["account", "restore", backup, "--phrase-file", paper]);
+  expect(err).toContain("it can only read the store");
+  expect(await next.answer("get", "topic", "--store", "board")).toBe("roof");
+});
+
 it("recovers from another device, names it as a copy, and does not warn the pair", async () => {
   const { laptop, phrase } = await household();
   const desktop = await started("desktop");

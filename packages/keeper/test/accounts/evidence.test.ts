@@ -1,7 +1,8 @@
 /** An account counts as saved, and a recovered role as valid, only as far as somebody else has confirmed it. */
-import { codeIn, reasonOf, say } from "@lattice/model";
+import { codeIn, reasonOf, say, toHex } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import type { Device } from "../../../../test/harness/nodes/device.ts";
+import { exportOf, importInto } from "../../../../test/harness/nodes/client-steps.ts";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { createRoot, put } from "../../../../test/harness/nodes/steps.ts";
 import { backUpKeeper, started } from "../scene.ts";
@@ -148,4 +149,31 @@ describe("a role that a recovery has taken from another device", () => {
     const tablet = await recover("tablet", laptop.node.link(laptop.node.open("flat")));
     expect((await accountOf(tablet)).teams[0]).not.toHaveProperty("roleUnconfirmed");
   });
+});
+
+it("finds no gap in a backup whose checkpoint a removal has cut, because a restore takes that", async () => {
+  await using mesh = new Mesh();
+  const { laptop, phrase } = await founder(mesh);
+  const ben = await invited(mesh, laptop, "flat", "ben", "admin");
+  const data = { store: toHex(dataOf(laptop, "flat").id) };
+  await mesh.pass(2_000);
+  const sinceMs = BigInt(laptop.node.nowMs);
+  await mesh.pass(1_000);
+  await ben.client.store.erase(data);
+  await mesh.pass(3_000);
+  await Promise.all([ben.stop(), mesh.keeper().stop()]);
+  await laptop.client.store.keepArchives({ ...data, keepMs: 0n });
+  await laptop.client.store.revoke({ store: "flat", member: "ben", sinceMs, force: true });
+  const { warnings, backupGaps } = await accountOf(laptop);
+  expect(warnings.join()).toContain("has cut the checkpoint");
+
+  const account = await exportOf(laptop, { store: "my-account" });
+  const team = await exportOf(laptop, { store: "flat" });
+  await laptop.stop();
+  const next = await started(mesh, "next");
+  for (const backup of [account, team]) await importInto(next, backup, { onlyRoot: true });
+  await next.client.node.recoverAccount({ phrase });
+  await importInto(next, team);
+  expect(await read(next, "flat", "of")).toBe("flat");
+  expect(backupGaps).toEqual([]);
 });

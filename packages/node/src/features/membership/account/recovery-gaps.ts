@@ -26,10 +26,12 @@ export type GapKind =
   | "account"
   /** The account does not list a store of this device, so a recovery would not find it. */
   | "unlisted"
-  /** The phrase has no key in a team or in an encrypted store that is not listed, or a team has a newer phrase. */
+  /** The phrase has no key in an encrypted store, or a team has a newer phrase. */
   | "uncovered"
-  /** A new device could not enter the account or a team, or would not get all its data. */
+  /** The account or a team has no room for a new device. */
   | "blocked"
+  /** Only a backup brings back the data of a team: it is plain and lacks the phrase, or its checkpoint is cut. */
+  | "backup-only"
   /** No keeper has confirmed all of the account or a team. */
   | "unkept"
   /** A team is not on this device, which therefore cannot judge it, and has nothing of it to lose. */
@@ -91,14 +93,14 @@ function unlistedGaps(own: OwnAccount, root: Store): Gap[] {
   const team = teamName(root);
   const text = reason`"${team}" is not in the account: ${advice("save-account", "save the account")}`;
   const why = coded("team-not-in-account", { team }, text);
-  // A copy of a store that is not encrypted can be read without the phrase.
-  const uncovered = cipherOf(root) === undefined ? [] : uncoveredGaps(own, root);
-  return [{ kind: "unlisted", team: root.genesisHash, reason: why }, ...uncovered];
+  return [{ kind: "unlisted", team: root.genesisHash, reason: why }, ...uncoveredGaps(own, root)];
 }
 
 function uncoveredGaps(own: OwnAccount, root: Store): Gap[] {
+  // A copy of a store that is not encrypted can be read without the phrase.
+  const kind = cipherOf(root) === undefined ? "backup-only" : "uncovered";
   return notCoveredByPhrase(own, root).map((why) => ({
-    kind: "uncovered",
+    kind,
     team: root.genesisHash,
     reason: reason`${teamName(root)}: ${why}`,
   }));
@@ -113,9 +115,11 @@ async function teamGaps(own: OwnAccount, root: Store, counts: KeeperTest): Promi
   // The user has lost this account's phrase if the newer one is theirs.
   const [newerPhrase] = newerPhraseFindings(own, root);
   if (newerPhrase !== undefined) return [gapOf("uncovered", newerPhrase)];
-  // A new device refuses a checkpoint that a revocation has cut, and would lack the writes before it.
-  const [blocker] = [...noRoom(own, root), ...cutCheckpointWarnings(own, root)];
+  const [blocker] = noRoom(own, root);
   if (blocker !== undefined) return [gapOf("blocked", reason`${name}: ${blocker}`)];
+  // A new device takes a checkpoint that a revocation has cut only from a backup, and would lack the writes before it.
+  const [cutCheckpoint] = cutCheckpointWarnings(own, root);
+  if (cutCheckpoint !== undefined) return [gapOf("backup-only", reason`${name}: ${cutCheckpoint}`)];
 
   // The account's listing must lead to the present keepers. Devices renew it by themselves.
   const isFindable = own.notes.phraseKey !== undefined && isListingCurrent(own, root);
