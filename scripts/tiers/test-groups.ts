@@ -35,8 +35,6 @@ export const TEST_GROUPS: readonly TestGroup[] = [
       "packages/wire/grpc-front/test/native-call.test.ts",
       "packages/consensus/mvcc/test/key-counts.test.ts",
       "packages/net/test/frame-inbox.test.ts",
-      "packages/proof/sim/test/table.test.ts",
-      "packages/proof/sim/test/year.test.ts",
       "packages/runtime/test/open-tracing.test.ts",
       "packages/storage/test/sync.test.ts",
     ],
@@ -47,7 +45,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     name: "deterministic",
     tier: "ci",
     isIsolated: true,
-    files: ["packages/proof/sim/test/year.test.ts"],
+    files: ["packages/proof/sim/test/{table,year}.test.ts"],
   },
   { name: "quick", tier: "verify", files: QUICK, except: NOT_QUICK },
   // Vitest starts groups in alphabetical order, so CI ends with the shorter tests of the packages.
