@@ -95,7 +95,7 @@ describe("an invite for a group", () => {
     for (const round of ["first", "second"]) {
       await leave();
       const token = await group();
-      await expect(join(sold, token)).rejects.toThrow("ask an admin to readmit you");
+      await expect(join(sold, token)).rejects.toThrow("no former device");
       await join(ben, token);
       await mesh.pass(2_000);
       await expect(join(sold, token)).rejects.toThrow("no former device");

@@ -57,7 +57,8 @@ export function answerJoins(
         peers: () => reach.addressList(store!),
         // A former member needs a readmission by an admin, who learns of the request from a finding.
         onAsksBack: (root, key) => readmissionRequests.note(root, key),
-        isOut: (root) => departures.whyOut(root) !== undefined,
+        isOut: (root) =>
+          departures.stateOf(root)?.kind === "leaving" || departures.whyOut(root) !== undefined,
         assertMayEnrol: (root, key) => keeping?.assertMayEnrol(root, key),
       });
     const wasPresent = store?.system.isMember(peer) === true;

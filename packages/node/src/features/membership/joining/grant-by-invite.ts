@@ -10,7 +10,7 @@
  *
  * A request shows the invite's secret only to an admin, and only if the invite is not a key. Otherwise it has a `proof`
  * of the secret. A former key has *gone alone* if it has left or was removed without its person, like a stolen or sold
- * device. It is *barred* from returning as that person, unless it has stepped down and they have no other device here.
+ * device. It is *barred* from asking back as that person, unless it was their last device, and has stepped down.
  */
 import { blockReason } from "@lattice/kernel/internal";
 import { assert, compareBytes, equalBytes, LatticeError, type PubKey } from "@lattice/model";
@@ -89,12 +89,14 @@ export async function grantByInvite(
 
 /**
  * An admission would reach no member if this node is leaving or removed, which its own log may not show. Its own
- * invites end with it. For another one, `unavailable` sends the peer on to the next member.
+ * invites end with it. For another one, `unavailable` sends the peer on to the next member. That is also the answer
+ * while writes only pause for a sign-out, which may yet be refused.
  */
 function assertIsInside({ store, isOut }: JoinAttempt, { inviter }: InviteState): void {
-  if (store.gate.find("leaving") === undefined && isOut?.(store) !== true) return;
-  if (equalBytes(inviter, store.author)) throw refusal("demoted");
-  throw new LatticeError("unavailable", "this node is no longer a member");
+  const isGone = isOut?.(store) === true;
+  if (isGone && equalBytes(inviter, store.author)) throw refusal("demoted");
+  if (isGone || store.gate.find("leaving"))
+    throw new LatticeError("unavailable", "this node is out of the store, or about to leave it");
 }
 
 /**
@@ -173,12 +175,8 @@ async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: str
   const { system, roster } = store;
   const { role, secretHash } = invite;
   const isFormer = system.isFormerMember(peer);
-  // The phrase of a device that has stepped down alone is still present.
-  const personKeys = [...presentKeys(system, peer), ...(isFormer ? keysToReadmit(system, peer) : [])];
-
-  // The peer comes back as a person of its own if it is barred. It also does if it no longer has its person's
-  // phrase, because that may have leaked, and brought the devices of a thief.
-  const isAlone = isFormer && (isBarred(system, peer) || lacksPhrase(attempt, personKeys));
+  const personKeys = isFormer ? keysToReadmit(system, peer) : presentKeys(system, peer);
+  const isAlone = isFormer && returnsAlone(attempt, personKeys);
   // A peer that the store has never seen has no `personKeys`.
   const keys = isAlone || personKeys.length === 0 ? [peer] : personKeys;
 
@@ -197,22 +195,26 @@ async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: str
 }
 
 /**
- * Whether a former member's person has had a phrase, but the request shows none of theirs. Throws if it shows one, but
- * not the only one that would return with `returningKeys`, as after a move to another account. An admin must then decide
- * about the others.
+ * Whether a former member comes back as a person of its own. Anybody can copy a phrase's tag, so an invite brings back
+ * only a person who is wholly out, and only with the tag of the one phrase among `returningKeys`. Another phrase may have
+ * leaked, and brought the devices of a thief. Throws if an admin must decide, as after a move to another account.
  */
-function lacksPhrase(attempt: JoinAttempt, returningKeys: readonly PubKey[]): boolean {
+function returnsAlone(attempt: JoinAttempt, returningKeys: readonly PubKey[]): boolean {
   const { store, peer, request } = attempt;
   const { system } = store;
+  if (isBarred(system, peer) || system.devicesOf(peer).length > 0) return true;
+
   const phrases = system
     .keysOf(peer)
     .filter((key) => system.kindOf(key) === KeyKind.RECOVERY)
     .flatMap((key) => recoveryOf(system, key) ?? []);
   const returning = phrases.filter(({ key }) => returningKeys.some((each) => equalBytes(each, key)));
   const isShown = ({ tag }: Recovery): boolean => equalBytes(tag, request.phraseTag ?? NOTHING);
+  const isOutWithPerson = !hasGoneAlone(system, peer) && presentKeys(system, peer).length === 0;
 
-  if (phrases.some(isShown) && !returning.every(isShown)) throw askForReadmission(attempt, peer);
-  return phrases.length > 0 && !returning.some(isShown);
+  const needsAdmin = !isOutWithPerson || !returning.every(isShown);
+  if (needsAdmin && phrases.some(isShown)) throw askForReadmission(attempt, peer);
+  return !isOutWithPerson || (phrases.length > 0 && !returning.some(isShown));
 }
 
 /** The caller has checked the proof, and that the invite is open. */

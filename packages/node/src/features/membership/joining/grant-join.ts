@@ -99,7 +99,8 @@ async function grantByPhrase(attempt: JoinAttempt, recovery: Recovery): Promise<
   const { key, consent, sealed } = recovery;
   // Nobody syncs with this node any more, so the enrolment would reach no member. A removed node does answer, because a
   // thief may have removed it, and the phrase can undo that.
-  if (gate.find("leaving")) throw new LatticeError("unavailable", "this node has left the store");
+  if (gate.find("leaving"))
+    throw new LatticeError("unavailable", "this node has left the store, or is about to");
   // A thief may have archived the store, or raised its level beyond any software. Neither may keep the owner out. So,
   // unlike an invite, this works in an archived store, and asks for no higher level than this node's software has.
   assertSupported(attempt, Math.min(system.levelNow(), STORE_LEVEL));

@@ -31,7 +31,7 @@ export interface GrantPorts {
    * The node then shows the request to its user.
    */
   readonly onAsksBack?: ((root: Store, key: PubKey) => void) | undefined;
-  /** Whether this node has left the store, or was removed from it. */
+  /** Whether this node is leaving the store, has left it, or was removed from it. */
   readonly isOut?: ((root: Store) => boolean) | undefined;
   /** A keeper throws here if it takes no further enrolment that this invite or recovery key has signed. */
   readonly assertMayEnrol?: ((root: Store, key: PubKey) => void) | undefined;

@@ -34,12 +34,14 @@ export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
 
 /**
  * Whether the key has gone alone, and may not ask to come back for its person. A device that has stepped down may, as
- * after it has left without the oldest phrase. But it may not while its person has another device here, or a thief
- * could sign a stolen phone out, and return as its owner.
+ * after it has left without the oldest phrase. But it may not if another device of its person has outlasted it, or a
+ * thief could sign a stolen phone out, and return as its owner.
  */
 export function isBarred(system: SystemState, key: PubKey): boolean {
   if (!hasGoneAlone(system, key)) return false;
-  return isPhrase(system, key) || isRemovedAlone(system, key) || system.devicesOf(key).length > 0;
+  if (isPhrase(system, key) || isRemovedAlone(system, key)) return true;
+  const devices = lastingKeys(system, key).filter((each) => !isPhrase(system, each));
+  return isOutlasted(system, key, devices);
 }
 
 /**
@@ -62,7 +64,7 @@ export function hasGoneAlone(system: SystemState, key: PubKey): boolean {
   if (isRemovedAlone(system, key)) return true;
 
   const hasSteppedDown = isStepDown(system, change) || isBinding(system, key, change);
-  return hasSteppedDown && isOutlasted(system, key);
+  return hasSteppedDown && isOutlasted(system, key, lastingKeys(system, key));
 }
 
 /**
@@ -100,11 +102,11 @@ export function hasLeftOn(system: SystemState, device: PubKey): boolean {
 }
 
 /**
- * Whether a key that has stepped down did so without its person. When a person leaves, the last two keys step down: the
+ * Whether a key has stepped down before one of `others` ended. When a person leaves, the last two keys step down: the
  * phrase, and then one device. So a device that any key has outlasted has signed out, and a phrase that another phrase
  * has outlasted was replaced. A key that is still present outlasts either.
  */
-function isOutlasted(system: SystemState, key: PubKey): boolean {
+function isOutlasted(system: SystemState, key: PubKey, others: readonly PubKey[]): boolean {
   const [end] = endingsOf(system, key);
   const outlasts = (other: PubKey): boolean => {
     const isPresent = !system.isFormerMember(other);
@@ -119,7 +121,7 @@ function isOutlasted(system: SystemState, key: PubKey): boolean {
     if (otherEnd === undefined) return isPhrase(system, key);
     return compareBytes(otherEnd.id, end.id) > 0;
   };
-  return lastingKeys(system, key).some(outlasts);
+  return others.some(outlasts);
 }
 
 /**
