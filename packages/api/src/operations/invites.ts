@@ -31,6 +31,8 @@ export const invites: Operations<"invites"> = {
     defaults: { store: "" },
     async run(node, request, caller) {
       const store = node.rootOf(node.open(request.store));
+      // Nobody would honour the invite of a device that is out. One whose log shows that gets the node's own error.
+      if (store.roster.can(node.self, "read")) node.departures.assertInside(store);
       if (store.system.hasPeople()) await assertOnline(node, store, caller);
       return await deliverInvite(
         node,

@@ -26,9 +26,10 @@ export const keepers: Operations<"keepers"> = {
     kind: "changes-members",
     defaults: { store: "", keeper: "", force: false },
     optional: { dryRun: false },
-    async run(node, { store, keeper, force, dryRun: isDryRun }, { signal }) {
+    async run(node, { store, keeper, force, dryRun: isDryRun }, { signal, assertMayRemove }) {
       const root = node.rootOf(node.open(store));
       const { key: peer, name } = findKeeper(node, root, keeper);
+      assertMayRemove?.(peer);
       const { isTold: told, warnings = [] } = await (
         await node.keepers()
       ).remove(root, peer, { force, isDryRun, signal });

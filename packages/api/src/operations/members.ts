@@ -43,9 +43,10 @@ export const members: Operations<"members"> = {
     kind: "changes-members",
     defaults: { ...CUT, member: "", force: false },
     optional: { phrase: "", evictAdmitted: false },
-    async run(node, request, { signal }) {
+    async run(node, request, { signal, assertMayRemove }) {
       const root = rootOf(node, request);
       const member = findPerson(request.member, root.system, { purpose: "revoke", account: accountOf(node) });
+      assertMayRemove?.(member);
       const removal = { ...cutOf(request), member, force: request.force, signal };
       return toRoleReply(root, member, await node.service(RoleChanges).remove(root, removal));
     },
@@ -54,10 +55,11 @@ export const members: Operations<"members"> = {
     kind: "changes-members",
     defaults: { ...CUT, device: "", force: false, keep: [] },
     optional: { phrase: "", evictAdmitted: false },
-    async run(node, request, { signal }) {
+    async run(node, request, { signal, assertMayRemove }) {
       const root = rootOf(node, request);
       const { self } = node;
       const member = findDevice(request.device, root.system, { self, purpose: "remove the device" });
+      assertMayRemove?.(member);
       const keeping = { self, beside: member, purpose: "keep the device" };
       const device = { keep: request.keep.map((word) => findDevice(word, root.system, keeping)) };
       const removal = { ...cutOf(request), member, device, force: request.force, signal };

@@ -1,4 +1,5 @@
 /** An operation decides the facts of one call for every edge. Pages run it too, so its file imports messages only as types. */
+import type { PubKey } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
 import type { WithReasons } from "@lattice/rpc";
 import type { OperationName, ReplyOf, RequestOf, Topics } from "./signatures.ts";
@@ -34,4 +35,6 @@ export interface Caller {
   readonly needsAdmitter?: boolean;
   /** Set if the newcomer of an invite is a page. Says whether that can dial an address. */
   readonly pageCanDial?: ((address: string) => boolean) | undefined;
+  /** Is called with the member, device or keeper that a removal names, before anything changes. */
+  readonly assertMayRemove?: (target: PubKey) => void;
 }

@@ -13,7 +13,8 @@ export function memberHandlers(host: Host, operate: Operate) {
   const noting: Operate = async (name, request, signal) => {
     await node.whenAllReopened();
     const root = node.rootOf(openedStore(host, request.store ?? ""));
-    assertMember(node, root);
+    // `operate` checks the others. This one is an operation of the whole node.
+    if (name === "replacePhrase") assertMember(node, root);
     const reply = await operate(name, request, signal);
     if (root.isOpen) node.service(Notices).set(node, root, (reply as { warnings: Problem[] }).warnings);
     return reply;

@@ -1,7 +1,7 @@
 /** The edge between a handle and the table of operations. It turns plain JSON into a request, and the reply back. */
 import { OPERATIONS, runOperation } from "@lattice/api/internal";
 import type { OperationName, RequestOf } from "@lattice/api/internal/signatures";
-import { fromHex, idText, kindOf, LatticeError, say, toHex, type Reason } from "@lattice/model";
+import { fromHex, idText, kindOf, LatticeError, say, toHex, type PubKey, type Reason } from "@lattice/model";
 import { isForBrowsers } from "@lattice/net";
 import type { PlainReply, PlainRequest } from "../operations.ts";
 import { problemIn } from "../problem-of.ts";
@@ -10,6 +10,8 @@ import type { Host } from "./host.ts";
 import { assertMember } from "./members.ts";
 
 const OR_OLDER = "check the name, or reload all tabs if one runs older code";
+/** Leaving twice does no harm, and a removal is checked when its target is known. */
+const OPEN_TO_OUTSIDERS = new Set<OperationName>(["leave", "revoke", "revokeDevice", "removeKeeper"]);
 
 /** An operation of the whole node ignores `store`. `isForPage` says that an invite is for a page. */
 export type Operate = <Name extends OperationName>(
@@ -27,9 +29,12 @@ export function operateOn(host: Host): Operate {
     const request = requestOf(name, "store" in defaults ? { ...given, store } : given);
     await node.whenAllReopened();
     const opened = "store" in defaults ? openedStore(host, store ?? "") : undefined;
-    // Leaving twice does no harm.
-    if (opened !== undefined && kind !== "read" && name !== "leave") assertMember(node, opened);
-    const caller = { ...host, signal, needsAdmitter: true, pageCanDial: isForPage ? isForPages : undefined };
+    if (opened !== undefined && kind !== "read" && !OPEN_TO_OUTSIDERS.has(name)) assertMember(node, opened);
+    const assertMayRemove = (target: PubKey): void => {
+      if (opened && !node.departures.mayContest(node.rootOf(opened), target)) assertMember(node, opened);
+    };
+    const pageCanDial = isForPage ? isForPages : undefined;
+    const caller = { ...host, signal, needsAdmitter: true, pageCanDial, assertMayRemove };
     return plain(await runOperation(node, { name, request }, caller), "") as never;
   };
 }

@@ -183,6 +183,11 @@ export class Membership {
     return this.isKeeper(root, peer) || roster.can(peer, "admin") ? Trust.KEEPER_OR_ADMIN : Trust.MEMBER;
   }
 
+  /** Whether this node's log shows that a member or keeper has gone. */
+  isFormer(root: Store, peer: PubKey): boolean {
+    return (root.system.isFormerMember(peer) && !this.isKeeper(root, peer)) || this.#hasLeft(root, peer);
+  }
+
   /** A member's name, or the start of its key. */
   labelOf(store: Store, member: PubKey): string {
     const prefix = this.isKeeper(store, member) ? "keeper " : "";

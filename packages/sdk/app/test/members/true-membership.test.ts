@@ -1,9 +1,19 @@
 /** A join resolves, and a write counts as saved, only for a device that the other members take for one of theirs. */
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
+import { allOf } from "../../../../../test/harness/nodes/steps.ts";
 import { codesOf, refusalOf, scene } from "./account-scene.ts";
 
 type World = ReturnType<typeof scene>;
 type Device = Awaited<ReturnType<World["start"]>>;
+
+/** A service gets the parts of its node. */
+class MembershipAccess {
+  readonly membership: Record<"peersOf" | "mayRead" | "whyRemoved", (...args: never[]) => unknown>;
+
+  constructor({ membership }: Pick<MembershipAccess, "membership">) {
+    this.membership = membership;
+  }
+}
 
 /** Ann's team, with Ben on a laptop and a phone that reach each other. */
 async function flat(world: World) {
@@ -101,6 +111,61 @@ it("still writes while the keeper disputes the refusal of an admin", async () =>
   await his.tables.costs.insert({ amount: 1 });
 });
 
+/** Makes a device refuse all its peers as removed. */
+function lie({ node }: Device): void {
+  const { membership } = node.service(MembershipAccess);
+  vi.spyOn(membership, "peersOf").mockReturnValue([]);
+  vi.spyOn(membership, "mayRead").mockReturnValue(false);
+  vi.spyOn(membership, "whyRemoved").mockReturnValue("somebody has removed this node from the store");
+}
+
+it("lets an owner remove a member who falsely refuses them, and forgets that refusal then", async () => {
+  await using world = scene();
+  const { mesh, keeper } = world;
+  const { ann, laptop, phone, hers } = await flat(world);
+  const cara = await world.start("cara");
+  await cara.join(await hers.invite({ role: "admin" }));
+  await mesh.pass(5_000);
+  mesh.cut(ann.node, keeper, laptop.node, phone.node, cara.node);
+  lie(cara);
+  await mesh.pass(5_000);
+  mesh.heal(ann.node, cara.node);
+  await mesh.until(async () => (await hers.store.status()).membership === "removed", 120_000);
+  expect(await refusalOf(hers.remove("laptop", { force: true }))).toBe("removed: ask-readmission");
+
+  await hers.remove("cara", { force: true });
+  expect((await hers.store.status()).membership).toBe("member");
+  await hers.tables.costs.insert({ amount: 1 });
+});
+
+it("lets a removed admin neither remove a member who refuses them, nor add a device", async () => {
+  await using world = scene();
+  const { mesh } = world;
+  const { hers } = await flat(world);
+  const cara = await world.start("cara");
+  const team = await cara.join(await hers.invite({ role: "admin" }));
+  await mesh.pass(5_000);
+  await hers.remove("cara");
+  await mesh.pass(10_000);
+  expect(await refusalOf(team.remove("laptop", { force: true }))).toBe("removed: ask-readmission");
+  const { store } = mesh.device("cara").client;
+  await expect(store.addDevice({ store: "flat" })).rejects.toThrow("has removed this node");
+});
+
+it("asks a newcomer to try again while the inviter checks a sign-out", async () => {
+  await using world = scene();
+  const { mesh, keeper } = world;
+  const ann = await world.start("ann");
+  const invite = await (await ann.found("flat")).invite();
+  const ben = await world.start("ben");
+  mesh.cut(ben.node, keeper);
+  await ann.node.departures.whileWritesPause(async () => {
+    expect(await refusalOf(ben.join(invite))).toMatch(/^nobody-reachable: retry/);
+  });
+  await ben.join(invite);
+  expect(ann.people("flat")).toEqual(["ann", "ben"]);
+});
+
 it("does not take a new invite for an unused one while nobody can say whether the device was removed", async () => {
   await using world = scene();
   const { mesh, keeper } = world;
@@ -128,7 +193,7 @@ it("links no device to an account that has removed the maker of the link", async
   await expect(tablet.joinAccount(link)).rejects.toThrow("the inviter is no longer allowed to invite");
 });
 
-it.each([1, 5])("lets a person's last device back in as that person (invite for %i)", async (uses) => {
+it.each([1, 5])("lets a person's last device ask back in as that person (invite for %i)", async (uses) => {
   await using world = scene();
   const { mesh } = world;
   const { ann, laptop, hers, his, phrase, amounts } = await flat(world);
@@ -138,11 +203,9 @@ it.each([1, 5])("lets a person's last device back in as that person (invite for 
   await mesh.pass(5_000);
 
   const invite = await hers.invite({ uses });
-  if (uses > 1) {
-    expect(await refusalOf(laptop.join(invite))).toBe("awaiting-admin: ask-readmission");
-    const { problems } = await hers.store.status();
-    await hers.readmit(problems!.find(({ code }) => code === "member-asks-back")!.advice[0]!.subject!);
-  }
+  expect(await refusalOf(laptop.join(invite))).toBe("awaiting-admin: ask-readmission");
+  const { problems } = await hers.store.status();
+  await hers.readmit(problems!.find(({ code }) => code === "member-asks-back")!.advice[0]!.subject!);
   await (await laptop.join(invite)).tables.costs.update(id, { amount: 2 });
   await mesh.until(async () => expect(await amounts()).toEqual([2]));
   expect(ann.people("flat")).toEqual(["ann", "laptop"]);
@@ -162,4 +225,22 @@ it("tells a device that has left alone why it stays out, and does not let it ask
   await hers.readmit(advice!.subject!);
   await mesh.until(async () => expect(await phone.teamNames()).toEqual(["flat: member"]), 600_000);
   expect(ann.people("flat")).toEqual(["ann", "laptop,phone"]);
+});
+
+it("adds no device that its person's leaving has removed to that person, once they are back", async () => {
+  await using world = scene();
+  const { mesh } = world;
+  const { ann, laptop, phone, hers, his, phrase } = await flat(world);
+  const link = await hers.link();
+  await mesh.device("phone").stop();
+  await his.leave({ withoutPhrase: true });
+  await mesh.pass(5_000);
+  const tablet = await world.start("tablet");
+  await allOf(mesh.device("tablet").client.node.join({ token: link, phrase }));
+  await mesh.pass(5_000);
+  expect(ann.people("flat")).toEqual(["ann", "tablet"]);
+
+  mesh.cut(phone.node, laptop.node, tablet.node);
+  await (await world.start("phone")).join(await hers.invite());
+  expect(ann.people("flat")).toEqual(["ann", "phone", "tablet"]);
 });

@@ -281,7 +281,8 @@ async function unlock({ copy, contact, takeKeys }: In<"synced">, join: Join): Pr
   const { store, row } = copy;
   if (takeKeys) assertNotHeldBack(store, join);
   assertRecoveryIsWhole(store, contact, join);
-  assertIsMember(store, join);
+  // A contact that lacks this node's removal accepts it all the same, as another device of a removed person does.
+  if (store.isOpen) join.departures.assertInside(store);
 
   await takeKeys?.();
   const isReturn = row.isReturning === true || join.catalog.subtree(copy).some(({ isDamaged }) => isDamaged);
@@ -391,14 +392,6 @@ function assertRecoveryIsWhole(root: Store, contact: PubKey, { method, self }: J
   if (recovery === undefined || !root.isOpen) return;
   if (root.roster.wasAdmitted(self) && hasHeads(root, recovery)) return;
   throw new LatticeError("unavailable", reason`cannot recover through ${shortForm(contact)}: ${LACKS_HEADS}`);
-}
-
-/** A contact that lacks this node's removal accepts it all the same, as another device of a removed person does. */
-function assertIsMember(root: Store, { departures }: Join): void {
-  const why = root.isOpen ? departures.whyOut(root) : undefined;
-  if (why === undefined) return;
-  const text = reason`${why}; ${advice("ask-invite", "ask for a new invite", "for a new invite")}, or ${advice("ask-readmission", "ask an admin to readmit you")}`;
-  throw new LatticeError("permission-denied", coded("removed", {}, text));
 }
 
 function hasHeads({ history }: Store, { heads }: Recovering): boolean {

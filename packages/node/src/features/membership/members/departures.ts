@@ -351,6 +351,18 @@ export class Departures implements NodeFeature {
     return state?.kind === "leaving" || state?.isDisputed === true ? undefined : state?.text;
   }
 
+  assertInside(store: Store): void {
+    const why = this.whyOut(store);
+    if (why === undefined) return;
+    const text = reason`${why}; ${advice("ask-invite", "ask for a new invite", "for a new invite")}, or ${advice("ask-readmission", "ask an admin to readmit you")}`;
+    throw new LatticeError("permission-denied", coded("removed", {}, text));
+  }
+
+  /** See `RemovalClaims.mayContest`. */
+  mayContest(root: Store, target: PubKey): boolean {
+    return this.#claims.mayContest(root, target);
+  }
+
   onSessionSame(session: SyncSession): Promise<void> {
     return this.#claims.save(session.store, session);
   }

@@ -6,7 +6,7 @@
  * for less than the refuser's: the devices of a removed person all lack the revocation, and go on syncing with each other.
  */
 import type { Store } from "@lattice/kernel";
-import { equalBytes } from "@lattice/model";
+import { equalBytes, type PubKey } from "@lattice/model";
 import { REMOVED, type SyncSession } from "@lattice/sync";
 import type { RemovalSource } from "../../../stores/inventory.ts";
 import type { Stores } from "../../../stores/stores.ts";
@@ -34,7 +34,7 @@ export class RemovalClaims {
   strongest(root: Store): RemovalClaim | undefined {
     const trustOf = ({ source }: RemovalClaim): number =>
       this.#options.membership.trustIn(root, source?.peer);
-    return [...this.#present(root), ...this.#saved(root)].sort((a, b) => trustOf(b) - trustOf(a))[0];
+    return this.#all(root).sort((a, b) => trustOf(b) - trustOf(a))[0];
   }
 
   /** Whether the last answer of any peer was a refusal, even a disputed one. */
@@ -45,6 +45,17 @@ export class RemovalClaims {
   /** Whether the last answer of a peer was a refusal that no other peer disputes. */
   isShutOut(root: Store): boolean {
     return this.#present(root).some((claim) => !this.isDisputed(root, claim));
+  }
+
+  /**
+   * Whether this node may remove `target` although it believes a claim. An owner may remove the other person or the keeper
+   * that makes one, or a single liar could lock all owners out.
+   */
+  mayContest(root: Store, target: PubKey): boolean {
+    const { system, roster, author } = root;
+    const person = system.personOf(target);
+    if (!roster.can(author, "own") || equalBytes(person, system.personOf(author))) return false;
+    return this.#all(root).some(({ source }) => source && equalBytes(system.personOf(source.peer), person));
   }
 
   isDisputed(root: Store, { source }: RemovalClaim): boolean {
@@ -76,27 +87,37 @@ export class RemovalClaims {
     );
   }
 
+  #all(root: Store): RemovalClaim[] {
+    return [...this.#present(root), ...this.#saved(root)];
+  }
+
   /** The claims of the peers whose last answer was that this node no longer belongs to the store. */
   #present(root: Store): (RemovalClaim & { source: RemovalSource })[] {
     const { connector, membership } = this.#options;
-    return connector.refusals(root, REMOVED).map(({ peer, message, grantCount }) => ({
+    const refusals = connector.refusals(root, REMOVED).filter(({ peer }) => !this.#isVoid(root, peer));
+    return refusals.map(({ peer, message, grantCount }) => ({
       text: quote(membership.labelOf(root, peer), message),
       source: { peer, grantCount },
     }));
   }
 
   /**
-   * The saved claim ends if it is disputed, or if this node has been admitted again since. It also ends if no peer is
+   * The saved claim ends if it is disputed or void, or if this node has been admitted again since. It also ends if no peer is
    * left, because no session could then dispute it.
    */
   #saved(root: Store): RemovalClaim[] {
     const { catalog, membership } = this.#options;
     const { removal: text, removalSource: source } = catalog.entryOf(root)?.row ?? {};
-    if (text === undefined) return [];
+    if (text === undefined || (source && this.#isVoid(root, source.peer))) return [];
     const claim = { text, source };
     const isReadmitted = source && root.isOpen && grantCountOf(root.system, root.author) > source.grantCount;
     const hasEnded = isReadmitted || this.isDisputed(root, claim) || membership.peersOf(root).length === 0;
     return hasEnded ? [] : [claim];
+  }
+
+  /** A claim ends with the membership of its source, which may have been removed for that very lie. */
+  #isVoid(root: Store, source: PubKey): boolean {
+    return root.isOpen && this.#options.membership.isFormer(root, source);
   }
 }
 
