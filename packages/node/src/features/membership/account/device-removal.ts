@@ -173,7 +173,7 @@ async function prepareTeams({ plan }: In<"out-of-account">, { own, joiner }: Par
   // team is a warning and not a failure.
   const isPersonOut = ({ error }: TeamFailure): boolean => codeIn(reasonOf(error))?.code === "awaiting-admin";
   const warnings = [...plan.warnings, ...notEntered.filter(isPersonOut).map(onlyAdminsCanRemove)];
-  const failures = notEntered.filter((each) => !isPersonOut(each));
+  const failures = notEntered.filter((each) => !isPersonOut(each)).map(withAdviceToLeave);
   return { kind: "in-teams", plan: { ...plan, warnings }, failures };
 }
 
@@ -245,6 +245,16 @@ function otherDevicesThatGo(plan: RemovalPlan, teams: readonly TeamRemoval[]): R
 function onlyAdminsCanRemove({ team }: TeamFailure): Reason {
   const text = `your phrase is no longer in "${team}", so only its admins can remove the device there`;
   return coded("team-missing", { team }, text);
+}
+
+/**
+ * A keeper that does not know the phrase may have lost the person's removal, or the team may have left that keeper. Only
+ * the user knows whether they are still in the team, so it stays a failure, but with a way out.
+ */
+function withAdviceToLeave({ team, error }: TeamFailure): TeamFailure {
+  if (error.code !== "invite-invalid") return { team, error };
+  const text = reason`${reasonOf(error)}; if you are no longer in the team, ${advice("leave-team", "leave it", team)}`;
+  return { team, error: new LatticeError(error.code, text, { cause: error }) };
 }
 
 function notPreviewed(team: string): Reason {
