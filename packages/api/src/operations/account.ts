@@ -166,7 +166,7 @@ export const account: Operations<"account"> = {
   removeFromAccount: {
     kind: "write",
     defaults: { device: "", dryRun: false, sinceMs: 0n, force: false, keep: [] },
-    optional: { phrase: "", withoutPhrase: false, keepAdmitted: false, evictAdmitted: false },
+    optional: { phrase: "", keepAdmitted: false, evictAdmitted: false, withoutPhrase: false },
     async run(node, request, { signal }) {
       const own = await node.account();
       const wanted = await removalOf(node, request);
