@@ -31,7 +31,7 @@ export type { KeeperStatus } from "./features/secrecy/keepers/keeper-status.ts";
 export type { ChildChoice, Closure } from "./features/membership/lifecycle/lifecycle.ts";
 export type { Kept } from "./features/membership/members/keep-writes.ts";
 export type { CutPreview, StoreCut } from "./features/membership/members/preview/preview-cut.ts";
-export { RoleChanges } from "./features/membership/members/role-changes.ts";
+export { RoleChanges, stayedWithoutOwnKeys } from "./features/membership/members/role-changes.ts";
 export type { RoleOutcome, RoleRequest } from "./features/membership/members/role-steps.ts";
 export { hasGoneAlone, returningKeyOf } from "./features/membership/people/has-gone-alone.ts";
 export { PhraseReplacement } from "./features/membership/people/phrase-replacement.ts";

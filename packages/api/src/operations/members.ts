@@ -1,7 +1,7 @@
 /** The operations that change the roles of people and their devices. */
 import { parseRole, type Store } from "@lattice/kernel";
 import { advice, equalBytes, LatticeError, reason, toHex } from "@lattice/model";
-import { RoleChanges, type NodeCore, type RoleRequest } from "@lattice/node";
+import { RoleChanges, stayedWithoutOwnKeys, type NodeCore, type RoleRequest } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import {
   findDevice,
@@ -134,9 +134,14 @@ export const members: Operations<"members"> = {
     async run(node, request, { signal }) {
       const store = node.open(request.store);
       // `leave` refuses a child store, and says why.
-      if (store.parent === undefined)
-        await node.service(RoleChanges).removeOwnKeys(store, { ...request, signal });
-      return await members.leave.run(node, request, { signal });
+      const hasRemovedKeys =
+        store.parent === undefined &&
+        (await node.service(RoleChanges).removeOwnKeys(store, { ...request, signal }));
+      try {
+        return await members.leave.run(node, request, { signal });
+      } catch (cause) {
+        throw hasRemovedKeys ? stayedWithoutOwnKeys(cause) : cause;
+      }
     },
   },
 };

@@ -31,11 +31,6 @@ export const EXCEPTIONS: Readonly<Record<string, Exception>> = {
     matches: ({ law, problem, device }, cell) =>
       law === 3 && problem?.code === "phrase-wrong" && cell?.device === "behind" && device.outranksPaper,
   },
-  "a deletion on an unmoved device that spares the newer account": {
-    example: "deleteAccount,renewedOwner,behind,replaced,earlier,command",
-    matches: ({ cause }, cell) =>
-      cause === "the account still opens" && cell?.device === "behind" && cell.secret === "earlier",
-  },
   "a former member's recovery from their own device, without a keeper": {
     example: "recoverByLink,removed,only,none,right,command",
     matches: ({ cause }, cell) =>

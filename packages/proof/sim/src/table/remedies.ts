@@ -1,16 +1,16 @@
 /** What the people of a cell do with advice, beside what those of a year do. */
-import { pursue, type Remedies } from "../year/advice.ts";
+import { pursue, type Goal, type Remedies } from "../year/advice.ts";
 import { membersOf, type Device } from "../year/model.ts";
 import { askOther, findPhrase, reunite, type Scene } from "./scene.ts";
 
 export function remediesForErrors(scene: Scene): Remedies {
   const { town, club, person, other, passkeys } = scene;
+  const hasPhrase = (): boolean => person.paper !== undefined || passkeys.hasPasskey;
   return {
     retry: () => () => reunite(scene),
     "stay-online": () => () => reunite(scene),
     "give-phrase": ({ device, choices }) =>
-      (person.paper !== undefined || passkeys.hasPasskey) &&
-      (async () => (choices.phrase = await findPhrase(scene, device))),
+      hasPhrase() && (async () => (choices.phrase = await findPhrase(scene, device))),
     "give-old-phrase": ({ choices }) =>
       person.paper !== undefined && (() => (choices.oldPhrase = person.paper)),
     "confirm-phrase":
@@ -21,6 +21,10 @@ export function remediesForErrors(scene: Scene): Remedies {
       ({ device }) =>
       () =>
         writePhraseDown(scene, device),
+    "bring-teams": (at) => {
+      if (at.problem.code !== "newer-phrase") return () => (at.choices.bringTeams = true);
+      return hasPhrase() && (async () => (at.choices.phrase = await followNewerPhrase(scene, at)));
+    },
     // People force a call only if waiting is not advised, so that useless waiting shows as a dead end.
     force: ({ problem, choices }) =>
       !problem.advice.some(({ kind }) => kind === "retry") && (() => (choices.force = true)),
@@ -41,24 +45,30 @@ export function remediesForErrors(scene: Scene): Remedies {
   };
 }
 
+/** Moves the device to the account of the person's present phrase, and returns that phrase. */
+async function followNewerPhrase(
+  scene: Scene,
+  at: Pick<Goal<unknown>, "town" | "device" | "club">,
+): Promise<string | undefined> {
+  const { town } = scene;
+  const phrase = await findPhrase(scene, at.device);
+  if (phrase === undefined) return undefined;
+  const keeper = town.usesKeepers ? town.keeper.address() : "";
+  await pursue({
+    ...at,
+    what: "move",
+    remedies: remediesForErrors(scene),
+    attempt: (edge, choices) => edge.recover({ ...choices, phrase, keeper, bringTeams: true }),
+  });
+  return phrase;
+}
+
 /** People follow a warning as it stands, and add nothing that it has not asked for. */
 export function remediesForWarnings(scene: Scene): Remedies {
   const { town, club, person } = scene;
   const remedies = remediesForErrors(scene);
   return {
-    "bring-teams": (at) =>
-      at.problem.code === "newer-phrase" &&
-      (async () => {
-        const phrase = await findPhrase(scene, at.device);
-        if (phrase === undefined) return;
-        const keeper = town.usesKeepers ? town.keeper.address() : "";
-        await pursue({
-          ...at,
-          what: "move",
-          remedies,
-          attempt: (edge, choices) => edge.recover({ ...choices, phrase, keeper, bringTeams: true }),
-        });
-      }),
+    "bring-teams": (at) => at.problem.code === "newer-phrase" && (() => followNewerPhrase(scene, at)),
     revoke: (at) =>
       !club.roles.has(person) &&
       (() =>

@@ -4,6 +4,7 @@ import { kvstore } from "@lattice/kvstore";
 import { rows } from "@lattice/rows";
 import { z } from "zod";
 import { failureOf } from "../../../../../test/harness/failure-of.ts";
+import type { Settings } from "../../../../../test/harness/nodes/device.ts";
 import { Mesh } from "../../../../../test/harness/nodes/mesh.ts";
 import { defineApp, file, problemOf, richText, table, type Problem } from "../../src/index.ts";
 
@@ -22,8 +23,8 @@ export function scene() {
   const keeper = mesh.keeper();
   keeper.start();
   const defined = defineApp({ tables: { costs }, account: { keeper: keeper.address(), tables: { notes } } });
-  async function start(name: string, { isPage = false } = {}) {
-    const node = await mesh.node(name);
+  async function start(name: string, { isPage = false, ...settings }: Settings & { isPage?: boolean } = {}) {
+    const node = await mesh.node(name, settings);
     await node.setName(name);
     const running = { node, isPage, close: async () => undefined };
     const app = defined.on({

@@ -2,6 +2,8 @@
 import { strFromU8, unzipSync } from "fflate";
 import { describe, expect, it, vi } from "vitest";
 import { failureOf } from "../../../../../test/harness/failure-of.ts";
+import type { Settings } from "../../../../../test/harness/nodes/device.ts";
+import { forgeFormerLink, omitFormerLinks } from "../../../../../test/harness/nodes/former-links.ts";
 import { codesOf, refusalOf, scene } from "./account-scene.ts";
 
 type World = ReturnType<typeof scene>;
@@ -61,6 +63,27 @@ describe("a sign-out", () => {
     await world.mesh.until(() => expect(his.tables.costs.list()).rejects.toThrow("destroyed"), 120_000);
   });
 
+  it("keeps the unsent private rows of a removed device that has restarted offline", async () => {
+    await using world = scene();
+    const { mesh, keeper } = world;
+    const { ann, ben, phrase } = await annAndBen(world);
+    const phone = await world.start("phone");
+    await phone.recover({ phrase });
+    const { tables } = (await phone.account.open())!;
+    await mesh.pass(5_000);
+    // The copy of a team would stop the sign-out too.
+    await phone.node.forget(phone.node.resolve("flat"), { force: true });
+    mesh.cut(phone.node, keeper, ann.node, ben.node);
+    await tables.notes.insert({ text: "Dear diary" });
+    await ben.account.removeDevice("phone", { phrase, force: true });
+    mesh.heal(phone.node, keeper);
+    await mesh.until(async () => (await phone.status()).state === "ended", 120_000);
+    await mesh.device("phone").stop();
+    await keeper.stop();
+    const { account } = await world.start("phone");
+    expect(await refusalOf(account.signOut())).toBe("only-here: recover-account,force");
+  });
+
   it("erases both accounts of an unfinished move by force", async () => {
     await using world = scene();
     const { phrase } = await annAndBen(world);
@@ -97,6 +120,84 @@ it.each(["signOut", "leave", "delete"] as const)(
     await world.mesh.until(() => expect(ann.people("flat")).toEqual(["ann"]));
   },
 );
+
+it.each(["leave", "delete"] as const)(
+  "takes all keys out with %s, although one member claims to have removed the person",
+  async (call) => {
+    await using world = scene();
+    const { mesh, keeper } = world;
+    const { ann, ben, hers, his, phrase } = await annAndBen(world);
+    const cara = await world.start("cara");
+    await cara.join(await hers.invite());
+    await mesh.pass(5_000);
+    // Nobody else gets Ann's revocation, so for them her refusal is a lie.
+    mesh.cut(cara.node, ann.node, ben.node);
+    mesh.cut(ann.node, keeper);
+    await hers.remove("ben", { force: true });
+    mesh.heal(ann.node, ben.node);
+    await mesh.until(() => ben.node.departures.stateOf(ben.node.open("flat"))?.isDisputed === true, 120_000);
+
+    expect(await (call === "leave" ? his.leave : ben.account.delete)({ phrase })).toEqual([]);
+    await mesh.device("ben").stop();
+    await mesh.pass(5_000);
+    expect(cara.people("flat")).toEqual(["ann", "cara"]);
+    expect(cara.node.open("flat").system.recoveryKeys()).toHaveLength(2);
+  },
+);
+
+describe("leaving a team", () => {
+  it("refuses on a removed device that has restarted offline", async () => {
+    await using world = scene();
+    const { hers, phrase } = await annAndBen(world);
+    await hers.remove("ben", { force: true });
+    await world.mesh.pass(5_000);
+    for (const each of [world.keeper, world.mesh.device("ben")]) await each.stop();
+    const { account } = await world.start("ben");
+    expect(await refusalOf(account.leave("flat", { phrase }))).toBe("team-ended: force");
+  });
+
+  it("first saves what the user has typed", async () => {
+    await using world = scene();
+    const { ben, hers, his, phrase } = await annAndBen(world);
+    const cost = (await his.tables.costs.get(await his.tables.costs.insert({ amount: 1 })))!;
+    for (const amount of [2, 3]) void cost.$set({ amount });
+    await ben.account.leave("flat", { phrase });
+    await world.mesh.until(async () => expect(await hers.tables.costs.list()).toMatchObject([{ amount: 3 }]));
+  });
+
+  it("says that the phrase is out if the other owner has left in between", async () => {
+    await using world = scene();
+    const { ann, ben, hers, his, phrase } = await annAndBen(world);
+    await hers.setRole("ben", "owner");
+    await his.synced();
+    const { departures } = ben.node;
+    const leave = departures.leave.bind(departures);
+    vi.spyOn(departures, "leave").mockImplementation(async (root, options) => {
+      await hers.leave({ phrase: await ann.savePhrase() });
+      await his.synced();
+      await leave(root, options);
+    });
+    const failure = await failureOf(his.leave({ phrase }));
+    expect(failure).toMatchObject({
+      message: expect.stringContaining("your other keys are out"),
+      details: { outcome: "written" },
+    });
+    expect(await refusalOf(Promise.reject(failure))).toMatch(/^only-owner/);
+  });
+});
+
+it("names a root of another type in the export, with an account or without one", async () => {
+  await using world = scene();
+  const { node, account, found } = await world.start("ann");
+  const leftOut = async (): Promise<unknown> => {
+    const files = unzipSync(new Uint8Array(await (await account.export()).arrayBuffer()));
+    return JSON.parse(strFromU8(files["account.json"]!)).leftOut;
+  };
+  await node.createStore({ name: "settings", type: "core:kvstore" });
+  expect(await leftOut()).toEqual(['the store "settings" of type core:kvstore']);
+  await found("flat");
+  expect(await leftOut()).toEqual(['the store "settings" of type core:kvstore']);
+});
 
 describe("a removed person on a new device", () => {
   async function recovered(world: World) {
@@ -176,6 +277,31 @@ describe("a deletion", () => {
     ]);
   });
 
+  it("keeps what another device writes after the checks", async () => {
+    await using world = scene();
+    const { mesh, keeper } = world;
+    const { ann, ben, phrase } = await annAndBen(world);
+    await ben.join(await (await ann.found("club")).invite());
+    const phone = await world.start("phone");
+    await phone.recover({ phrase });
+    await mesh.pass(5_000);
+    mesh.cut(phone.node, keeper, ann.node);
+    const store = (await ben.node.account()).teams().at(-1)!.system.name();
+    const last = (await phone.resume({ store }))!;
+    const { departures } = ben.node;
+    const leave = departures.leave.bind(departures);
+    vi.spyOn(departures, "leave").mockImplementationOnce(async (root, options) => {
+      await leave(root, options);
+      mesh.cut(phone.node, ben.node);
+      await last.tables.costs.insert({ amount: 1 });
+      await mesh.pass(60_000);
+      mesh.heal(phone.node, ben.node);
+    });
+    await ben.account.delete({ phrase });
+    const { costs } = (await ann.resume({ store }))!.tables;
+    await mesh.until(async () => expect(await costs.list()).toMatchObject([{ amount: 1 }]));
+  });
+
   it("destroys an account that was only archived", async () => {
     await using world = scene();
     const { ann, ben, phrase } = await annAndBen(world);
@@ -212,6 +338,89 @@ describe("a deletion", () => {
       expect([device.node.entries(), await opensAccount(world, oldPhrase)]).toEqual([[], false]);
     },
   );
+
+  it("destroys the former account after a move that has noted no link", async () => {
+    await using world = scene();
+    const { phrase } = await annAndBen(world);
+    const desk = await world.start("desk");
+    await desk.found("club");
+    const oldPhrase = await desk.savePhrase();
+    {
+      using _ = omitFormerLinks();
+      await desk.recover({ phrase, oldPhrase, bringTeams: true });
+    }
+    expect(await desk.account.delete({ phrase })).toEqual([]);
+    expect(await opensAccount(world, oldPhrase)).toBe(false);
+  });
+
+  it.each([true, false])("is not misled by a thief's links (removed as of before: %s)", async (isCut) => {
+    await using world = scene();
+    const { ben, phrase: oldPhrase } = await annAndBen(world);
+    await ben.account.newPhrase();
+    const phrase = await ben.savePhrase();
+    const phone = await world.start("phone");
+    await phone.recover({ phrase });
+    await world.mesh.pass(5_000);
+    const since = world.mesh.clock.now();
+    await world.mesh.pass(5_000);
+    for (let count = 0; count < 5; count++) await forgeFormerLink(phone.node.open("my-account"), []);
+    await world.mesh.pass(5_000);
+    await ben.account.removeDevice("phone", { phrase, ...(isCut && { since }) });
+    expect(codesOf(await ben.account.delete({ phrase }))).toEqual(["keys-remain"]);
+    expect(await opensAccount(world, oldPhrase)).toBe(false);
+  });
+
+  it("does not follow a thief's link to a team", async () => {
+    await using world = scene();
+    const ann = await world.start("ann");
+    const flat = await ann.found("flat");
+    const ben = await world.start("ben");
+    const his = await ben.join(await flat.invite({ role: "owner" }));
+    await ann.savePhrase();
+    {
+      using _ = omitFormerLinks();
+      await ann.account.newPhrase();
+    }
+    const phrase = await ann.savePhrase();
+    await forgeFormerLink(ann.node.open("my-account"), await flat.link());
+    await ann.account.delete({ phrase });
+    await his.synced();
+    expect([await ben.teamNames(), ben.people("flat")]).toEqual([["flat: member"], ["ben"]]);
+  });
+
+  it.each([
+    { hasSecondDevice: false, warnings: [] },
+    { hasSecondDevice: true, warnings: ["account-not-deleted"] },
+  ])("warns of a former account without a keeper if a device has it: %o", async (wanted) => {
+    await using world = scene();
+    const { phrase } = await annAndBen(world);
+    const desk = await world.start("desk");
+    await desk.account.save();
+    const oldPhrase = await desk.savePhrase();
+    if (wanted.hasSecondDevice) {
+      // Like a page, the phone has no address.
+      const wrap: Settings["wrap"] = ({ transport }) =>
+        void Object.assign(transport, { addresses: () => [] });
+      await (await world.start("phone", { wrap })).joinAccount(await desk.account.link());
+      await world.mesh.device("phone").stop();
+    }
+    await desk.recover({ phrase, oldPhrase, bringTeams: true });
+    await world.mesh.device("desk").stop();
+    const tablet = await world.start("tablet");
+    await tablet.recover({ phrase });
+    expect(codesOf(await tablet.account.delete({ phrase }))).toEqual(wanted.warnings);
+  });
+
+  it("refuses on a device that has not followed a newer phrase", async () => {
+    await using world = scene();
+    const { ann, ben, phrase } = await annAndBen(world);
+    const phone = await world.start("phone");
+    await phone.recover({ phrase });
+    await phone.account.newPhrase();
+    expect(await refusalOf(ben.account.delete({ phrase }))).toBe("newer-phrase: bring-teams,force");
+    expect(ann.people("flat")).toEqual(["ann", "ben,phone"]);
+    expect(codesOf(await ben.account.delete({ phrase, force: true }))).toEqual(["account-not-deleted"]);
+  });
 
   it("reports a former account that is two lost phrases away", async () => {
     await using world = scene();

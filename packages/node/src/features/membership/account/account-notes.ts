@@ -31,8 +31,10 @@ export interface Notes {
    * The phrases of the person's earlier accounts. Cut notes count too: a device that has moved here with its old phrase
    * may be stolen, and in its teams only that phrase outranks it.
    */
-  readonly formerPhrases: readonly account.FormerPhrase[];
+  readonly formerPhrases: readonly FormerPhraseNote[];
 }
+
+type FormerPhraseNote = account.FormerPhrase & Pick<Listing, "author" | "isCut">;
 
 export interface ListedTeam {
   readonly genesisHash: Hash;
@@ -152,13 +154,13 @@ export class AccountNotes {
 
 function foldNotes(root: Store, written: readonly WrittenNote[]): Notes {
   let phraseKey: Uint8Array | undefined;
-  const formerPhrases: account.FormerPhrase[] = [];
+  const formerPhrases: FormerPhraseNote[] = [];
   const consents = new Map<string, Uint8Array>();
   const ownKeepers = new Set<string>();
   for (const { note, author, isCut } of written) {
     // The genesis proves the phrase key, so its author does not matter.
     if (note.oneofKind === "phraseKey" && isPhraseKeyOf(root, note.phraseKey)) phraseKey = note.phraseKey;
-    if (note.oneofKind === "formerPhrase") formerPhrases.push(note.formerPhrase);
+    if (note.oneofKind === "formerPhrase") formerPhrases.push({ ...note.formerPhrase, author, isCut });
     if (isCut) continue;
     if (note.oneofKind === "ownKeeper") ownKeepers.add(bytesKey(note.ownKeeper));
     if (note.oneofKind === "consent")

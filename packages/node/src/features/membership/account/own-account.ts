@@ -276,17 +276,16 @@ export class OwnAccount {
       .filter((each) => !each.parent && !accounts.includes(each) && this.isActive(each));
   }
 
-  /** Whether a root is open and not destroyed, and this node is a member that is neither leaving nor removed. */
+  /**
+   * Whether a root is open and not destroyed, and this node is a member that is neither leaving nor removed. A disputed
+   * claim of a removal does not count, or one lying member could hide the team from all that the account does.
+   */
   isActive(root: Store): boolean {
     const { catalog, lifecycle, departures } = this.ports;
     const entry = catalog.entryOf(root);
-    return (
-      root.isOpen &&
-      entry !== undefined &&
-      root.system.isMember(root.author) &&
-      departures.stateOf(root) === undefined &&
-      !lifecycle.isDestroyed(entry)
-    );
+    if (!root.isOpen || entry === undefined || !root.system.isMember(root.author)) return false;
+    const departure = departures.stateOf(root);
+    return (departure === undefined || departure.isDisputed === true) && !lifecycle.isDestroyed(entry);
   }
 
   /** This node's copy of any store. Undefined if it has none that is open. */

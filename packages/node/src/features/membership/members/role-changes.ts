@@ -18,6 +18,8 @@ import {
   equalBytes,
   LatticeError,
   reason,
+  reasonOf,
+  withOutcome,
   type Hash,
   type PubKey,
   type Reason,
@@ -32,7 +34,7 @@ import { risksText } from "../../copies/custody/risk.ts";
 import { actorOf, ownActor, type Actor } from "../people/actor.ts";
 import { isUnconfirmed, presentKeys } from "../people/grants.ts";
 import { mayCloseLater, needsClosing, withdrawInvite } from "../people/closings.ts";
-import { unseenJoins } from "./preview/cut-warnings.ts";
+import { assertNoEviction, unseenJoins } from "./preview/cut-warnings.ts";
 import { keysToReadmit } from "../people/has-gone-alone.ts";
 import { notAMember } from "./departures.ts";
 import { handOver } from "./hand-over.ts";
@@ -224,7 +226,7 @@ export class RoleChanges {
   /**
    * Takes the first step when a whole person leaves: it removes all its keys except this node, which then leaves like
    * any device. With `isPartial`, the keys that the actor does not outrank stay, and are not an error. A dry run
-   * still fetches what only those devices hold.
+   * still fetches what only those devices hold. Resolves with whether there are keys to remove.
    */
   async removeOwnKeys(
     store: Store,
@@ -233,10 +235,10 @@ export class RoleChanges {
       signal: AbortSignal;
       isPartial?: boolean;
     },
-  ): Promise<void> {
+  ): Promise<boolean> {
     const root = this.#options.catalog.openRootOf(store);
     const { system, roster, author } = root;
-    if (presentKeys(system, author).every((key) => equalBytes(key, author))) return;
+    if (presentKeys(system, author).every((key) => equalBytes(key, author))) return false;
 
     const actor = this.#actorOf(root, request.phrase);
     const isSynced = await this.#sync(root, { ...request, member: author });
@@ -249,22 +251,32 @@ export class RoleChanges {
       includesBytes([author, actor.key], key) ||
       (request.isPartial === true && !roster.mayRevoke(actor.key, key));
     const targets = presentKeys(system, author).filter((key) => !isSkipped(key));
+    const isByRecoveryKey = !equalBytes(actor.key, author);
+    if (targets.length === 0 && !isByRecoveryKey) return false;
+
     const revocation = { ...request, actor, targets, role: Role.UNSPECIFIED, isSynced };
     const remove = async (): Promise<void> => {
       if (request.isDryRun === true) return;
       if (targets.length > 0) await this.#revoker.revoke(root, revocation);
       // A recovery key cannot revoke itself, so it steps down, once it no longer needs its rank.
-      if (!equalBytes(actor.key, author))
+      if (isByRecoveryKey)
         await stepDownAs(root, actor, { role: Role.UNSPECIFIED, random: this.#options.random });
     };
 
     // A dry run refuses an impossible removal before anything is fetched.
-    if (targets.length > 0) await this.#revoker.revoke(root, { ...revocation, isDryRun: true });
+    if (targets.length > 0) {
+      const preview = await this.#revoker.revoke(root, { ...revocation, isDryRun: true });
+      if (!request.force) assertNoEviction([preview]);
+    }
     const members = devicesAmong(root, targets);
-    if (request.force || members.length === 0) return await remove();
+    if (request.force || members.length === 0) {
+      await remove();
+      return true;
+    }
     if (this.#isRestored(root, members)) throw restoredCopy(SYNC_OR_FORCE);
     const rescued = await this.#rescue.run(root, { ...request, members }, remove);
     assertNoRisk(rescued, this.#namesOf(root, members));
+    return true;
   }
 
   /**
@@ -484,4 +496,10 @@ function cannotRemoveItself(): LatticeError {
 function restoredCopy(remedy: Reason): LatticeError {
   const text = reason`this copy comes from a backup, so this change would cut all writes since then: ${remedy}`;
   return new LatticeError("failed-precondition", text);
+}
+
+/** The error for a node that fails to leave after `removeOwnKeys`, as when the other owner has left meanwhile. */
+export function stayedWithoutOwnKeys(cause: unknown): LatticeError {
+  const text = reason`your other keys are out, such as a recovery phrase, but this device is not: ${reasonOf(cause)}`;
+  return withOutcome(cause, "written", text);
 }

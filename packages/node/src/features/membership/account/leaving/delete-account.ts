@@ -55,8 +55,8 @@ async function endAll(own: OwnAccount, plan: DeletionPlan, request: LeaveRequest
   const { catalog, lifecycle } = own.ports;
   const warnings: Reason[] = [];
   for (const team of plan.toLeave) {
-    // The plan has run the checks that `force` skips. A second run could refuse after the first team is left.
-    warnings.push(...(await leaveAsPerson(own, own.storeOf(team)!, { ...request, force: true })));
+    // The checks of the plan run again, because the person's other devices may have written since.
+    warnings.push(...(await leaveAsPerson(own, own.storeOf(team)!, request)));
     await noteTeamGone(own, team);
   }
   for (const root of plan.toDestroy) {

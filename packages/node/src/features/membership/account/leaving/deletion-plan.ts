@@ -5,12 +5,30 @@
  * accounts that this device lacks, because only a member can see what deleting would do to them.
  */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, type Hash, type PubKey, type Reason } from "@lattice/model";
+import {
+  advice,
+  coded,
+  equalBytes,
+  LatticeError,
+  reason,
+  type Hash,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
+import { teamName } from "../../../../stores/store-name.ts";
+import { FOLLOW_PHRASE } from "../../members/newer-phrase.ts";
 import type { AccountParts } from "../account-parts.ts";
+import { newerPhraseMaker } from "../move/move-findings.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { enterFormerAccounts } from "./former-accounts.ts";
 import { notSynced, phraseFor, type LeaveRequest } from "./leave-request.ts";
-import { assertMayLeave, enterToLeave } from "./leave-team.ts";
+import { askKeepers, assertMayLeave, enterToLeave } from "./leave-team.ts";
+
+const NEWER_NOT_DELETED = coded(
+  "account-not-deleted",
+  {},
+  reason`another device has made a newer phrase, whose account may remain: if it is yours, ${advice("recover-account", "recover with it")}, and delete that too`,
+);
 
 /** Roots are named by their genesis hashes, because a sync can replace a `Store`. */
 export interface DeletionPlan {
@@ -32,10 +50,12 @@ export async function planDeletion(parts: AccountParts, request: LeaveRequest): 
   own.rootOrThrow().gate.assert("system-write");
 
   const listed = [...own.notes.teams.values()];
+  await Promise.all(listed.map(({ genesisHash }) => askKeepers(own, genesisHash)));
   const ofAbsentTeams = await Promise.all(
     listed.map((team) => enterToLeave(parts, team, { ...request, phrase })),
   );
   const teams = await syncedTeams(own, request);
+  const ofNewerAccount = checkNewerAccount(own, teams, request);
   const shared = teams.filter(hasOtherPeople);
   for (const root of shared) await assertMayLeave(own, root, request);
   // If the person is alone in a team without being its owner, the team stays, and the deletion warns of it.
@@ -46,8 +66,26 @@ export async function planDeletion(parts: AccountParts, request: LeaveRequest): 
   return {
     toLeave: shared.map(({ genesisHash }) => genesisHash),
     toDestroy: [...owned, ...former.roots].map(({ genesisHash }) => genesisHash),
-    warnings: [...ofAbsentTeams.flat(), ...former.warnings],
+    warnings: [...ofAbsentTeams.flat(), ...ofNewerAccount, ...former.warnings],
   };
+}
+
+/**
+ * Nothing leads from an account to the one that another device has moved to, so a deletion cannot reach that. Without
+ * `force`, this throws if the newer phrase is in a team, which would lose it. Returns a warning otherwise.
+ */
+function checkNewerAccount(own: OwnAccount, teams: readonly Store[], request: LeaveRequest): Reason[] {
+  const hasNewerPhrase = (root: Store): boolean => newerPhraseMaker(own, root) !== undefined;
+  const root = teams.find(hasNewerPhrase);
+  if (root === undefined) return hasNewerPhrase(own.rootOrThrow()) ? [NEWER_NOT_DELETED] : [];
+  if (request.force === true) return [NEWER_NOT_DELETED];
+
+  const device = newerPhraseMaker(own, root)!.name;
+  const text = reason`${device} has given you a newer phrase, whose account would remain: if you have it, first ${FOLLOW_PHRASE}; otherwise ${advice("force", "force it")}`;
+  throw new LatticeError(
+    "failed-precondition",
+    coded("newer-phrase", { team: teamName(root), device }, text),
+  );
 }
 
 /** A team that has not synced may have members that this device does not know, so it stays as it is. */

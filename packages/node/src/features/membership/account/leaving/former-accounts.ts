@@ -22,6 +22,7 @@ import { decodeStoreLink, encodeStoreLink } from "@lattice/systemstore";
 import { ACCOUNT_LINKS_MAX, ACCOUNT_TEAMS_MAX } from "../../../../limits.ts";
 import type { Link } from "../../joining/join-method.ts";
 import { startJoin } from "../../joining/joining.ts";
+import { includesBytes } from "../../members/key-checks.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { isGenesisOfPhrase, isPhraseKeyOf } from "../account-genesis.ts";
 import { isAddedByRemovedDevice, type ListedTeam } from "../account-notes.ts";
@@ -36,6 +37,12 @@ const NOT_DELETED = coded(
   {},
   "an earlier account of yours may remain, because this device cannot enter it: delete it on a device that still has it, or after a recovery with its phrase or passkey",
 );
+
+interface NotedLink {
+  readonly link: Link;
+  readonly author: PubKey;
+  readonly isCut: boolean;
+}
 
 type Outcome =
   | { kind: "entered"; root: Store }
@@ -80,7 +87,8 @@ function copyOf(own: OwnAccount, phraseKey: Uint8Array): Store | undefined {
 
 /** A person who has moved back has the present phrase among the former ones. The limit is for a thief's flood. */
 function formerPhraseKeys(own: OwnAccount): Uint8Array[] {
-  const keys = own.notes.formerPhrases.map(({ phraseKey }) => phraseKey);
+  const uncutFirst = own.notes.formerPhrases.toSorted((a, b) => Number(a.isCut) - Number(b.isCut));
+  const keys = uncutFirst.map(({ phraseKey }) => phraseKey);
   const distinct = new Map(keys.map((key) => [bytesKey(key), key]));
   return [...distinct.values()]
     .filter((key) => !isPhraseKeyOf(own.rootOrThrow(), key))
@@ -96,13 +104,19 @@ async function enter(own: OwnAccount, phraseKey: Uint8Array, request: LeaveReque
   }
 
   const phrases = request.phrase === undefined ? [] : withFormerPhrases(own.notes, request.phrase);
-  const links = notedLinks(own, phraseKey);
-  const hasMoved = (peer: PubKey): boolean => own.devices.some((each) => equalBytes(each, peer));
-  const isEmpty = ({ members }: Link): boolean => members.every(({ peer }) => hasMoved(peer));
-  if (links.length > 0 && links.every(isEmpty)) return { kind: "gone" };
+  const noted = notedLinks(own, phraseKey);
+  const isAbandoned = hasNoHolders(own, noted);
+  const bare =
+    noted[0] === undefined ? derivedLink(own, phraseKey, phrases) : { ...noted[0].link, members: [] };
+  if (bare === undefined) return { kind: "out-of-reach" };
 
-  for (const link of links.length > 0 ? links : derivedLinks(own, phraseKey, phrases)) {
-    const token = encodeStoreLink({ ...link, members: sourcesOfTeam(own, link) });
+  // A link takes only a few peers, so a thief's could crowd out the present keepers and devices. They get their own try.
+  const links = [...noted.slice(0, ACCOUNT_LINKS_MAX).map(({ link }) => link), bare];
+  const attempts = isAbandoned
+    ? [sourcesOfTeam(own, bare).filter(({ isKeeper }) => isKeeper)]
+    : links.map((link) => sourcesOfTeam(own, link));
+  for (const members of attempts.filter(({ length }) => length > 0)) {
+    const token = encodeStoreLink({ genesis: bare.genesis, members });
     // The last attempt needs no phrase, because a device that has moved is still a member of its former account.
     for (const phrase of [...phrases, undefined]) {
       try {
@@ -115,20 +129,36 @@ async function enter(own: OwnAccount, phraseKey: Uint8Array, request: LeaveReque
       }
     }
   }
-  return { kind: "out-of-reach" };
+  return { kind: isAbandoned ? "gone" : "out-of-reach" };
 }
 
 function mayDestroy(own: OwnAccount, root: Store): boolean {
   return own.isActive(root) && root.roster.can(root.author, "own") && !root.gate.check("system-write");
 }
 
-/** The latest come first. */
-function notedLinks(own: OwnAccount, phraseKey: Uint8Array): Link[] {
-  return own.notes.formerPhrases
+/**
+ * Any one author may be a thief, who can add notes but cannot erase earlier ones. So the first link of each author
+ * comes before the second of any, and uncut ones before cut ones.
+ */
+function notedLinks(own: OwnAccount, phraseKey: Uint8Array): NotedLink[] {
+  const noted = own.notes.formerPhrases
     .filter((note) => equalBytes(note.phraseKey, phraseKey))
-    .flatMap(({ link = "" }) => genuineLink(link, phraseKey) ?? [])
-    .toReversed()
-    .slice(0, ACCOUNT_LINKS_MAX);
+    .flatMap(({ link: text = "", author, isCut }) => {
+      const link = genuineLink(text, phraseKey);
+      return link === undefined ? [] : { link, author, isCut };
+    });
+  const byAuthor = Map.groupBy(noted, ({ author }) => bytesKey(author));
+  return [...byAuthor.values()]
+    .flatMap((ofAuthor) => ofAuthor.map((each, index) => ({ ...each, index })))
+    .sort((a, b) => a.index - b.index || Number(a.isCut) - Number(b.isCut));
+}
+
+/** Whether the links show that the account has no keeper, and that all its devices have moved. A thief's cannot. */
+function hasNoHolders({ devices }: OwnAccount, noted: readonly NotedLink[]): boolean {
+  const isTrusted = ({ author, isCut }: NotedLink): boolean => !isCut && includesBytes(devices, author);
+  const isEmpty = ({ link }: NotedLink): boolean =>
+    link.members.every(({ peer }) => includesBytes(devices, peer));
+  return noted.some(isTrusted) && noted.every(isEmpty);
 }
 
 function genuineLink(text: string, phraseKey: Uint8Array): Link | undefined {
@@ -145,11 +175,11 @@ function genuineLink(text: string, phraseKey: Uint8Array): Link | undefined {
 }
 
 /** A move by release 0.5 has noted no link. The former words give the genesis, and the present keepers may have it. */
-function derivedLinks(own: OwnAccount, phraseKey: Uint8Array, phrases: readonly string[]): Link[] {
+function derivedLink(own: OwnAccount, phraseKey: Uint8Array, phrases: readonly string[]): Link | undefined {
   const words = phrases.find((each) => equalBytes(keysOfPhrase(each).publicKey, phraseKey));
-  if (words === undefined) return [];
+  if (words === undefined) return undefined;
   const { hash, body, signature } = own.genesisOf(words);
-  return [{ genesisHash: hash, genesis: { body, signature: signature! }, members: [] }];
+  return { genesisHash: hash, genesis: { body, signature: signature! }, members: [] };
 }
 
 /** The teams that only a former account lists, except those that this device knows to have ended. */

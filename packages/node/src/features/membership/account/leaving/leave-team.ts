@@ -20,7 +20,7 @@ import {
   type Reason,
 } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
-import { RoleChanges } from "../../members/role-changes.ts";
+import { RoleChanges, stayedWithoutOwnKeys } from "../../members/role-changes.ts";
 import { presentKeys } from "../../people/grants.ts";
 import { turnToSeniors } from "../../people/rank/seniors.ts";
 import type { ListedTeam } from "../account-notes.ts";
@@ -57,10 +57,7 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
   // without any account can still leave a team.
   if (own.root !== undefined) own.activeRootOrThrow();
 
-  // The keepers may know that the team has removed this device.
-  const copy = own.storeOf(team);
-  if (copy !== undefined && own.isActive(copy)) await own.encryption.keepers.tell(copy);
-
+  await askKeepers(own, team);
   let state = stateOf(own, team);
   let remaining: Reason[] = [];
   if (state.kind === "missing") {
@@ -83,6 +80,12 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
   return departure?.kind === "leaving" ? [coded("leaving", {}, departure.text), ...remaining] : remaining;
 }
 
+/** The keepers may know that the team has removed this device, or may dispute a member who claims that. */
+export async function askKeepers(own: OwnAccount, team: Hash): Promise<void> {
+  const state = stateInCopy(own, team);
+  if (state.kind === "member" || state.kind === "shut-out") await own.encryption.keepers.tell(state.root);
+}
+
 function stateOf(own: OwnAccount, genesisHash: Hash): TeamState {
   const listed = own.listed({ genesisHash });
   const isMissing = listed?.isGone === false && usableCopyOf(own, listed) === undefined;
@@ -93,9 +96,12 @@ function stateInCopy(own: OwnAccount, genesisHash: Hash): TeamState {
   const root = own.storeOf(genesisHash);
   if (root === undefined) return { kind: "out" };
   if (own.isActive(root)) return { kind: "member", root };
+  const { departures } = own.ports;
+  // Only `whyOut` knows a removal that this device has heard of before its restart.
+  const isOutside = departures.isOutside(root) || departures.whyOut(root) !== undefined;
   // A listed team that still shows the person's phrase has removed only this device, as far as this copy knows.
-  const isOutside = own.hasTeam(root) && own.ports.departures.isOutside(root);
-  const isPhraseStillIn = isOutside && root.system.recoveryKeyOf(root.author) !== undefined;
+  const isPhraseStillIn =
+    isOutside && own.hasTeam(root) && root.system.recoveryKeyOf(root.author) !== undefined;
   return isPhraseStillIn ? { kind: "shut-out", root } : { kind: "out" };
 }
 
@@ -132,7 +138,7 @@ export async function assertMayLeave(own: OwnAccount, root: Store, request: Leav
  */
 export async function leaveAsPerson(own: OwnAccount, root: Store, request: LeaveRequest): Promise<Reason[]> {
   const { system } = root;
-  await removeOtherKeys(own, root, { ...request, isDryRun: false });
+  const hasRemovedKeys = await removeOtherKeys(own, root, { ...request, isDryRun: false });
 
   // The other keys have gone now, so any that is left is one that could not be removed.
   const remaining = otherKeysIn(root);
@@ -141,7 +147,9 @@ export async function leaveAsPerson(own: OwnAccount, root: Store, request: Leave
     system.isMember(key) ? system.deviceName(key) || "a device" : "a recovery phrase",
   );
   const team = teamName(root);
-  await own.ports.departures.leave(root, { signal: request.signal });
+  await own.ports.departures.leave(root, { signal: request.signal }).catch((cause: unknown) => {
+    throw hasRemovedKeys ? stayedWithoutOwnKeys(cause) : cause;
+  });
   return remainingNames.length === 0
     ? []
     : [keysRemain(team, [...new Set(remainingNames)].join(", "), seniors)];
@@ -151,11 +159,11 @@ async function removeOtherKeys(
   own: OwnAccount,
   root: Store,
   request: LeaveRequest & { readonly isDryRun: boolean },
-): Promise<void> {
+): Promise<boolean> {
   const { force = false, isDryRun, signal } = request;
   assertNotOnlyOwner(root);
   const authority = authorityIn(own, root, request);
-  await new RoleChanges(own.ports).removeOwnKeys(root, { ...authority, force, isDryRun, signal });
+  return await new RoleChanges(own.ports).removeOwnKeys(root, { ...authority, force, isDryRun, signal });
 }
 
 /**

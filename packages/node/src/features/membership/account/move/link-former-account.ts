@@ -6,6 +6,8 @@
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes } from "@lattice/model";
+import { decodeStoreLink, encodeStoreLink } from "@lattice/systemstore";
+import { includesBytes } from "../../members/key-checks.ts";
 import { isKnownPhrase } from "../../people/phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { linkTo } from "../teams/team-listing.ts";
@@ -13,13 +15,26 @@ import { linkTo } from "../teams/team-listing.ts";
 export async function linkFormerAccount(own: OwnAccount, former: Store, signal: AbortSignal): Promise<void> {
   const { people, custody } = own.ports;
   const { phraseKey, formerPhrases } = own.notesOf(former);
-  // The links to all accounts before it are passed on.
-  for (const earlier of formerPhrases) if (earlier.link) await noteLink(own, earlier.phraseKey, earlier.link);
-  if (phraseKey !== undefined) await noteLink(own, phraseKey, linkTo(own, former));
+  // The links to all accounts before it are passed on. A cut one is not, because it would then count as this device's.
+  for (const earlier of formerPhrases)
+    if (earlier.link && !earlier.isCut) await noteLink(own, earlier.phraseKey, earlier.link);
+  if (phraseKey !== undefined) await noteLink(own, phraseKey, linkToHolders(own, former));
 
   if (!own.isActive(former) || isKnownPhrase(former, people.newcomer.phraseKey!)) return;
   // The move deletes this copy next. It goes on even if nobody has taken the phrase, and a deletion then reports that.
   if (await people.cover(former)) await custody.catchUp(former, signal);
+}
+
+/**
+ * The link names the keepers and the devices that stay behind, even those without an address. A deletion concludes from
+ * a link without any that the account is gone.
+ */
+function linkToHolders(own: OwnAccount, former: Store): string {
+  const link = decodeStoreLink(linkTo(own, former))!;
+  const named = link.members.map(({ peer }) => peer);
+  const unnamed = former.system.memberKeys().filter((key) => !includesBytes(named, key));
+  const all = [...link.members, ...unnamed.map((peer) => ({ peer, addresses: [] }))];
+  return encodeStoreLink({ ...link, members: all.filter(({ peer }) => !includesBytes(own.devices, peer)) });
 }
 
 async function noteLink(own: OwnAccount, phraseKey: Uint8Array, link: string): Promise<void> {

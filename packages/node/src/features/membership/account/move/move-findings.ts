@@ -77,18 +77,25 @@ function phraseAddedLate(own: OwnAccount): Reason[] {
  * advice goes by the phrase that the user has.
  */
 export function newerPhraseFindings(own: OwnAccount, root: Store): Reason[] {
-  const { system } = root;
-  // Later phrases may come from devices that the oldest has admitted, and then go with it.
-  const [key] = newerRecoveryKeys(own.notes, root);
-  if (key === undefined) return [];
-  // The key is present, so the log has its admission.
-  const admitter = system.op(system.admissionOf(key)!)!.author as PubKey;
-  const device = deviceNameIn(root, admitter);
+  const maker = newerPhraseMaker(own, root);
+  if (maker === undefined) return [];
+  const { key: admitter, name: device } = maker;
   const remove = advice("remove-from-account", "remove that device", deviceSelector(own, admitter));
   const removable = { targets: [admitter], lostPhrases: lostRecoveryKeys(own.notes, root) };
   const otherwise = removalAdvice(root, removable, reason`${remove} with your phrase`);
   const text = reason`${device} has given you a newer phrase: if you have it, ${FOLLOW_PHRASE}; if it is a thief's, ${otherwise}`;
   return [coded("newer-phrase", { team: teamName(root), device }, text)];
+}
+
+/** The device that has added the first of the newer phrases to a root. */
+export function newerPhraseMaker(own: OwnAccount, root: Store): { key: PubKey; name: string } | undefined {
+  const { system } = root;
+  // Later phrases may come from devices that the oldest has admitted, and then go with it.
+  const [recoveryKey] = newerRecoveryKeys(own.notes, root);
+  if (recoveryKey === undefined) return undefined;
+  // The key is present, so the log has its admission.
+  const key = system.op(system.admissionOf(recoveryKey)!)!.author as PubKey;
+  return { key, name: deviceNameIn(root, key) };
 }
 
 /**

@@ -1,0 +1,28 @@
+/** Changes the links that an account has to its person's former accounts, as a thief or an older release would. */
+import type { Store } from "../../../packages/kernel/src/index.ts";
+import { AccountNotes } from "../../../packages/node/src/internal-people.ts";
+import { decodeStoreLink, encodeStoreLink, type StoreLink } from "../../../packages/systemstore/src/index.ts";
+import { vi } from "vitest";
+
+/** Notes another link for the former phrase: the given one, or else the noted one with other members. */
+export async function forgeFormerLink(account: Store, forged: string | StoreLink["members"]): Promise<void> {
+  const notes = new AccountNotes(account);
+  const { formerPhrases } = notes.read();
+  const { phraseKey } = formerPhrases[0]!;
+  const honest = formerPhrases.find(({ link }) => link)?.link;
+  const link =
+    typeof forged === "string" ? forged : encodeStoreLink({ ...decodeStoreLink(honest!)!, members: forged });
+  const formerPhrase = { phraseKey, sealed: new Uint8Array(0), link };
+  await notes.write({ oneofKind: "formerPhrase", formerPhrase });
+}
+
+/** Until the result is disposed of, a move notes no link, as in release 0.5. */
+export function omitFormerLinks(): Disposable {
+  const write = Reflect.get(AccountNotes.prototype, "write");
+  const spy = vi.spyOn(AccountNotes.prototype, "write");
+  spy.mockImplementation(async function (this: AccountNotes, note) {
+    if (note.oneofKind === "formerPhrase" && note.formerPhrase.link !== undefined) return;
+    await write.call(this, note);
+  });
+  return spy;
+}
