@@ -193,7 +193,7 @@ it("names a root of another type in the export, with an account or without one",
     const files = unzipSync(new Uint8Array(await (await account.export()).arrayBuffer()));
     return JSON.parse(strFromU8(files["account.json"]!)).leftOut;
   };
-  await node.createStore({ name: "settings", type: "core:kvstore" });
+  await node.createStore({ name: "settings", type: "core:kvstore", parent: undefined });
   expect(await leftOut()).toEqual(['the store "settings" of type core:kvstore']);
   await found("flat");
   expect(await leftOut()).toEqual(['the store "settings" of type core:kvstore']);
@@ -375,7 +375,8 @@ describe("a deletion", () => {
     const ann = await world.start("ann");
     const flat = await ann.found("flat");
     const ben = await world.start("ben");
-    const his = await ben.join(await flat.invite({ role: "owner" }));
+    const his = await ben.join(await flat.invite());
+    await flat.setRole("ben", "owner");
     await ann.savePhrase();
     {
       using _ = omitFormerLinks();
