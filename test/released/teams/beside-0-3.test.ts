@@ -93,7 +93,11 @@ describe("an encrypted team", () => {
     await keeper.stop();
     await newKeeper({ directory: keeper.dataDirectory, port: keeper.port }).start();
     await teamAt(admin).answer("put later 1 --wait keeper");
-    expect((await admin.run(["node", "doctor"])).out).not.toMatch(/keeper \w+ runs an older/);
+    // The keeper's receipt may have come through Ann, while the doctor reports the admin's own last attempt.
+    await until(async () => {
+      await teamAt(admin).run("store sync");
+      expect((await admin.run(["node", "doctor"])).out).not.toMatch(/keeper \w+ runs an older/);
+    });
   });
 
   it("at level 4 lets a keeper of 0.3 tell an earlier member of its removal", async () => {
