@@ -3,7 +3,8 @@
  *
  * Invariants
  *  1. While a prompt is shown, lines appear above it, and the typed text is redrawn below them.
- *  2. After `close`, lines go directly to the streams.
+ *  2. While a question is open, notes and errors wait for its answer.
+ *  3. After `close`, lines go directly to the streams.
  */
 import { createInterface, cursorTo, moveCursor, clearScreenDown, type Interface } from "node:readline";
 import { askUser, type AskOptions } from "../terminal/ask-user.ts";
@@ -36,6 +37,7 @@ export class ReplConsole implements Console {
   #opened: { handlers: ReplHandlers; history: string[] } | undefined;
   #isPrompting = false;
   #isAsking = false;
+  readonly #heldLines: string[] = [];
 
   constructor(world: Pick<World, "input" | "output" | "errors" | "env">, color: ColorChoice = "auto") {
     this.#world = world;
@@ -86,6 +88,7 @@ export class ReplConsole implements Console {
       return await askUser({ input, errors, interrupt: () => handlers.interrupt() }, prompts, options);
     } finally {
       this.#isAsking = false;
+      for (const line of this.#heldLines.splice(0)) this.err(line);
       if (input.readableEnded) handlers.close();
       else if (this.#interface !== undefined) this.open(handlers, history);
     }
@@ -141,7 +144,8 @@ export class ReplConsole implements Console {
 
   err(line: string): void {
     this.#progress.erase();
-    if (this.#isPrompting) this.#above(line);
+    if (this.#isAsking) this.#heldLines.push(line);
+    else if (this.#isPrompting) this.#above(line);
     else this.#world.errors.write(`${line}\n`);
   }
 
