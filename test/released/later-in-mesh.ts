@@ -118,7 +118,8 @@ class Story {
 
     await ada.answer(`store export ${this.#path("later.lattice")}`);
     const link = await ada.answer("peer link");
-    if (keeper) await ada.answer("store wait keeper");
+    // Each waits only for their own writes.
+    if (keeper) for (const member of [ada, newcomer]) await member.answer("store wait keeper");
     await Promise.all([ada.node.stop(), newcomer.node.stop()]);
     if (keeper) await this.#recoverFromBackup(keeper, [link, ...phrase]);
     await this.#import("later.lattice", phrase);

@@ -30,7 +30,8 @@ describe("an encrypted team", () => {
     expect(await teamAt(ann).answer("peer keep ben --yes")).toBe(
       "team: 1 write of ben kept\ntables: 1 write of ben kept",
     );
-    await teamAt(ann).answer("put later 2 --wait keeper");
+    await teamAt(ann).answer("put later 2");
+    await teamAt(ann).answer("store wait keeper");
     await until(async () => expect((await teamAt(cara).run("store status")).out).toMatch(/newer|update/));
     await Promise.all([ann.stop(), cara.stop()]);
     const updated = await startNode({ ...IN_PROCESS, directory: cara.dataDirectory });
