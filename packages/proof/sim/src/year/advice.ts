@@ -1,7 +1,7 @@
 /** How a person reaches a goal: they try, and do what each error or warning advises. They look only at codes and advice. */
 import { problemOf, type Advice, type Problem } from "@lattice/app";
 import { LatticeError } from "@lattice/model";
-import { DAY_MS } from "@lattice/model/internal/time-units";
+import { DAY_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 import { checkSaved, watchCall } from "../laws/laws.ts";
 import { Violation } from "../violation.ts";
 import type { Choices, Edge } from "./edges/edge.ts";
@@ -10,6 +10,8 @@ import { type Town } from "./town.ts";
 import { YearViolation } from "./year-violation.ts";
 
 const STEPS_MAX = 3;
+/** A keeper that dies closes no connection. Within this time, a running device has missed its answers and dialled again. */
+const LOSS_NOTICED_MS = 2 * MINUTE_MS;
 
 interface Situation {
   readonly town: Town;
@@ -217,7 +219,9 @@ export async function look(town: Town, device: Device, remedies: Remedies = {}):
         row.isConfirmed = !isOld || (await edge.read(id, { ...row, hasFile: false })) !== undefined;
       }
   }
-  human.isSaved = (await edge.account()).isSaved;
+  const { isSaved } = await edge.account();
+  const mayNotKnowOfLoss = town.world.wallMs - town.keeperLossMs < LOSS_NOTICED_MS;
+  human.isSaved = isSaved && !mayNotKnowOfLoss;
   if (human.isSaved) checkSaved(town, device);
   looking.delete(device);
 }

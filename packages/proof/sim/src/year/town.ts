@@ -45,6 +45,8 @@ export class Town {
   readonly usesKeepers: boolean;
   /** A keeper or a device has lost its data, so some files may be nowhere. */
   mayLackFiles = false;
+  /** When a keeper last lost its data, by the world's wall clock. */
+  keeperLossMs = -Infinity;
   /** The devices that thieves have stolen or linked. They are not among `devices`. */
   readonly thieves: Device[] = [];
   readonly forgeries: Forgery[] = [];

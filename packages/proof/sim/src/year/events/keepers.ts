@@ -82,6 +82,7 @@ async function loseData({ town }: Turn, lose: () => void): Promise<void> {
   for (let round = 0; round < 2; round++) await everybodyDropsBy(town);
   town.world.tell(town.keeper, "loses its data");
   lose();
+  town.keeperLossMs = town.world.wallMs;
   town.mayLackFiles = true;
   for (const human of town.humans) human.isSaved = false;
   for (const club of town.clubs)
