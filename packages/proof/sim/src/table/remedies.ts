@@ -1,6 +1,6 @@
 /** What the people of a cell do with advice, beside what those of a year do. */
 import { pursue, type Goal, type Remedies } from "../year/advice.ts";
-import { membersOf, type Device } from "../year/model.ts";
+import { giveUp, membersOf, type Device } from "../year/model.ts";
 import { askOther, findPhrase, reunite, type Scene } from "./scene.ts";
 
 export function remediesForErrors(scene: Scene): Remedies {
@@ -69,6 +69,13 @@ export function remediesForWarnings(scene: Scene): Remedies {
   const remedies = remediesForErrors(scene);
   return {
     "bring-teams": (at) => at.problem.code === "newer-phrase" && (() => followNewerPhrase(scene, at)),
+    // An admin can keep only what was written before the revocation, so a reader accepts the cut that they are shown.
+    ...(club.roles.get(person) === "reader" && {
+      "show-history":
+        ({ device }) =>
+        () =>
+          giveUp(club, (row) => row.device === device && !row.isConfirmed),
+    }),
     revoke: (at) =>
       !club.roles.has(person) &&
       (() =>

@@ -72,7 +72,10 @@ export async function findPhrase(
 }
 
 /** An answer has said that the person is half in the team, which the model cannot express. */
-export async function stopFollowing({ town, person }: Scene): Promise<void> {
+export async function stopFollowing(scene: Scene): Promise<void> {
+  const { town, person } = scene;
+  // Answers may also have told them to stay online, until others have heard of their changes.
+  await reunite(scene);
   await town.close(...person.devices);
   town.humans = town.humans.filter((human) => human !== person);
 }
