@@ -47,7 +47,7 @@ class LatticeApp private constructor(val remote: Remote) {
   suspend fun resume(team: String? = null) = remote["resume"].call(options = mapOf("store" to team))?.let { Team(remote, it) }
 
   /** Deletes all copies and the identity, also in an app without accounts. With `force`, it ends the problem `identity-missing`. */
-  suspend fun signOut(force: Boolean = false) { remote["device"]["signOut"].call(options = mapOf("force" to force)) }
+  suspend fun signOut(force: Boolean = false, phrase: String? = null) { remote["device"]["signOut"].call(options = mapOf("force" to force, "phrase" to phrase)) }
 
   /** Closes all connections, until `resumeNetwork`. Reads and writes go on. */
   suspend fun suspendNetwork() { remote["device"]["suspend"].call() }
@@ -96,7 +96,8 @@ class Account internal constructor(private val app: Remote) {
   suspend fun removeDevice(key: String, sinceMs: Long? = null, phrase: String? = null, force: Boolean = false, withoutPhrase: Boolean = false) =
     itemsOf(remote["removeDevice"].call(key, options = mapOf("since" to sinceMs, "phrase" to phrase, "force" to force, "withoutPhrase" to withoutPhrase)), ::Problem)
 
-  suspend fun signOut(force: Boolean = false) { remote["signOut"].call(options = mapOf("force" to force)) }
+  /** It needs the `phrase` if a passkey may be all that holds that. */
+  suspend fun signOut(force: Boolean = false, phrase: String? = null) { remote["signOut"].call(options = mapOf("force" to force, "phrase" to phrase)) }
 
   suspend fun delete(phrase: String? = null, force: Boolean = false, withoutPhrase: Boolean = false) =
     itemsOf(remote["delete"].call(options = mapOf("phrase" to phrase, "force" to force, "withoutPhrase" to withoutPhrase)), ::Problem)

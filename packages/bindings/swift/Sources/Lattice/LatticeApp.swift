@@ -52,7 +52,7 @@ public struct LatticeApp: Sendable {
   public var account: Account { Account(app: remote) }
 
   /// Deletes all copies and the identity, also in an app without accounts. With `force`, it ends the problem `identity-missing`.
-  public func signOut(force: Bool = false) async throws { try await remote["device"]["signOut"].run(options: ["force": force]) }
+  public func signOut(force: Bool = false, phrase: String? = nil) async throws { try await remote["device"]["signOut"].run(options: ["force": force, "phrase": phrase]) }
 
   /// Closes all connections, until `resumeNetwork`. Reads and writes go on.
   public func suspendNetwork() async throws { try await remote["device"]["suspend"].run() }
@@ -108,7 +108,8 @@ public struct Account: Sendable {
     try await remote["removeDevice"].call(key, options: ["since": since, "phrase": phrase, "force": force, "withoutPhrase": withoutPhrase])
   }
 
-  public func signOut(force: Bool = false) async throws { try await remote["signOut"].run(options: ["force": force]) }
+  /// It needs the `phrase` if a passkey may be all that holds that.
+  public func signOut(force: Bool = false, phrase: String? = nil) async throws { try await remote["signOut"].run(options: ["force": force, "phrase": phrase]) }
 
   public func delete(phrase: String? = nil, force: Bool = false, withoutPhrase: Bool = false) async throws -> [Problem] {
     try await remote["delete"].call(options: ["phrase": phrase, "force": force, "withoutPhrase": withoutPhrase])
