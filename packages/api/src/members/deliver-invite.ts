@@ -27,7 +27,7 @@ interface Invite {
 export async function assertOnline(node: NodeCore, store: Store, caller: Caller): Promise<void> {
   if (!needsAdmitter(node, store, caller)) return;
   if (caller.isOffline?.() !== true) await node.whenOnline(store, caller.signal);
-  if (node.livePeers(store).length === 0) throw noAdmitter(node, store);
+  if (node.livePeers(store).length === 0) refuseWithoutAdmitter(node, store);
 }
 
 /** Withdraws the invite if it is of no use to the caller. */
@@ -94,7 +94,7 @@ async function passOn(node: NodeCore, { store, made, role }: Invite, caller: Cal
   const first = keepers.length > 0 ? await waitFor(keepers, INVITE_WAIT_MS) : [];
   if (first.length > 0 || !isNeeded) return first;
   const holders = await waitFor(admitters, INVITE_WAIT_MS_MAX);
-  if (holders.length === 0) throw noAdmitter(node, store);
+  if (holders.length === 0) refuseWithoutAdmitter(node, store);
   return holders;
 }
 
@@ -102,9 +102,11 @@ function needsAdmitter(node: NodeCore, store: Store, caller: Caller): boolean {
   return caller.needsAdmitter === true && (caller.isPage === true || node.keepersOf(store).length > 0);
 }
 
-function noAdmitter(node: NodeCore, store: Store): LatticeError {
+function refuseWithoutAdmitter(node: NodeCore, store: Store): never {
+  // The keeper may have answered during the wait, and refused this node as removed.
+  node.departures.assertInside(store);
   const text = reason`an invite needs the team's keeper, which is unreachable: ${advice("retry", "try again")} when it is online`;
-  return new LatticeError(
+  throw new LatticeError(
     "unavailable",
     node.keepersOf(store).length > 0
       ? coded("keeper-unreachable", {}, text)

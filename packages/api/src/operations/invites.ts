@@ -18,7 +18,11 @@ export const invites: Operations<"invites"> = {
       const role = parseRole(request.role || "writer");
       const store = node.open(request.store);
       // Others get the node's own error, which says more.
-      if (store.roster.can(node.self, "admin")) await assertOnline(node, store, caller);
+      if (store.roster.can(node.self, "admin")) {
+        // The log of a removed admin still shows their role, but nobody would honour their invite.
+        node.departures.assertInside(store);
+        await assertOnline(node, store, caller);
+      }
       const made = await node.invite(store, { role, expiresInMs: Number(request.expiresInMs), uses });
       return {
         ...(await deliverInvite(node, { store, made, role: roleName(role) }, caller)),
