@@ -10,7 +10,8 @@
  *
  * A request shows the invite's secret only to an admin, and only if the invite is not a key. Otherwise it has a `proof`
  * of the secret. A former key has *gone alone* if it has left or was removed without its person, like a stolen or sold
- * device. It is *barred* from asking back as that person, unless it was their last device, and has stepped down.
+ * device. It may not ask back as that person, unless it was their last device, and has stepped down. No former device
+ * may ask while its person has a device in the store.
  */
 import { blockReason } from "@lattice/kernel/internal";
 import { assert, compareBytes, equalBytes, LatticeError, type PubKey } from "@lattice/model";
@@ -25,9 +26,9 @@ import {
   hasGoneAlone,
   hasLeft,
   hasLeftOn,
-  isBarred,
   isBinding,
   keysToReadmit,
+  mayAskBack,
 } from "../people/has-gone-alone.ts";
 import { consentOfInvite, isForDevice } from "../people/key-invites.ts";
 import { formerPhraseWith, readmissionOf } from "../people/readmissions.ts";
@@ -77,9 +78,9 @@ export async function grantByInvite(
   if (roster.canGrant(store.author, invite.role)) {
     await admitAsAdmin(attempt, invite, name);
   } else if (request.proof !== undefined) {
-    // Only an admin can lift a revocation. "former" tells the peer to ask for the readmission of its person. That would
-    // not bring back a device that is barred, so "rank" tells it to try again when the inviter is online.
-    if (system.isFormerMember(peer)) throw refusal(isBarred(system, peer) ? "rank" : "former");
+    // Only an admin can lift a revocation. "former" tells the peer to ask for the readmission of its person. If it
+    // may not do that, "rank" tells it to try again when the inviter is online.
+    if (system.isFormerMember(peer)) throw refusal(mayAskBack(system, peer) ? "former" : "rank");
     // If the invite is a key, the peer is a member already, and only an admin could raise its role.
     if (inviteKey === undefined) await redeem(attempt, request.proof, name);
   }
@@ -126,7 +127,7 @@ function shouldUse(attempt: JoinAttempt, invite: InviteState): boolean {
   // A former member needs an invite that is unused, and newer than its departure. For a person who has left by their
   // own will, or their last device, the admins are asked instead.
   if (system.isFormerMember(peer) && (hasUsedIt || isRevokedSince(system, invite, peer))) {
-    const isOwnWill = hasLeft(system, peer) || (hasGoneAlone(system, peer) && !isBarred(system, peer));
+    const isOwnWill = hasLeft(system, peer) || (hasGoneAlone(system, peer) && mayAskBack(system, peer));
     throw isOwnWill ? askForReadmission(attempt, peer) : refusal("stale");
   }
   if (hasUsedIt) return false;
@@ -139,7 +140,7 @@ function shouldUse(attempt: JoinAttempt, invite: InviteState): boolean {
   // Many people have seen an invite for a group. So it readmits only a person who has left, and only on the device that
   // did that.
   if (isForGroup && system.admissionOf(peer) !== undefined && !hasLeftOn(system, peer))
-    throw isBarred(system, peer) ? refusal("loneDevice") : askForReadmission(attempt, peer);
+    throw mayAskBack(system, peer) ? askForReadmission(attempt, peer) : refusal("loneDevice");
   return true;
 }
 
@@ -202,7 +203,7 @@ async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: str
 function returnsAlone(attempt: JoinAttempt, returningKeys: readonly PubKey[]): boolean {
   const { store, peer, request } = attempt;
   const { system } = store;
-  if (isBarred(system, peer) || system.devicesOf(peer).length > 0) return true;
+  if (!mayAskBack(system, peer)) return true;
 
   const phrases = system
     .keysOf(peer)

@@ -52,6 +52,8 @@ export class ReadmissionRequests {
 
   #isOpen({ system }: Store, { key, atMs, grantCount }: Request): boolean {
     const isUnanswered = system.isFormerMember(key) && grantCountOf(system, key) === grantCount;
-    return isUnanswered && this.#clock.now() - atMs < ASKS_BACK_MS;
+    // The person may have come back without an admin, with a phrase that has stayed in the store.
+    const isPersonBack = system.devicesOf(key).length > 0;
+    return isUnanswered && !isPersonBack && this.#clock.now() - atMs < ASKS_BACK_MS;
   }
 }

@@ -45,6 +45,14 @@ export function isBarred(system: SystemState, key: PubKey): boolean {
 }
 
 /**
+ * Whether a former device may ask an admin to take it back as its person. It may not while that person has a device in
+ * the store: they need no readmission, so the request would only help a thief.
+ */
+export function mayAskBack(system: SystemState, device: PubKey): boolean {
+  return !isBarred(system, device) && system.devicesOf(device).length === 0;
+}
+
+/**
  * A key whose readmission brings the whole person back. A device is preferred, because the lists of former members have
  * only devices, and callers look the key up there. Undefined if the person is present, or if all its keys have gone
  * alone.
