@@ -1,5 +1,5 @@
 /** The breaches of the laws that do not fail a run: limits that the docs name, and open faults. Each matches only its own cause. */
-import { isOut, type Cell } from "../table/cell.ts";
+import type { Cell } from "../table/cell.ts";
 import type { Breach } from "./breach.ts";
 
 interface Exception {
@@ -30,16 +30,6 @@ export const EXCEPTIONS: Readonly<Record<string, Exception>> = {
     example: "newPhrase,removed,behind,restored,right,command",
     matches: ({ law, problem, device }, cell) =>
       law === 3 && problem?.code === "phrase-wrong" && cell?.device === "behind" && device.outranksPaper,
-  },
-  "a former member's recovery from their own device, without a keeper": {
-    example: "recoverByLink,removed,only,none,right,command",
-    matches: ({ cause }, cell) =>
-      cell?.keeper === "none" &&
-      isOut(cell) &&
-      (cell.operation === "recoverByLink"
-        ? cause === "others do not list the device"
-        : ["recovered", "behind"].includes(cell.device) &&
-          cause === "a device shows a team that its person is not in"),
   },
 };
 

@@ -244,3 +244,99 @@ it("adds no device that its person's leaving has removed to that person, once th
   await (await world.start("phone")).join(await hers.invite());
   expect(ann.people("flat")).toEqual(["ann", "phone", "tablet"]);
 });
+
+it("lets no former device ask back in once its person has another device in the team", async () => {
+  await using world = scene();
+  const { mesh } = world;
+  const { ann, laptop, hers, his, phrase } = await flat(world);
+  const link = await hers.link();
+  await mesh.device("phone").stop();
+  await his.leave({ withoutPhrase: true });
+  await mesh.pass(5_000);
+  const tablet = await world.start("tablet");
+  const phone = await world.start("phone");
+  mesh.cut(phone.node, laptop.node, tablet.node);
+  const invite = await hers.invite({ uses: 5 });
+  const asksBack = async () => codesOf((await hers.store.status()).problems).includes("member-asks-back");
+  expect(await refusalOf(phone.join(invite))).toBe("awaiting-admin: ask-readmission");
+  expect(await asksBack()).toBe(true);
+
+  await allOf(mesh.device("tablet").client.node.join({ token: link, phrase }));
+  await mesh.pass(5_000);
+  expect(await refusalOf(phone.join(invite))).toBe("removed: ask-invite");
+  expect(await asksBack()).toBe(false);
+  expect(ann.people("flat")).toEqual(["ann", "tablet"]);
+});
+
+it("does not take a disputed refusal for the confirmation of a departure", async () => {
+  await using world = scene();
+  const { mesh, keeper } = world;
+  const { ann, laptop, phone, hers } = await flat(world);
+  const cara = await world.start("cara");
+  await cara.join(await hers.invite());
+  await mesh.pass(5_000);
+  mesh.cut(cara.node, ann.node, keeper, laptop.node, phone.node);
+  lie(cara);
+  await mesh.pass(5_000);
+  mesh.heal(cara.node, laptop.node);
+  mesh.cut(laptop.node, keeper, phone.node);
+  const { departures } = laptop.node;
+  const root = laptop.node.open("flat");
+  await mesh.until(() => departures.stateOf(root)?.isDisputed === true, 120_000);
+
+  await departures.leave(root);
+  expect(departures.stateOf(root)?.kind).toBe("left");
+  expect(ann.people("flat")).toEqual(["ann", "cara", "phone"]);
+});
+
+it("tells an admin who was removed while away why they cannot invite", async () => {
+  await using world = scene();
+  const { mesh } = world;
+  const { hers } = await flat(world);
+  await (await (await world.start("cara")).join(await hers.invite({ role: "admin" }))).close();
+  await mesh.pass(5_000);
+  await mesh.device("cara").stop();
+  await hers.remove("cara", { force: true });
+  await mesh.pass(5_000);
+  const team = (await (await world.start("cara")).resume())!;
+  expect(await refusalOf(team.invite())).toMatch(/^removed: /);
+  const { store } = mesh.device("cara").client;
+  await expect(store.invite({ store: "flat" })).rejects.toThrow("has removed this node");
+});
+
+it("passes a recovery on to the members who refuse the device that has made its link", async () => {
+  await using world = scene();
+  const { mesh } = world;
+  const { ann, hers, his, phrase } = await flat(world);
+  const token = await his.link();
+  await hers.remove("laptop");
+  await mesh.pass(5_000);
+  await world.start("tablet");
+  const recover = () => allOf(mesh.device("tablet").client.node.join({ token, phrase }));
+  await expect(recover()).rejects.toThrow("ask an admin to readmit you");
+
+  await hers.readmit("laptop");
+  await recover();
+  await mesh.until(async () => expect(ann.people("flat")).toEqual(["ann", "laptop,phone,tablet"]));
+});
+
+it("recovers through a device that was removed alone, also while its refusers are unreachable", async () => {
+  await using world = scene();
+  const { mesh, keeper } = world;
+  const { ann, laptop, phone, phrase } = await flat(world);
+  const token = await (await phone.resume())!.link();
+  await laptop.account.removeDevice("phone", { phrase });
+  await mesh.pass(5_000);
+  const recover = (name: string) => allOf(mesh.device(name).client.node.join({ token, phrase }));
+  await world.start("tablet");
+  await recover("tablet");
+  await mesh.until(async () => expect(ann.people("flat")).toEqual(["ann", "laptop,tablet"]));
+
+  const desktop = await world.start("desktop");
+  for (const { node } of [phone, desktop]) mesh.cut(node, ann.node, keeper, laptop.node);
+  mesh.cut(desktop.node, mesh.device("tablet"));
+  await mesh.pass(120_000);
+  await recover("desktop");
+  mesh.heal(desktop.node, ann.node);
+  await mesh.until(async () => expect(ann.people("flat")).toEqual(["ann", "desktop,laptop,tablet"]), 120_000);
+});

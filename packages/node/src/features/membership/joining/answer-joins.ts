@@ -59,6 +59,7 @@ export function answerJoins(
         onAsksBack: (root, key) => readmissionRequests.note(root, key),
         isOut: (root) =>
           departures.stateOf(root)?.kind === "leaving" || departures.whyOut(root) !== undefined,
+        isShutOutByOthers: (root) => departures.isShutOutByOthers(root),
         assertMayEnrol: (root, key) => keeping?.assertMayEnrol(root, key),
       });
     const wasPresent = store?.system.isMember(peer) === true;

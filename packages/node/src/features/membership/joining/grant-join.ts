@@ -95,12 +95,9 @@ function findInvite({ store, request, peer }: JoinAttempt): InviteState | undefi
 
 async function grantByPhrase(attempt: JoinAttempt, recovery: Recovery): Promise<sync.Enrol | undefined> {
   const { store, peer } = attempt;
-  const { system, gate } = store;
+  const { system } = store;
   const { key, consent, sealed } = recovery;
-  // Nobody syncs with this node any more, so the enrolment would reach no member. A removed node does answer, because a
-  // thief may have removed it, and the phrase can undo that.
-  if (gate.find("leaving"))
-    throw new LatticeError("unavailable", "this node has left the store, or is about to");
+  assertMayServeRecovery(attempt, key);
   // A thief may have archived the store, or raised its level beyond any software. Neither may keep the owner out. So,
   // unlike an invite, this works in an archived store, and asks for no higher level than this node's software has.
   assertSupported(attempt, Math.min(system.levelNow(), STORE_LEVEL));
@@ -116,6 +113,21 @@ async function grantByPhrase(attempt: JoinAttempt, recovery: Recovery): Promise<
   // The phrase opens `sealed`, which is the seed of the recovery key. `after` names the revocations that the admission
   // lifts.
   return offer && { ...offer, sealed, after: system.revocationsOf(peer) ?? NOTHING };
+}
+
+/** `unavailable` sends the peer on to the next member. */
+function assertMayServeRecovery({ store, isShutOutByOthers }: JoinAttempt, recoveryKey: PubKey): void {
+  const { system, roster, gate } = store;
+  // Nobody syncs with this node any more, so the enrolment would reach no member.
+  if (gate.find("leaving"))
+    throw new LatticeError("unavailable", "this node has left the store, or is about to");
+
+  // A removed node lacks its revocation, which may have ended the phrase too. The peer that refuses it knows, and can
+  // serve the recovery. Without such a peer, this node answers, because a thief may have removed it.
+  const mayRemovePhrase = (key: PubKey): boolean =>
+    !equalBytes(system.personOf(key), system.personOf(recoveryKey)) && roster.mayRevoke(key, recoveryKey);
+  if (isShutOutByOthers?.(store) === true && system.memberKeys().some(mayRemovePhrase))
+    throw new LatticeError("unavailable", "this node was removed, so another member must check the phrase");
 }
 
 /**

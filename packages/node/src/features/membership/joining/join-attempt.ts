@@ -33,6 +33,8 @@ export interface GrantPorts {
   readonly onAsksBack?: ((root: Store, key: PubKey) => void) | undefined;
   /** Whether this node is leaving the store, has left it, or was removed from it. */
   readonly isOut?: ((root: Store) => boolean) | undefined;
+  /** Whether a keeper or another person refuses this node as removed, and was reachable at the last attempt. */
+  readonly isShutOutByOthers?: ((root: Store) => boolean) | undefined;
   /** A keeper throws here if it takes no further enrolment that this invite or recovery key has signed. */
   readonly assertMayEnrol?: ((root: Store, key: PubKey) => void) | undefined;
 }

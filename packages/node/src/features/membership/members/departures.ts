@@ -191,17 +191,16 @@ export class Departures implements NodeFeature {
 
     // `isSame` says that a session has found the same writes on both sides.
     const isInSync = connector.sessions(root).some(({ isSame }) => isSame);
-    const isRefused = this.#claims.isRefused(root);
     if (leftMs !== undefined) {
       // A node that was removed before it could announce anything has no step down that a readmission would lift. It
-      // knows that it is back because members sync with it again.
-      if (isMember && isInSync && !isRefused) return { kind: "staying" };
+      // knows that it is back because members sync with it again, and none refuses it.
+      if (isMember && isInSync && !this.#claims.isRefused(root)) return { kind: "staying" };
       return { kind: "left", isCopyDue: isHandedOver && clock.now() - leftMs >= LEFT_KEEP_MS };
     }
 
-    // A member has the step down if it refuses this node, or has the same writes. A node without a step down in its log
-    // is out if it is shut out: a member has written its notice, or has removed it.
-    const isConfirmed = isAnnounced ? isRefused || isInSync : this.#claims.isShutOut(root);
+    // A member that has the same writes has the step down. One that refuses this node has it too, has written its notice,
+    // or has removed it. A disputed refusal shows none of that, because it may be a lie, or older than a readmission.
+    const isConfirmed = (isAnnounced && isInSync) || this.#claims.isShutOut(root);
     if (isConfirmed) return { kind: "confirmed" };
     if (!isMember) return { kind: "announced" };
     return { kind: isHandedOver ? "announcing" : "handing-over" };
@@ -356,6 +355,11 @@ export class Departures implements NodeFeature {
     if (why === undefined) return;
     const text = reason`${why}; ${advice("ask-invite", "ask for a new invite", "for a new invite")}, or ${advice("ask-readmission", "ask an admin to readmit you")}`;
     throw new LatticeError("permission-denied", coded("removed", {}, text));
+  }
+
+  /** See `RemovalClaims.isShutOutByOthers`. */
+  isShutOutByOthers(root: Store): boolean {
+    return this.#claims.isShutOutByOthers(root);
   }
 
   /** See `RemovalClaims.mayContest`. */

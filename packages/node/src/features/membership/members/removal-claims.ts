@@ -47,6 +47,13 @@ export class RemovalClaims {
     return this.#present(root).some((claim) => !this.isDisputed(root, claim));
   }
 
+  /** Like `isShutOut`, but the refusal must come from a keeper or another person. */
+  isShutOutByOthers(root: Store): boolean {
+    const { system, author } = root;
+    const isOther = (peer: PubKey): boolean => !equalBytes(system.personOf(peer), system.personOf(author));
+    return this.#present(root).some((claim) => isOther(claim.source.peer) && !this.isDisputed(root, claim));
+  }
+
   /**
    * Whether this node may remove `target` although it believes a claim. An owner may remove the other person or the keeper
    * that makes one, or a single liar could lock all owners out.
