@@ -1,8 +1,9 @@
 /** Implements `account remove-device`. */
-import { counted, LatticeError } from "@lattice/model";
+import { codeIn, counted, LatticeError, reasonOf } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { CommandArguments } from "../commands/command.ts";
 import { assertKeepsAdmitted } from "../compat/keep-admitted.ts";
+import { errorText } from "../errors.ts";
 import type { Context } from "../line/context.ts";
 import { parseMomentMs } from "../line/moment.ts";
 import { readPhrase } from "../people/read-phrase.ts";
@@ -30,15 +31,23 @@ export async function removeDevice(context: Context, args: CommandArguments): Pr
     node.removeFromAccount((request = { ...request, ...more }), { signal });
   let reply = await withPhrase(context, args, send);
   const canAsk = context.ask !== undefined || session.options.env["LATTICE_PHRASE"] !== undefined;
-  if (reply.needsPhrase && canAsk && !args.has("without-phrase"))
-    reply = await send({ phrase: await readPhrase(context, args) });
+  const mayAsk = canAsk && !args.has("without-phrase");
+  const sendPhrase = async (): Promise<daemon.RemoveFromAccountReply> =>
+    await send({ phrase: await readPhrase(context, args) });
+  if (reply.needsPhrase && mayAsk) reply = await sendPhrase();
   const isDone = !args.has("dry-run");
   // The reply also names the devices that the account has lost before.
   const present = (await node.getAccount({}, { signal })).devices.map(({ name }) => name);
   const others = reply.devices.slice(1).filter((name) => present.includes(name));
   if (isDone && !args.has("yes"))
     assertReversible({ ...reply, devices: [reply.devices[0]!, ...others] }, keepAdmitted);
-  if (isDone) reply = await send({ dryRun: false, evictAdmitted: args.has("yes") });
+  if (isDone)
+    reply = await send({ dryRun: false, evictAdmitted: args.has("yes") }).catch((error: unknown) => {
+      // A dry run only warns of a newer phrase. The user must read the choice that they have before they type one.
+      if (codeIn(reasonOf(error))?.code !== "phrase-needed" || !mayAsk) throw error;
+      output.warn(errorText(error));
+      return sendPhrase();
+    });
   output.show("RemoveFromAccountReply", reply, () => [
     `account: ${reply.devices.map(oneLine).join(", ")} ${isDone ? "removed" : "would be removed"}`,
     ...reply.teams.flatMap(({ team, removal }) =>

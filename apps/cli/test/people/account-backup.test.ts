@@ -1,7 +1,8 @@
 /** One person's machines without a keeper: their copies on each other, and in a backup. */
-import { readdirSync, truncateSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { InProcessCommand } from "../../../../test/harness/daemons/in-process-command.ts";
 import { IN_PROCESS, newNode, temporaryDirectory } from "../../../../test/harness/daemons/index.ts";
 import { until } from "../../../../test/harness/until.ts";
 
@@ -304,18 +305,41 @@ it("fails a backup after the phrase was given up as lost, until a copy of it is 
   await ben.answer(...backup);
 });
 
-it("asks for a phrase before it removes the device that has made a newer one", async () => {
+/** The phone has made a new phrase, and the laptop has heard of it. */
+async function afterNewPhrase() {
   const laptop = await started("laptop");
   const phone = await started("phone");
   const folder = temporaryDirectory();
   const paper = join(folder, "new");
+  const oldPaper = join(folder, "old");
   await laptop.answer("team", "create", "flat");
-  const link = await laptop.answer("account", "link", "--no-wait", "--save-phrase", join(folder, "lost"));
+  const link = await laptop.answer("account", "link", "--no-wait", "--save-phrase", oldPaper);
   await phone.answer("account", "join", link, "--yes");
   await phone.answer("account", "new-phrase", "--save-phrase", paper);
   const warnings = async () => (await laptop.run(["account", "status"])).err;
   await until(async () => expect(await warnings()).toContain('run "account recover --bring-teams"'));
+  return { laptop, paper, oldPaper, warnings };
+}
 
+it.each(["a file", "the environment"])(
+  "removes a newer phrase with the account's own from %s",
+  async (source) => {
+    const { laptop, oldPaper, warnings } = await afterNewPhrase();
+    const flags = source === "a file" ? ["--phrase-file", oldPaper] : [];
+    const env =
+      source === "a file" ? laptop.env : { ...laptop.env, LATTICE_PHRASE: readFileSync(oldPaper, "utf8") };
+    const remove = (flag: string) =>
+      new InProcessCommand(["account", "remove-device", "phone", flag, ...flags], { env }).answer;
+
+    expect(await remove("--dry-run")).toMatchObject({ code: 0 });
+    expect(await warnings()).toContain("newer phrase");
+    expect(await remove("--yes")).toMatchObject({ code: 0 });
+    expect(await warnings()).not.toContain("newer phrase");
+  },
+);
+
+it("asks for a phrase before it removes the device that has made a newer one", async () => {
+  const { laptop, paper, warnings } = await afterNewPhrase();
   const refusal = await laptop.run(["account", "remove-device", "phone", "--force", "--yes"]);
   expect([refusal.code, refusal.err]).toEqual([1, expect.stringContaining('add "--without-phrase"')]);
   await laptop.answer("account", "recover", "--bring-teams", "--yes", "--phrase-file", paper);
