@@ -1,6 +1,7 @@
 /** Compares the cause that a refusal states with what the simulator knows, for the third law. */
 import type { Problem } from "@lattice/app";
 import { equalBytes } from "@lattice/model";
+import { keysOfPhrase } from "@lattice/node/internal/people";
 import { membersOf, type Club, type Device } from "../year/model.ts";
 import type { Town } from "../year/town.ts";
 
@@ -31,7 +32,8 @@ const CLAIMS: Readonly<Record<string, Claim>> = {
   },
   "wrong phrase, but it is right": {
     isMade: ({ code }) => code === "phrase-wrong" || code === "phrase-invalid",
-    isFalse: hasRightPhrase,
+    // A device that has not moved may refuse the newer phrase, if it says what to do with one.
+    isFalse: (call, { advice }) => hasRightPhrase(call) && (usesGivenPhrase(call) || advice.length === 0),
   },
   "check the phrase, but it is right": {
     isMade: ({ text }) => /check (the phrase|each word)/.test(text),
@@ -69,6 +71,11 @@ function reachesItsKeepers({ town, device }: Call): boolean {
 
 function hasRightPhrase({ device: { human }, phrase }: Call): boolean {
   return phrase !== undefined && (phrase === human.paper || phrase === human.phraseInPasskey);
+}
+
+function usesGivenPhrase({ device: { host }, phrase }: Call): boolean {
+  const { phraseKey } = host.machine.node!.people.newcomer;
+  return phraseKey !== undefined && equalBytes(phraseKey, keysOfPhrase(phrase!).publicKey);
 }
 
 function hasFoundedAllItsTeams({ host: { machine } }: Device): boolean {
