@@ -28,11 +28,11 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
       return "Your earlier passkeys lead to the old account. Delete them once all your devices have moved.";
     case "phrase-needed":
       return advises("bring-teams")
-        ? "This also removes a newer phrase. If that is yours, cancel, and enter it under “I have another account”. If it is a thief's, enter your earlier one."
+        ? "This also removes a newer phrase. If that is yours, cancel, and enter it under “I have another account”. If it is a thief's, enter the one that you use here."
         : "Confirm that it is you.";
     case "phrase-wrong":
       return advises("bring-teams")
-        ? "This is your newer phrase. First enter it under “I have another account”."
+        ? "These words, or this passkey, are not for the account in this browser. If you have made them on another device, first use them under “I have another account”."
         : "These words, or this passkey, belong to another account or to an older phrase.";
     case "phrase-invalid":
       return "That is not your recovery phrase. Check each word, and their order.";

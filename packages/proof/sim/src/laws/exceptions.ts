@@ -26,11 +26,6 @@ export const EXCEPTIONS: Readonly<Record<string, Exception>> = {
       (cell.device === "recovered" || cell.device === "behind" || cell.operation === "recover") &&
       (cause === "a confirmed row is missing" || cause === "saved, but a recovery lacks a row"),
   },
-  "an unmoved device that doubts the newer phrase": {
-    example: "newPhrase,removed,behind,restored,right,command",
-    matches: ({ law, problem, device }, cell) =>
-      law === 3 && problem?.code === "phrase-wrong" && cell?.device === "behind" && device.outranksPaper,
-  },
 };
 
 /** Returns the name of the exception. */

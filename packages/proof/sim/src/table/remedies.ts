@@ -1,6 +1,11 @@
 /** What the people of a cell do with advice, beside what those of a year do. */
+<<<<<<< HEAD
 import { pursue, type Goal, type Remedies } from "../year/advice.ts";
 import { giveUp, membersOf, type Device } from "../year/model.ts";
+=======
+import { moveTo, pursue, type Goal, type Remedies } from "../year/advice.ts";
+import { membersOf, type Device } from "../year/model.ts";
+>>>>>>> 92ea2579 (Word the refusal of an unknown phrase for a newer one too)
 import { askOther, findPhrase, reunite, type Scene } from "./scene.ts";
 
 export function remediesForErrors(scene: Scene): Remedies {
@@ -22,7 +27,8 @@ export function remediesForErrors(scene: Scene): Remedies {
       () =>
         writePhraseDown(scene, device),
     "bring-teams": (at) => {
-      if (at.problem.code !== "newer-phrase") return () => (at.choices.bringTeams = true);
+      const isAboutPhrase = at.problem.code === "newer-phrase" || at.problem.code === "phrase-wrong";
+      if (!isAboutPhrase) return () => (at.choices.bringTeams = true);
       return hasPhrase() && (async () => (at.choices.phrase = await followNewerPhrase(scene, at)));
     },
     // People force a call only if waiting is not advised, so that useless waiting shows as a dead end.
@@ -50,16 +56,8 @@ async function followNewerPhrase(
   scene: Scene,
   at: Pick<Goal<unknown>, "town" | "device" | "club">,
 ): Promise<string | undefined> {
-  const { town } = scene;
   const phrase = await findPhrase(scene, at.device);
-  if (phrase === undefined) return undefined;
-  const keeper = town.usesKeepers ? town.keeper.address() : "";
-  await pursue({
-    ...at,
-    what: "move",
-    remedies: remediesForErrors(scene),
-    attempt: (edge, choices) => edge.recover({ ...choices, phrase, keeper, bringTeams: true }),
-  });
+  if (phrase !== undefined) await moveTo(phrase, at, remediesForErrors(scene));
   return phrase;
 }
 

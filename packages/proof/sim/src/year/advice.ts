@@ -49,10 +49,11 @@ const OF_ERRORS: Remedies = {
     ({ town, device }) =>
     () =>
       savePhrase(town, device),
-  "bring-teams":
-    ({ choices }) =>
-    () =>
-      (choices.bringTeams = true),
+  "bring-teams": (at) => {
+    const { paper } = at.device.human;
+    if (at.problem.code !== "phrase-wrong") return () => (at.choices.bringTeams = true);
+    return paper !== undefined && (() => moveTo(paper, at));
+  },
   "without-phrase":
     ({ choices }) =>
     () =>
@@ -233,6 +234,21 @@ export async function warningsOn(town: Town, device: Device): Promise<{ problem:
     if (await edge.show(club.id))
       all.push(...(await edge.problems(club.id)).map((problem) => ({ problem, club })));
   return [...all, ...(await edge.account()).problems.map((problem) => ({ problem }))];
+}
+
+/** Moves the device to the account of a phrase. No keeper need have the account of somebody without a team. */
+export async function moveTo(phrase: string, at: Situation, remedies: Remedies = {}): Promise<void> {
+  const { town, device, club } = at;
+  const isKept = town.usesKeepers && town.clubsOf(device.human).length > 0;
+  const keeper = isKept ? town.keeper.address() : "";
+  await pursue({
+    town,
+    device,
+    club,
+    remedies,
+    what: "move",
+    attempt: (edge, choices) => edge.recover({ ...choices, phrase, keeper, bringTeams: true }),
+  });
 }
 
 export async function savePhrase(town: Town, device: Device): Promise<void> {

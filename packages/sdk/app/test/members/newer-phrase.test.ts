@@ -110,3 +110,48 @@ it("does not ask again for a phrase when the newer one ranks too low", async () 
   const handOver = calls.store.handOver({ store: "flat", member: "ben", phrase });
   expect(await refusalOf(handOver)).toBe("outranked: add-owner,copy-store");
 });
+
+it("advises a move for a newer phrase that it has not heard of, and the move works", async () => {
+  await using world = scene();
+  const laptop = await world.start("laptop");
+  const phone = await world.start("phone");
+  await laptop.found("flat");
+  await phone.recover({ phrase: await laptop.savePhrase() });
+  await (await world.start("ben")).join(await (await laptop.resume())!.invite());
+  await world.mesh.pass(3_000);
+  await world.keeper.stop();
+  await world.mesh.device("laptop").stop();
+  await phone.account.newPhrase({ force: true });
+  const phrase = await phone.savePhrase();
+  await world.mesh.device("phone").stop();
+
+  const behind = await world.start("laptop");
+  const { store } = world.mesh.device("laptop").client;
+  expect(await refusalOf(behind.account.confirmPhrase(phrase))).toBe("phrase-wrong: bring-teams");
+  expect(await refusalOf(behind.account.removeDevice("phone", { phrase }))).toBe("phrase-wrong: bring-teams");
+  const demotion = { store: "flat", member: "ben", role: "reader", phrase };
+  expect(await refusalOf(store.setRole(demotion))).toBe("phrase-wrong: retry");
+
+  world.keeper.start();
+  await world.start("phone");
+  await world.mesh.pass(60_000);
+  await store.setRole(demotion);
+  await behind.recover({ phrase, bringTeams: true });
+  await behind.account.confirmPhrase(phrase);
+});
+
+it("takes only the present phrase for a removal once it has moved, and says so", async () => {
+  await using world = scene();
+  const { laptop, oldPhrase, phrase } = await afterNewPhrase(world);
+  await laptop.account.newPhrase();
+  const present = await laptop.savePhrase();
+  const remove = (choices: object) => laptop.account.removeDevice("phone", { ...choices, force: true });
+  expect(problemOf(await failureOf(remove({}))).text).toContain("give the phrase that this device uses");
+  for (const dryRun of [true, false]) {
+    const { text } = problemOf(await failureOf(remove({ phrase: oldPhrase, dryRun })));
+    expect(text).toContain("give the present one");
+    expect(await refusalOf(remove({ phrase, dryRun }))).toBe("phrase-wrong: bring-teams");
+  }
+  await remove({ phrase: present });
+  expect(laptop.people("flat")).toEqual(["laptop"]);
+});

@@ -150,7 +150,7 @@ it("takes the words at a sign-out instead, also on a linked device without passk
   vi.unstubAllGlobals();
   expect(await refusalOf(phone.account.signOut())).toBe("phrase-needed: give-phrase,check-phrase,force");
   const otherPhrase = await phone.newPhrase();
-  expect(await refusalOf(phone.account.signOut({ phrase: otherPhrase }))).toBe("phrase-wrong: ");
+  expect(await refusalOf(phone.account.signOut({ phrase: otherPhrase }))).toBe("phrase-wrong: bring-teams");
   await phone.account.signOut({ phrase });
   expect(phone.node.entries()).toEqual([]);
 });

@@ -37,18 +37,16 @@ import {
   phraseEvidence,
   type PhraseEvidence,
 } from "../passkeys/phrase-evidence.ts";
-import { includesBytes } from "../members/key-checks.ts";
 import { FOLLOW_PHRASE } from "../members/newer-phrase.ts";
-import { keyActor } from "../people/actor.ts";
+import { keyActor, mayBeNewer } from "../people/actor.ts";
 import { foundingSteps } from "../people/enrolment.ts";
 import { keysOfPhrase, newRecoveryKey } from "../people/phrase/phrase.ts";
-import { isCovered, recoveryKeysFor } from "../people/phrases.ts";
+import { isCovered } from "../people/phrases.ts";
 import { ACCOUNT_TYPE, accountGenesis, accountSeed, isPhraseKeyOf } from "./account-genesis.ts";
 import { AccountNotes, type ListedTeam, type Note, type Notes } from "./account-notes.ts";
 import type { AccountPorts } from "./account-ports.ts";
 import { accountHexIn, setAccountHex, setUnsavedPhrase, unsavedPhraseIn } from "./account-settings.ts";
 import { dataChildName, hasNoData } from "./data-store.ts";
-import { newerRecoveryKeys } from "./move/former-phrases.ts";
 import { pendingMove, setPendingMove } from "./move/pending-move.ts";
 import {
   needsExistingPhrase,
@@ -60,7 +58,7 @@ import {
 import { clearEntering } from "./teams/team-settings.ts";
 
 const STORE_NAME = "my-account";
-const OTHER_PHRASE = "this is another recovery phrase than that of this device: check each word";
+const OTHER_PHRASE = "this is another recovery phrase than that of this device";
 const FORMER_PHRASE = "this is an earlier recovery phrase of yours: give the present one";
 const NO_NOTES: Notes = {
   phraseKey: undefined,
@@ -309,17 +307,9 @@ export class OwnAccount {
   /** Throws `permission-denied` unless the phrase is the account's. */
   assertPhrase(phrase: string): void {
     const { publicKey } = keysOfPhrase(phrase);
-    if (!isPhraseKeyOf(this.rootOrThrow(), publicKey)) throw wrongPhrase(this.#whyNotOwn(publicKey));
-  }
-
-  /** A phrase of the same user has no wrong word, so they must not be told to look for one. */
-  #whyNotOwn(phraseKey: Uint8Array): Reason {
-    const { notes } = this;
-    if (notes.formerPhrases.some((each) => equalBytes(each.phraseKey, phraseKey))) return FORMER_PHRASE;
-    const isNewerIn = (root: Store): boolean =>
-      recoveryKeysFor(root, phraseKey).some((key) => includesBytes(newerRecoveryKeys(notes, root), key));
-    if (!this.otherRoots().some(isNewerIn)) return OTHER_PHRASE;
-    return reason`this is your newer phrase, which this device does not use yet: first ${FOLLOW_PHRASE}`;
+    if (isPhraseKeyOf(this.rootOrThrow(), publicKey)) return;
+    const isFormer = this.notes.formerPhrases.some((each) => equalBytes(each.phraseKey, publicKey));
+    throw wrongPhrase(isFormer ? FORMER_PHRASE : mayBeNewer(OTHER_PHRASE, FOLLOW_PHRASE));
   }
 
   /**
@@ -385,8 +375,10 @@ export class OwnAccount {
     const { publicKey } = keysOfPhrase(phrase);
     // A node that already uses a phrase for its stores must use the same one for its account.
     const { phraseKey = publicKey } = people.newcomer;
-    if (!equalBytes(phraseKey, publicKey))
-      throw givenPhrase === undefined ? needsExistingPhrase() : wrongPhrase(OTHER_PHRASE);
+    if (!equalBytes(phraseKey, publicKey)) {
+      if (givenPhrase === undefined) throw needsExistingPhrase();
+      throw wrongPhrase(mayBeNewer(OTHER_PHRASE, advice("save-account", "save the account with it")));
+    }
 
     // A user who has typed the phrase has it elsewhere, so the device does not keep it.
     const unsavedPhrase = givenPhrase === undefined ? phrase : undefined;

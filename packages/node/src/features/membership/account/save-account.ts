@@ -10,6 +10,7 @@ import type { Store } from "@lattice/kernel";
 import { coded, equalBytes, type Reason } from "@lattice/model";
 import { teamName } from "../../../stores/store-name.ts";
 import { addressOf, type KeeperChoice } from "../../secrecy/keepers/ask-keeper.ts";
+import { mayBeNewer, SYNC_AND_RETRY } from "../people/actor.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import { isCovered } from "../people/phrases.ts";
 import { isAddedByRemovedDevice } from "./account-notes.ts";
@@ -76,7 +77,8 @@ function assertPhraseOfStores(own: OwnAccount, phrase: string): void {
   const roots = rootsWithPhrase(own);
   if (roots.some((root) => isCovered(root, publicKey))) return;
   const isAccepted = phraseKey === undefined ? roots.length === 0 : equalBytes(phraseKey, publicKey);
-  if (!isAccepted) throw wrongPhrase("this phrase covers none of this node's stores: check each word");
+  if (!isAccepted)
+    throw wrongPhrase(mayBeNewer("this phrase covers none of this node's stores", SYNC_AND_RETRY));
 }
 
 /**

@@ -29,6 +29,6 @@ export function takesNewerPhrase(root: Store, devices: readonly PubKey[]): Reaso
 export function assertKeepsNewerPhrase(warnings: readonly Reason[], alternative: Reason = ""): void {
   const warning = warnings.find((each) => codeIn(each)?.code === "newer-phrase");
   if (warning === undefined) return;
-  const text = reason`${warning}; if it is a thief's, ${advice("give-phrase", "give the phrase")} to show that you have the earlier one${alternative}`;
+  const text = reason`${warning}; if it is a thief's, ${advice("give-phrase", "give the phrase")} that this device uses${alternative}`;
   throw new LatticeError("permission-denied", coded("phrase-needed", {}, text));
 }

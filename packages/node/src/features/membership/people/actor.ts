@@ -6,18 +6,24 @@
  */
 import type { Store } from "@lattice/kernel";
 import {
+  advice,
   assert,
   coded,
   equalBytes,
   LatticeError,
+  reason,
   type Clock,
   type IntentionId,
   type PubKey,
+  type Reason,
   type Signer,
 } from "@lattice/model";
 import { recoveryKeysOf } from "./boxes.ts";
 import { assertMayDateChain, chainEndOf, ingestChain, signChain, type Step } from "./key-chain.ts";
 import { keysOfPhrase, openBox } from "./phrase/phrase.ts";
+
+/** A store learns of a newer phrase with its next sync. */
+export const SYNC_AND_RETRY = reason`let this one sync, and ${advice("retry", "try again")}`;
 
 export interface Actor {
   readonly key: PubKey;
@@ -70,8 +76,14 @@ export function actorOf(root: Store, phrase: string | undefined, clock: Clock): 
     const signer = openBox(keys, sealed, root.genesisHash);
     if (signer !== undefined && equalBytes(signer.publicKey, key)) return keyActor(root, signer, clock);
   }
-  throw new LatticeError(
-    "permission-denied",
-    coded("phrase-wrong", {}, "this is not the recovery phrase of this node's person: check each word"),
-  );
+  const text = mayBeNewer("this is not the recovery phrase of this node's person", SYNC_AND_RETRY);
+  throw new LatticeError("permission-denied", coded("phrase-wrong", {}, text));
+}
+
+/**
+ * Words the refusal of a phrase that this node does not know. The node cannot tell a mistake from a phrase that another
+ * device has made meanwhile, so the text has a step for each.
+ */
+export function mayBeNewer(fact: string, stepIfNewer: Reason): Reason {
+  return reason`${fact}: correct it if it is a mistake; if you have made it on another device, first ${stepIfNewer}`;
 }

@@ -84,15 +84,23 @@ export async function sourcesOfAccount(
 
 /**
  * The peers that may have the account of a newer phrase: the keepers of this node's teams, and its person's other
- * devices in the teams without one.
+ * devices in the teams without one. A node without a team asks those of the account that it is moving out of.
  */
 export function sourcesOfNewerAccount(own: OwnAccount): Sources {
   const all = own.otherRoots().flatMap((root) => {
     const keepers = own.encryption.keepers.listOf(root).present.map(sourceOf);
-    const devices = root.system.devicesOf(root.author).filter((key) => !equalBytes(key, root.author));
-    return keepers.length > 0 ? keepers : knownDevices(own, devices);
+    return keepers.length > 0 ? keepers : knownDevices(own, otherDevicesIn(root));
   });
+  const former = own.formerEntry?.store;
+  if (all.length === 0 && former !== undefined) {
+    const keepers = own.encryption.keepers.listOf(former).present.map(sourceOf);
+    return [...keepers, ...knownDevices(own, otherDevicesIn(former))];
+  }
   return [...new Map(all.map((source) => [bytesKey(source.peer), source])).values()];
+}
+
+function otherDevicesIn({ system, author }: Store): PubKey[] {
+  return system.devicesOf(author).filter((key) => !equalBytes(key, author));
 }
 
 /**
