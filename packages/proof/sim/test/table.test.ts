@@ -1,21 +1,37 @@
 import { existsSync } from "node:fs";
-import { OPERATIONS as NODE_OPERATIONS } from "@lattice/api/internal";
-import { defineApp } from "@lattice/app";
 import { describe, expect, it } from "vitest";
+import { tableOmissions } from "../src/cli/table-report.ts";
+import { Totals } from "../src/cli/totals.ts";
 import { EXCEPTIONS } from "../src/laws/exceptions.ts";
+import { nameOf, type Cell } from "../src/table/cell.ts";
 import { allCells, cellsWith, coveringCells, pairsOf } from "../src/table/choose-cells.ts";
-import { OPERATIONS } from "../src/table/operations/all-operations.ts";
-import { simulateCell } from "../src/table/simulate-cell.ts";
+import { CALLED } from "../src/table/product-calls.ts";
+import { simulateCell, type CellOutcome } from "../src/table/simulate-cell.ts";
 import { KNOWN_FAULT } from "../src/trace.ts";
 
 describe("the table of situations", () => {
-  it("has an operation for each call about people and accounts", () => {
-    const { account } = defineApp({ tables: {}, account: {} });
-    const calls = [...Object.keys(NODE_OPERATIONS), ...Object.keys(account).map((name) => `account.${name}`)];
+  it("counts the calls that an operation makes, and not those around it", async () => {
+    const { counts } = await simulateCell(cellsWith("newPhrase,writer,only,up,right,app")[0]!);
+    const made = [...counts.keys()].filter((name) => name.startsWith(CALLED));
 
-    const tried = Object.values(OPERATIONS).flatMap((operation) => operation.calls);
+    expect(made).toEqual(expect.arrayContaining([`${CALLED}account.newPhrase`, `${CALLED}renewAccount`]));
+    expect(made).not.toContain(`${CALLED}createTeam`);
+    expect(made).not.toContain(`${CALLED}recoverAccount`);
+  });
 
-    expect(new Set(tried), "add the call to src/table/operations").toEqual(new Set(calls));
+  it("fails a search of CI's cells for each call that none has made, unless it is exempt", () => {
+    const totals = new Totals<CellOutcome>();
+    const counts = new Map([[`${CALLED}handOver`, 1]]);
+    const add = (cell: Cell) => totals.add({ cell: nameOf(cell), counts } as unknown as CellOutcome);
+    const [first, ...others] = coveringCells();
+    for (const cell of others) add(cell);
+    expect(tableOmissions(totals)).toEqual([]);
+
+    add(first!);
+    const omissions = tableOmissions(totals).join("\n");
+    expect(omissions).toContain("no cell calls uninvite:");
+    expect(omissions).toContain("no cell calls account.signOut:");
+    expect(omissions).not.toMatch(/handOver|canUsePasskeys/);
   });
 
   it("chooses cells in which each two values meet", () => {

@@ -85,7 +85,10 @@ async function searchSeeds(run: Run): Promise<boolean> {
   const [first] = failed;
   if (!given.keep && first?.check !== undefined)
     await tell(run, simulation.planOf(first.seed, given.own), first.check);
-  const problems = first === undefined ? vitalLines(run, totals) : failureLines(run, failed);
+  const problems = [
+    ...(simulation.omissions?.(totals) ?? []),
+    ...(first === undefined ? vitalLines(run, totals) : failureLines(run, failed)),
+  ];
   print(problems.length > 0 ? problems : [`no rule was broken (first seed: ${given.start})`]);
   return problems.length === 0;
 }

@@ -23,6 +23,8 @@ export interface Simulation<Plan extends SeededPlan = SeededPlan, Figures extend
   /** Set if a seed always gives the same plan, so that there is nothing to shorten or to save. */
   readonly hasFixedPlans?: boolean;
   simulate(plan: Plan, options: { keepsTimeline: boolean }): Promise<Figures & Told>;
+  /** What a search should have tried, but has not. Each line fails it. */
+  omissions?(totals: Totals<Figures>): string[];
   /** Default: all counts. */
   report?(totals: Totals<Figures>): string[];
 }

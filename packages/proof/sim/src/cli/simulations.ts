@@ -26,7 +26,7 @@ import { lifeReport } from "./life-report.ts";
 import { meshReport } from "./mesh-report.ts";
 import { raftReport } from "./raft-report.ts";
 import type { Simulation } from "./simulation.ts";
-import { tableReport } from "./table-report.ts";
+import { tableOmissions, tableReport } from "./table-report.ts";
 import { seedOf } from "../seed.ts";
 
 const FLAG = { type: "boolean" } as const;
@@ -71,6 +71,7 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
       typeof cell === "string" && cellsWith(cell).length === 1 ? makeTablePlan(seedOf(1n), cell) : undefined,
     simulate: ({ cell }: TablePlan, options) => simulateCell(cell, options),
     report: tableReport,
+    omissions: tableOmissions,
   },
   kernel: {
     about: "people, keys and pruning on the kernel's stores, without nodes",

@@ -23,6 +23,7 @@ import { OPERATIONS } from "./operations/all-operations.ts";
 import type { Attempt } from "./operations/operation.ts";
 import { checkOutcome } from "./outcome.ts";
 import { PasswordManager } from "./password-manager.ts";
+import { CALLED, CallRecorder } from "./product-calls.ts";
 import { remediesForErrors } from "./remedies.ts";
 import type { Scene } from "./scene.ts";
 
@@ -45,7 +46,13 @@ export async function simulateCell(cell: Cell, { keepsTimeline = false } = {}): 
   const usesKeepers = cell.keeper !== "none";
   // Two running devices of a person may agree with each other and with nobody else, so they must reach each other.
   const hasAppsInNode = !usesKeepers || cell.device === "secondRuns";
-  const town = new Town(seed, { keepsTimeline, usesKeepers, hasAppsInNode });
+  const calls = new CallRecorder();
+  const town = new Town(seed, {
+    keepsTimeline,
+    usesKeepers,
+    hasAppsInNode,
+    watchAccount: (account) => calls.watchAccount(account),
+  });
   const { world } = town;
   const passkeys = new PasswordManager(world.random.fork("passkeys"));
   const endings = [
@@ -53,14 +60,16 @@ export async function simulateCell(cell: Cell, { keepsTimeline = false } = {}): 
     cacheSignatureVerdicts(),
     simulateTimers(world.queue, () => Math.floor(world.wallMs)),
     passkeys.install(),
+    calls.install(),
   ];
   try {
     for (const keeper of town.keepers) keeper.start();
-    await world.finish(play(town, cell, passkeys), HOUR_MS);
+    await world.finish(play(town, cell, { passkeys, calls }), HOUR_MS);
   } catch (error) {
     if (error instanceof YearViolation && error.check !== "error") town.noteBreach(breachOf(error, cell));
     else world.fail(error);
   }
+  for (const call of calls.made) world.trace.count(CALLED + call);
   const broken = judge(town, cell);
   const outcome = world.outcome();
 
@@ -73,16 +82,20 @@ export async function simulateCell(cell: Cell, { keepsTimeline = false } = {}): 
   return { ...outcome, cell: name, broken };
 }
 
-async function play(town: Town, cell: Cell, passkeys: PasswordManager): Promise<void> {
+async function play(
+  town: Town,
+  cell: Cell,
+  { passkeys, calls }: { passkeys: PasswordManager; calls: CallRecorder },
+): Promise<void> {
   const scene = await arrange(town, cell, passkeys);
   const { person } = scene;
   town.world.tell(undefined, `--- ${cell.operation}`);
   // A missing paper turns up again afterwards, so that the person can test what is saved.
   const { paper } = person;
   if (cell.secret === "missing") person.paper = undefined;
-  const proof = await OPERATIONS[cell.operation]!.run(scene, attemptIn(scene));
+  const proof = await calls.during(() => OPERATIONS[cell.operation]!.run(scene, attemptIn(scene)));
   if (cell.secret === "missing") person.paper = paper;
-  await checkOutcome(scene, proof ?? undefined);
+  await checkOutcome(scene, proof ? () => calls.during(proof) : undefined);
   town.world.trace.count("cells completed");
 }
 

@@ -7,7 +7,7 @@ import { SimKeeper } from "../life/keeper/sim-keeper.ts";
 import { Person } from "../life/person.ts";
 import { Team } from "../life/team.ts";
 import type { Prng } from "../prng.ts";
-import { appEdge } from "./edges/app-edge.ts";
+import { appEdge, type AppOptions } from "./edges/app-edge.ts";
 import { commandEdge } from "./edges/command-edge.ts";
 import type { Edge } from "./edges/edge.ts";
 import type { Club, Device, Forgery, Human } from "./model.ts";
@@ -22,7 +22,7 @@ export interface Turn {
   readonly random: Prng;
 }
 
-interface TownOptions {
+interface TownOptions extends Pick<AppOptions, "watchAccount"> {
   readonly keepsTimeline: boolean;
   /** Default: the seed decides. */
   readonly usesKeepers?: boolean;
@@ -60,6 +60,7 @@ export class Town {
   /** Also has those that no person owns any longer. */
   readonly #everyDevice: Device[] = [];
   readonly #hasAppsInNode: boolean;
+  readonly #watchAccount: AppOptions["watchAccount"];
   readonly #counts = new Map<string, number>();
 
   constructor(seed: string, options: TownOptions) {
@@ -68,6 +69,7 @@ export class Town {
     const other = new SimKeeper({ name: "other keeper", scheduler, network, random: random.fork("other") });
     this.usesKeepers = options.usesKeepers ?? random.fork("keepers").chance(0.75);
     this.#hasAppsInNode = options.hasAppsInNode ?? false;
+    this.#watchAccount = options.watchAccount;
     this.keepers = [(this.keeper = keeper!), other];
   }
 
@@ -156,6 +158,7 @@ export class Town {
       isPage: this.#isPage(device),
       keeperAddress: async () => this.keeper.address(),
       keeperToken: async () => this.token(),
+      watchAccount: this.#watchAccount,
     };
     return (device.edge = human.uses === "command" ? commandEdge(node) : appEdge(node, app));
   }

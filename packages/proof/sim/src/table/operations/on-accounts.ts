@@ -1,53 +1,46 @@
 /** The operations on the person's account and phrase. */
 import { newPhrase } from "@lattice/node/internal/people";
-import { look } from "../../year/advice.ts";
+import { look, pursue } from "../../year/advice.ts";
+import type { Edge } from "../../year/edges/edge.ts";
 import { accountAddress, losePhrase } from "../arrange.ts";
-import { remediesForWarnings, writePhraseDown } from "../remedies.ts";
+import { isOut } from "../cell.ts";
+import { remediesForErrors, remediesForWarnings, writePhraseDown } from "../remedies.ts";
 import { findPhrase, noteUnreal, type Scene } from "../scene.ts";
 import { noteDeparture } from "./on-members.ts";
 import { inApps, withKeeper, type Operations } from "./operation.ts";
 
 export const ON_ACCOUNTS: Operations = {
   followWarnings: {
-    calls: ["getAccount", "account.status", "account.isSaved", "account.open"],
     run: (scene) => look(scene.town, scene.device, remediesForWarnings(scene)),
   },
   saveAccount: {
-    calls: ["saveAccount", "account.save"],
     takesPhrase: true,
     async run({ town }, attempt) {
       await attempt((edge, choices) => edge.saveAccount({ ...choices, token: town.token() }));
     },
   },
   newPhrase: {
-    calls: [
-      "renewAccount",
-      "showPhrase",
-      "confirmPhrase",
-      "account.newPhrase",
-      "account.showPhrase",
-      "account.confirmPhrase",
-    ],
     async run(scene, attempt) {
       if (!(await attempt((edge, choices) => edge.newPhrase(choices)))) return;
       losePhrase(scene);
       await writePhraseDown(scene, scene.device);
+      // In the other cells, a second device follows its own warning later, and moves with the phrase alone.
+      if (scene.cell.device === "secondRuns" && !isOut(scene.cell)) await moveSiblingByLink(scene);
     },
   },
   setPhrase: {
-    calls: ["newPhrase", "replacePhrase", "createPerson"],
     needs: "reader",
-    async run({ town, club, person }, attempt) {
+    async run({ cell, town, club, person }, attempt) {
       const phrase = newPhrase(town.world.random.fork("next phrase"));
       // An account's phrase changes only by a move, so the person hears where to do that.
-      const done = await attempt((edge) => edge.setPhrase(club.id, { phrase, oldPhrase: person.paper }), {
-        isImpossible: () => true,
-      });
-      if (done !== undefined) person.paper = phrase;
+      const isFinal = { isImpossible: () => true };
+      const replace = (edge: Edge) => edge.setPhrase(club.id, { phrase, oldPhrase: person.paper });
+      if (await attempt(replace, isFinal)) person.paper = phrase;
+      if (inApps(cell)) return;
+      if (await attempt((edge) => edge.ofCommand!.createPerson(phrase), isFinal)) person.paper = phrase;
     },
   },
   addPasskey: {
-    calls: ["account.addPasskey", "account.canUsePasskeys"],
     takesPhrase: true,
     appliesTo: (cell) => inApps(cell) && withKeeper(cell),
     async run({ club, person, passkeys }, attempt) {
@@ -61,20 +54,21 @@ export const ON_ACCOUNTS: Operations = {
     },
   },
   export: {
-    calls: ["account.export"],
     appliesTo: inApps,
     async run(scene, attempt) {
-      const { club, person, privateRows, device } = scene;
+      const { town, club, person, privateRows, device } = scene;
+      const latest = { text: town.next("private"), device };
+      await attempt((edge) => edge.ofApp!.writePrivate(latest.text));
+      privateRows.push(latest);
       const done = await attempt((edge, choices) => edge.ofApp!.exportAccount(choices));
       if (done === undefined || done.choices.force === true) return;
       // The first rows are older than all faults, so every device has them.
-      const rows = [privateRows[0]!, ...(club.roles.has(person) ? [club.rows[0]!] : [])];
+      const rows = [latest, privateRows[0]!, ...(club.roles.has(person) ? [club.rows[0]!] : [])];
       if (rows.some(({ text }) => !done.result.includes(text)))
         noteUnreal(scene, device, "the export lacks a row");
     },
   },
   deleteAccount: {
-    calls: ["deleteAccount", "account.delete"],
     takesPhrase: true,
     async run(scene, attempt) {
       const { town, person, device } = scene;
@@ -94,6 +88,20 @@ export const ON_ACCOUNTS: Operations = {
     },
   },
 };
+
+/** Follows the advice that comes with a new phrase. */
+async function moveSiblingByLink(scene: Scene): Promise<void> {
+  const { town, club, device, sibling } = scene;
+  const at = { town, club, remedies: remediesForErrors(scene) };
+  const link = await pursue({ ...at, device, what: "linkDevice", attempt: (edge) => edge.linkDevice() });
+  await pursue({
+    ...at,
+    device: sibling!,
+    what: "move",
+    given: { bringTeams: true, phrase: scene.person.paper },
+    attempt: (edge, choices) => edge.joinAccount(link!.result, choices),
+  });
+}
 
 async function assertOpensNothing(scene: Scene, wanted: { phrase: string; keeper: string }): Promise<void> {
   const { town, person } = scene;

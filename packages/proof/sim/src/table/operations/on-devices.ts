@@ -10,7 +10,6 @@ import { inApps, withSibling, type Operations, type Proof } from "./operation.ts
 
 export const ON_DEVICES: Operations = {
   linkDevice: {
-    calls: ["linkDevice", "joinAccount", "awaitLink", "account.link", "account.linked"],
     async run(scene, attempt) {
       const { town, person, device: maker } = scene;
       const link = (await attempt((edge) => edge.linkDevice()))?.result;
@@ -22,7 +21,6 @@ export const ON_DEVICES: Operations = {
     },
   },
   addDevice: {
-    calls: ["addDevice"],
     needs: "reader",
     async run(scene, attempt) {
       const { town, club, person } = scene;
@@ -43,7 +41,6 @@ export const ON_DEVICES: Operations = {
     },
   },
   recover: {
-    calls: ["recoverAccount", "account.phraseFromPasskey"],
     takesPhrase: true,
     appliesTo: ({ secret }) => secret !== "missing" && secret !== "deletedPasskey",
     async run(scene, attempt) {
@@ -67,7 +64,6 @@ export const ON_DEVICES: Operations = {
     },
   },
   recoverByLink: {
-    calls: ["link"],
     needs: "reader",
     takesPhrase: true,
     appliesTo: ({ secret }) => secret !== "missing" && secret !== "deletedPasskey",
@@ -87,7 +83,6 @@ export const ON_DEVICES: Operations = {
     },
   },
   import: {
-    calls: [],
     needs: "reader",
     takesPhrase: true,
     appliesTo: ({ edge, secret }) => edge === "command" && secret !== "missing",
@@ -108,7 +103,6 @@ export const ON_DEVICES: Operations = {
     },
   },
   removeDevice: {
-    calls: ["removeFromAccount", "account.removeDevice"],
     takesPhrase: true,
     appliesTo: withSibling,
     async run(scene, attempt) {
@@ -118,7 +112,6 @@ export const ON_DEVICES: Operations = {
     },
   },
   revokeDevice: {
-    calls: ["revokeDevice"],
     needs: "reader",
     takesPhrase: true,
     appliesTo: withSibling,
@@ -131,7 +124,6 @@ export const ON_DEVICES: Operations = {
     },
   },
   leaveAsDevice: {
-    calls: ["leave"],
     needs: "reader",
     appliesTo: ({ device }) => device === "secondRuns" || device === "secondOff",
     async run(scene, attempt) {
@@ -144,7 +136,6 @@ export const ON_DEVICES: Operations = {
     },
   },
   signOut: {
-    calls: ["account.signOut"],
     takesPhrase: true,
     appliesTo: inApps,
     async run(scene, attempt) {

@@ -1,17 +1,17 @@
 /** The operations that change who is in the team. */
 import type { Problem } from "@lattice/app";
 import { pursue } from "../../year/advice.ts";
+import type { Choices, Edge } from "../../year/edges/edge.ts";
 import { membersOf } from "../../year/model.ts";
-import { isOut } from "../cell.ts";
+import { isOut, type Cell } from "../cell.ts";
 import { remediesForErrors } from "../remedies.ts";
 import { askOther, noteUnreal, reunite, stopFollowing, type Scene } from "../scene.ts";
-import type { Operations } from "./operation.ts";
+import { inApps, withSibling, type Operations } from "./operation.ts";
 
 const FOR_ONE_WRITER = { role: "writer", uses: 1 } as const;
 
 export const ON_MEMBERS: Operations = {
   setRole: {
-    calls: ["setRole"],
     needs: "admin",
     async run({ club, other }, attempt) {
       const change = { member: other.name, role: "reader" } as const;
@@ -20,7 +20,6 @@ export const ON_MEMBERS: Operations = {
     },
   },
   remove: {
-    calls: ["revoke", "readmit", "keepWrites"],
     needs: "admin",
     async run(scene, attempt) {
       const { town, club, other } = scene;
@@ -36,7 +35,6 @@ export const ON_MEMBERS: Operations = {
     },
   },
   handOver: {
-    calls: ["handOver"],
     needs: "owner",
     takesPhrase: true,
     async run({ club, person, other }, attempt) {
@@ -45,27 +43,27 @@ export const ON_MEMBERS: Operations = {
     },
   },
   invite: {
-    calls: ["invite", "listInvites", "uninvite"],
     needs: "admin",
     async run(scene, attempt) {
       const { town, club } = scene;
-      const made = await attempt((edge) => edge.invite(club.id, FOR_ONE_WRITER));
-      if (made === undefined) return undefined;
-      const isWithdrawn =
-        scene.cell.device === "secondRuns" && !!(await attempt((edge) => edge.uninvite(club.id)));
+      const invite = () => attempt((edge) => edge.invite(club.id, FOR_ONE_WRITER));
+      const first = await invite();
+      if (first === undefined) return undefined;
+      await attempt((edge) => edge.uninvite(club.id));
+      const second = (await invite())!;
       return async () => {
         const guest = town.newHuman("command");
         const device = guest.devices[0]!;
-        const at = { town, club, device, isImpossible: () => isWithdrawn };
-        if (!(await pursue({ ...at, what: "join", attempt: (edge) => edge.join(made.result, {}) }))) return;
-        if (isWithdrawn) noteUnreal(scene, device, "a withdrawn invite admits");
+        const at = { town, club, device, what: "join" };
+        if (await pursue({ ...at, isImpossible: () => true, attempt: (edge) => edge.join(first.result, {}) }))
+          noteUnreal(scene, device, "a withdrawn invite admits");
+        else await pursue({ ...at, attempt: (edge) => edge.join(second.result, {}) });
         await device.edge!.rename(club.id, guest.name);
         club.roles.set(guest, "writer");
       };
     },
   },
   join: {
-    calls: [],
     appliesTo: ({ person }) => person !== "owner" && person !== "renewedOwner",
     takesPhrase: true,
     async run(scene, attempt) {
@@ -86,17 +84,18 @@ export const ON_MEMBERS: Operations = {
     },
   },
   leave: {
-    calls: ["leaveTeam", "account.leave"],
     takesPhrase: true,
     async run(scene, attempt) {
-      const left = await attempt((edge, choices) => edge.leave(scene.club.id, choices), {
-        isImpossible: ({ code }) => code === "not-found" && !scene.club.roles.has(scene.person),
+      const { cell, club } = scene;
+      const leave = (edge: Edge, choices: Choices) =>
+        usesAccount(cell) ? edge.ofApp!.leaveFromAccount(club.id, choices) : edge.leave(club.id, choices);
+      const left = await attempt(leave, {
+        isImpossible: ({ code }) => code === "not-found" && !club.roles.has(scene.person),
       });
       if (left !== undefined) await noteDeparture(scene, left.result);
     },
   },
   leaveAsPerson: {
-    calls: ["leaveAsPerson"],
     needs: "reader",
     takesPhrase: true,
     async run(scene, attempt) {
@@ -105,13 +104,19 @@ export const ON_MEMBERS: Operations = {
     },
   },
   rename: {
-    calls: ["renamePerson", "account.rename"],
     needs: "writer",
-    async run({ club, person }, attempt) {
-      if (await attempt((edge) => edge.rename(club.id, "anna"))) person.name = "anna";
+    async run({ cell, club, person }, attempt) {
+      const rename = (edge: Edge) =>
+        usesAccount(cell) ? edge.ofApp!.renameAccount("anna") : edge.rename(club.id, "anna");
+      if (await attempt(rename)) person.name = "anna";
     },
   },
 };
+
+/** An app can rename and leave through its account or through its team, so its cells are split between the two. */
+function usesAccount(cell: Cell): boolean {
+  return inApps(cell) && withSibling(cell);
+}
 
 /** The person is out. If they were told to ask an admin to remove the rest of their keys, they do that. */
 export async function noteDeparture(scene: Scene, warnings: readonly Problem[]): Promise<void> {

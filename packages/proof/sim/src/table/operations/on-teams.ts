@@ -6,7 +6,6 @@ import { withKeeper, type Operations, type Proof } from "./operation.ts";
 
 export const ON_TEAMS: Operations = {
   create: {
-    calls: ["createTeam"],
     async run({ town, person }, attempt) {
       const name = "second team";
       const made = await attempt((edge) => edge.create(name, town.token()));
@@ -14,7 +13,6 @@ export const ON_TEAMS: Operations = {
     },
   },
   copy: {
-    calls: ["copyTeam"],
     needs: "reader",
     async run({ town, club, person, device }, attempt) {
       const name = "copy";
@@ -25,7 +23,6 @@ export const ON_TEAMS: Operations = {
     },
   },
   destroy: {
-    calls: ["destroyTeam"],
     needs: "owner",
     async run(scene, attempt) {
       const { town, club, other } = scene;
@@ -41,7 +38,6 @@ export const ON_TEAMS: Operations = {
     },
   },
   addKeeper: {
-    calls: ["addKeeper", "listKeepers"],
     needs: "admin",
     appliesTo: withKeeper,
     async run(scene, attempt) {
@@ -52,7 +48,6 @@ export const ON_TEAMS: Operations = {
     },
   },
   removeKeeper: {
-    calls: ["removeKeeper"],
     needs: "admin",
     appliesTo: withKeeper,
     async run(scene, attempt) {

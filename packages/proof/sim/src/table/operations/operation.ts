@@ -1,16 +1,10 @@
-import type { Account, Role } from "@lattice/app";
-import type { OPERATIONS } from "@lattice/api/internal";
+import type { Role } from "@lattice/app";
 import type { Choices, Edge } from "../../year/edges/edge.ts";
 import type { Cell } from "../cell.ts";
 import type { Scene, Step } from "../scene.ts";
 
-/** A call of the product: an entry of the node's table of operations, or a member of `app.account`. */
-export type ProductCall = keyof typeof OPERATIONS | `account.${keyof Account}`;
-
 /** What a person can try. It says what a success means, and never whether a cell succeeds. */
 export interface Operation {
-  /** The calls that it makes. A test compares them with the product's lists. */
-  readonly calls: readonly ProductCall[];
   /** The role that it takes. A refusal of somebody with a lower role is final. */
   readonly needs?: Role;
   readonly takesPhrase?: boolean;

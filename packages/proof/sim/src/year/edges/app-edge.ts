@@ -28,6 +28,8 @@ export interface AppOptions {
   readonly keeperAddress: () => Promise<string>;
   /** Asks the app's server. */
   readonly keeperToken: () => Promise<string>;
+  /** Wraps `app.account`, to see which of its members are used. */
+  readonly watchAccount?: (<Members extends object>(account: Members) => Members) | undefined;
 }
 
 export function appEdge(node: Node, options: AppOptions): Edge {
@@ -39,7 +41,7 @@ export function appEdge(node: Node, options: AppOptions): Edge {
   const device = new LocalDevice({ start, erase: () => undefined });
   const accounts = { account: { tables: PRIVATE_TABLES, keeper: keeperAddress } };
   const app = defineApp({ tables: TABLES, keeperToken, ...(hasAccounts && accounts) }).on({ device });
-  const { account } = app;
+  const account = options.watchAccount?.(app.account) ?? app.account;
   const teams = new Map<string, OpenTeam>();
   const shut = async (id: string): Promise<void> => {
     await teams.get(id)?.close();
@@ -79,6 +81,8 @@ export function appEdge(node: Node, options: AppOptions): Edge {
   return {
     ofApp: {
       addPasskey: ({ phrase }) => account.addPasskey({ phrase, name: "passkey" }),
+      leaveFromAccount: account.leave,
+      renameAccount: account.rename,
       phraseFromPasskey: () => account.phraseFromPasskey(),
       exportAccount: async ({ force }) => unzippedText(await account.export({ force })),
       writePrivate: (text) => withDrafts((drafts) => drafts.insert({ id: text, text })),

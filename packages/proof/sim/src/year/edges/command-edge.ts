@@ -37,6 +37,7 @@ export function commandEdge(node: Node): Edge {
   const rowsOf = (team: string) => methodsOfStore(client, { store: dataOf(team), service: RowsClient });
   return {
     ofCommand: {
+      createPerson: (phrase) => call("createPerson", { phrase, force: true }),
       exportTeam: async (store) =>
         concatBytes(...(await allOf(client.store.export({ store }))).map(({ data }) => data)),
       // These are the steps of `store import --phrase` on a node without an account.

@@ -31,6 +31,8 @@ type Warnings = Promise<readonly Problem[]>;
 interface AppCalls {
   addPasskey(choices: Choices): Warnings;
   phraseFromPasskey(): Promise<string>;
+  leaveFromAccount(team: string, choices: Choices): Warnings;
+  renameAccount(name: string): Promise<unknown>;
   /** Resolves with the text of all files in the export. */
   exportAccount(choices: Choices): Promise<string>;
   writePrivate(text: string): Promise<unknown>;
@@ -39,6 +41,8 @@ interface AppCalls {
 
 /** What only the command can do. */
 interface CommandCalls {
+  /** Makes the phrase that of the stores to come. */
+  createPerson(phrase: string): Promise<unknown>;
   exportTeam(team: string): Promise<Uint8Array>;
   importTeam(file: Uint8Array, phrase: string): Promise<unknown>;
 }
