@@ -1,11 +1,6 @@
 /** What the people of a cell do with advice, beside what those of a year do. */
-<<<<<<< HEAD
-import { pursue, type Goal, type Remedies } from "../year/advice.ts";
-import { giveUp, membersOf, type Device } from "../year/model.ts";
-=======
 import { moveTo, pursue, type Goal, type Remedies } from "../year/advice.ts";
-import { membersOf, type Device } from "../year/model.ts";
->>>>>>> 92ea2579 (Word the refusal of an unknown phrase for a newer one too)
+import { giveUp, membersOf, type Device } from "../year/model.ts";
 import { askOther, findPhrase, reunite, type Scene } from "./scene.ts";
 
 export function remediesForErrors(scene: Scene): Remedies {
