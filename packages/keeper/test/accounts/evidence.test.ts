@@ -87,6 +87,46 @@ it("does not call an account saved that lacks a store of the device", async () =
   expect(await accountOf(laptop)).toMatchObject({ saved: false, teams: [{ name: "flat", saved: true }] });
 });
 
+describe("a keeper that was down while another one was added", () => {
+  async function withSecondKeeper(mesh: Mesh) {
+    const { laptop, recover } = await founder(mesh);
+    await mesh.keeper().stop();
+    mesh.keeper("next").start();
+    await laptop.client.store.addKeeper({ store: "flat", token: mesh.keeper("next").token() });
+    await put(dataOf(laptop, "flat"), "rent", "900");
+    await mesh.pass(10_000);
+    return { laptop, recover };
+  }
+
+  it("keeps the account from being saved until a recovery there would find the other", async () => {
+    await using mesh = new Mesh();
+    const { laptop, recover } = await withSecondKeeper(mesh);
+    const { saved, warnings } = await accountOf(laptop);
+    expect(saved).toBe(false);
+    expect(warnings).toEqual([expect.stringContaining("has not heard of the account's newer keeper")]);
+    expect(await signOut(laptop)).toContain("has not heard");
+
+    mesh.keeper().start();
+    await mesh.until(async () => (await accountOf(laptop)).saved, 120_000);
+    await mesh.pass(5_000);
+    await mesh.keeper().stop();
+    await put(dataOf(laptop, "flat"), "rent", "950");
+    await mesh.until(async () => (await accountOf(laptop)).saved);
+    await laptop.stop();
+    mesh.keeper().start();
+    expect(await read(await recover(), "flat", "rent")).toBe("950");
+  });
+
+  it("no longer counts once it is removed from the team", async () => {
+    await using mesh = new Mesh();
+    const { laptop } = await withSecondKeeper(mesh);
+    await laptop.client.store.removeKeeper({ store: "flat", keeper: toHex(mesh.keeper().self) });
+    await mesh.until(async () =>
+      expect(await accountOf(laptop)).toMatchObject({ saved: true, warnings: [] }),
+    );
+  });
+});
+
 describe("a role that a recovery has taken from another device", () => {
   /** Ben's phone has heard nothing of `change`, and his tablet recovers from it while Ann and the keeper are away. */
   async function recovered(mesh: Mesh, change: (ann: Device) => Promise<unknown>) {

@@ -15,6 +15,7 @@ import type { AccountParts } from "./account-parts.ts";
 import { MOVE_UNFINISHED, newerPhraseFindings } from "./move/move-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { isOnKeeper } from "./sources/holders.ts";
+import { uninformedKeepers } from "./sources/uninformed-keepers.ts";
 import { absentFileWarnings, cutCheckpointWarnings } from "./status-warnings.ts";
 import { missingTeams, usableCopyOf } from "./teams/team-copies.ts";
 import { isListingCurrent } from "./teams/team-listing.ts";
@@ -34,6 +35,8 @@ export type GapKind =
   | "backup-only"
   /** No keeper has confirmed all of the account or a team. */
   | "unkept"
+  /** A recovery at one of the account's keepers would not find the others. */
+  | "uninformed"
   /** A team is not on this device, which therefore cannot judge it, and has nothing of it to lose. */
   | "missing";
 
@@ -149,7 +152,10 @@ async function accountRootGaps(parts: AccountParts, counts: KeeperTest): Promise
 
   // A keeper deletes an account after 30 days unless it holds one of its teams, or has a token for the account itself.
   // `isWanted` checks that.
-  if (await isOnKeeper(own, root, (keeper) => keepers.isWanted(keeper) && counts(root, keeper))) return [];
+  const isKept = await isOnKeeper(own, root, (keeper) => keepers.isWanted(keeper) && counts(root, keeper));
+  // The root may have closed during the wait.
+  const uninformed = root.isOpen ? uninformedKeepers(parts, root) : [];
+  if (isKept) return uninformed.map((why) => ({ kind: "uninformed", reason: why }));
   const cause = root.isOpen ? whyAccountIsUnkept(parts, root) : undefined;
   return [{ kind: "unkept", reason: coded("account-not-kept", {}, cause ?? unconfirmed("the account")) }];
 }

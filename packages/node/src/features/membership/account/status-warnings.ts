@@ -12,6 +12,7 @@ import { accountFindings, teamFindings } from "./account-findings.ts";
 import type { AccountParts } from "./account-parts.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { hasSecondDevice, silentKeepers } from "./sources/holders.ts";
+import { uninformedKeepers } from "./sources/uninformed-keepers.ts";
 import { enteringTeams } from "./teams/team-settings.ts";
 
 const ADD_KEEPER = reason`an admin can ${advice("add-keeper", "add a keeper")}`;
@@ -25,7 +26,7 @@ export function statusWarnings(parts: AccountParts): Reason[] {
   return [
     ...(whyClosed ? [whyClosed] : []),
     ...accountFindings(parts),
-    ...(root && !whyEnded ? rootWarnings(own, root) : []),
+    ...(root && !whyEnded ? rootWarnings(parts, root) : []),
     // These name the lost writes and removed devices of a recent recovery, and are pointless once its account is gone.
     ...(root ? joiner.recoveryWarnings() : []),
     ...own.otherRoots().flatMap(withTeamName),
@@ -33,8 +34,10 @@ export function statusWarnings(parts: AccountParts): Reason[] {
 }
 
 /** `crowding` warns if the person has many devices. At their limit, a recovery could not add another one. */
-function rootWarnings(own: OwnAccount, account: Store): Reason[] {
+function rootWarnings(parts: AccountParts, account: Store): Reason[] {
+  const { own } = parts;
   return [
+    ...uninformedKeepers(parts, account),
     ...own.encryption.keepers.findings(account),
     ...own.ports.retirements.crowding(account),
     ...silentKeepersOfAccount(own, account),

@@ -87,6 +87,11 @@ export class Keepers implements NodeFeature {
     return { present: this.#present(kept), changeId: kept?.list.changeId() };
   }
 
+  /** The ids of the ops that have added the other present keepers of a root. */
+  additionsBesides(root: Store, keeper: PubKey): IntentionId[] {
+    return this.#kept.get(root)?.list.additionsBesides(keeper) ?? [];
+  }
+
   /** The former keepers of a root that have not heard of that yet; see `FormerKeepers`. Empty for a child. */
   partingFrom(store: Store): PubKey[] {
     return (

@@ -106,7 +106,11 @@ async function completeHolders(
   return known.filter(isComplete).map(({ key }) => key);
 }
 
-function isSilent({ ports: { clock, connector, holdings } }: OwnAccount, root: Store, key: PubKey): boolean {
+export function isSilent(
+  { ports: { clock, connector, holdings } }: OwnAccount,
+  root: Store,
+  key: PubKey,
+): boolean {
   if (connector.session(root, key)?.isLive === true) return false;
   return clock.now() - holdings.activeMs(root, key) >= HOLDER_SILENT_DAYS * DAY_MS;
 }
