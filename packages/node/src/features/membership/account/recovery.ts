@@ -10,6 +10,7 @@ import { advice, coded, codeIn, LatticeError, reason, reasonOf, say, type Reason
 import { encodeStoreLink } from "@lattice/systemstore";
 import type { JoinChoices } from "../joining/joining.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
+import { isCovered } from "../people/phrases.ts";
 import type { AccountTasks } from "./background/account-tasks.ts";
 import { enterAccount } from "./enter-account.ts";
 import type { OwnAccount } from "./own-account.ts";
@@ -41,6 +42,7 @@ async function runRecovery(
   const { own, joiner } = tasks.parts;
   const { people, custody, retirements } = own.ports;
   const { hash: genesisHash, body, signature } = own.genesisOf(phrase);
+  const phraseKey = keysOfPhrase(phrase).publicKey;
   // A keeper that may have lost writes says so for each store, but the user should read it once.
   const lossByText = new Map<string, Reason>();
   const onLoss = (warning: Reason): void => {
@@ -51,11 +53,13 @@ async function runRecovery(
   // An earlier join with the phrase may have entered the root like any other store, without making it the account.
   if (copy !== undefined && own.isActive(copy)) await own.inTurn(() => own.choose(genesisHash));
   if (!isWorkingAccount(own, copy)) {
+    // The phrase has named that copy, or a team has its key.
+    const isPhraseRight = copy !== undefined || own.otherRoots().some((root) => isCovered(root, phraseKey));
     const enter = async (members: Sources): Promise<void> => {
       // A join needs a link, so one is built from the derived genesis and the peers to ask.
       const token = encodeStoreLink({ genesis: { body, signature: signature! }, members });
       await enterAccount(tasks, { genesisHash, token }, { ...choices, phrase, onLoss }).catch(
-        explainForRecovery,
+        (error: unknown) => explainForRecovery(error, { isPhraseRight }),
       );
     };
     // A device that moves has teams, so its user need not give an address. A copy of the account knows its holders
@@ -66,7 +70,7 @@ async function runRecovery(
     else await enter(await sourcesOfAccount(own, copy, { keeper, ...choices }));
   }
   // The node adds this phrase to its future teams. If the user has just typed it, the device need not keep it.
-  await people.usePhrase(keysOfPhrase(phrase).publicKey);
+  await people.usePhrase(phraseKey);
   await own.confirmIfTyped(phrase);
 
   // The account syncs first, so that its list of teams is current. If that fails, the recovery uses the list as it is.
@@ -111,7 +115,7 @@ function isWorkingAccount(own: OwnAccount, copy: Store | undefined): boolean {
 }
 
 /** A join words its errors for a user with an invite or a link. This rethrows them for one who has named a keeper. */
-export function explainForRecovery(cause: unknown): never {
+export function explainForRecovery(cause: unknown, { isPhraseRight = false } = {}): never {
   const problem = codeIn(reasonOf(cause))?.code;
   if (problem === "nobody-reachable")
     throw new LatticeError("unavailable", coded("keeper-unreachable", {}, reasonOf(cause)), { cause });
@@ -120,6 +124,9 @@ export function explainForRecovery(cause: unknown): never {
   if (problem === "keeper-restored") throw new LatticeError("not-found", reasonOf(cause), { cause });
   // A peer answers `invite-invalid` if it lacks the store, or if the store does not have the phrase.
   if (LatticeError.from(cause).code !== "invite-invalid") throw cause;
-  const text = reason`the keeper or device has no account with this phrase: check the phrase, or try another device of yours or the keeper of another team; if a team has no keeper or another one, get its link from a member and ${advice("join-team", "join")} with it and the phrase, which brings back the team but no private tables, and then ${advice("save-account", "save the account")}`;
+  const what = isPhraseRight
+    ? "the phrase is right, but the keeper or device does not have its account:"
+    : "the keeper or device has no account with this phrase: check the phrase; if it is right, the account is elsewhere or was lost there, so";
+  const text = reason`${what} try another device of yours or the keeper of another team; if a team has no keeper or another one, get its link from a member and ${advice("join-team", "join")} with it and the phrase, which brings back the team but no private tables, and then ${advice("save-account", "save the account")}`;
   throw new LatticeError("not-found", coded("account-not-found", {}, text), { cause });
 }

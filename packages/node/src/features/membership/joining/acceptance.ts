@@ -15,6 +15,7 @@ import { askAdmins, type AskOptions, type Contacts, type CredentialsFor } from "
 import { inviteCredentials, phraseCredentials } from "./credentials.ts";
 import { followLink, otherMembers } from "./follow-link.ts";
 import type { JoinMethod, Link, Recovering } from "./join-method.ts";
+import { isKeeperIgnorant } from "./refusals.ts";
 
 /** The node that wants to join. */
 export interface Asker extends Pick<AskOptions, "self" | "clock" | "signal" | "sparesInvite"> {
@@ -103,8 +104,8 @@ async function byPhrase(link: Link, recovery: Recovering, asker: Asker): Promise
     if (!wasKeeperAsked || !isPhraseUnknown || otherKeepers.length === 0) throw error;
 
     return await byPhrase({ ...link, members: otherKeepers }, recovery, asker).catch((later: unknown) => {
-      // The first refusal says more than a keeper that is unreachable.
-      throw LatticeError.from(later).code === "unavailable" ? error : later;
+      // The first refusal says more than a keeper that is unreachable, or that lacks the store.
+      throw LatticeError.from(later).code === "unavailable" || isKeeperIgnorant(later) ? error : later;
     });
   }
 }

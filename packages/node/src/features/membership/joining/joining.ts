@@ -47,6 +47,7 @@ import {
   type JoinChoices,
   type Recovering,
 } from "./join-method.ts";
+import { isKeeperIgnorant } from "./refusals.ts";
 import { FIRST_SYNC_PROGRESS_MS } from "../../../limits.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
@@ -102,7 +103,7 @@ type Join = JoinOptions & Asker;
 type JoinState =
   | { kind: "asking" }
   /**
-   * No member has answered a recovery, but this node has a copy. `error` is thrown if the copy does not help either.
+   * No member could decide a recovery, but this node has a copy. `error` is thrown if the copy does not help either.
    */
   | { kind: "alone"; copy: Copy; recovery: Recovering; error: unknown }
   /** The contact has admitted this node, or knows it already. */
@@ -195,7 +196,9 @@ async function ask(join: Join): Promise<In<"accepted" | "alone">> {
     if (method.kind !== "recovery") throw error;
     const entry = catalog.byGenesis(method.token.genesisHash);
     // The second code says that the link names nobody but this node.
-    const isAlone = ["unavailable", "failed-precondition"].includes(LatticeError.from(error).code);
+    const isUnanswered = ["unavailable", "failed-precondition"].includes(LatticeError.from(error).code);
+    // A backup is needed most if the keeper has lost the store.
+    const isAlone = isUnanswered || isKeeperIgnorant(error);
     if (entry?.store === undefined || !isAlone) throw error;
     return { kind: "alone", copy: { ...entry, store: entry.store }, recovery: method, error };
   }
@@ -219,7 +222,7 @@ async function enrolInCopy(state: In<"alone">, join: Join): Promise<In<"arriving
   // No sync follows, so the keys are taken at once, from the log of the copy.
   const takeKeys = expectKeys(store, join);
   await takeKeys?.();
-  const warning = reason`no member has answered, so this node has enrolled in its own copy; the others hear of that when it reaches one: if it knows no address, ${advice("make-link", "make a link")} on a member, and recover again with it`;
+  const warning = reason`no member has let this node in, so it has enrolled in its own copy; the others hear of that when it reaches one: if it knows no address, ${advice("make-link", "make a link")} on a member, and recover again with it`;
   return { kind: "arriving", copy, warnings: [warning] };
 }
 

@@ -16,10 +16,13 @@ import {
   type Advice,
   type Reason,
 } from "@lattice/model";
-import { INVITE_WITHDRAWN } from "@lattice/sync";
+import { INVITE_WITHDRAWN, KEEPER_LACKS_STORE } from "@lattice/sync";
 
 const INVALID = "invite-invalid";
 const DENIED = "permission-denied";
+/** A node that does not know a phrase cannot tell whether the fault is its own. */
+const IF_PHRASE_IS_RIGHT =
+  "if the phrase is right, that node is behind or has lost the store, so use a new link from another member";
 const NEW_IDENTITY = "join with a new identity, in an empty data directory";
 
 /**
@@ -138,7 +141,15 @@ export function explainRefusal(error: unknown, shown: "invite" | "phrase"): unkn
   // the cause. An invite whose inviter was demoted counts as withdrawn. A text that the table lacks means that the
   // member does not know what it was shown.
   const cause = known ? "withdrawn" : `unknown-${shown}`;
-  return new LatticeError(code, coded(problem, problem === INVALID ? { cause } : {}, said), { details });
+  const why =
+    problem === INVALID && cause === "unknown-phrase" ? reason`${said}; ${IF_PHRASE_IS_RIGHT}` : said;
+  return new LatticeError(code, coded(problem, problem === INVALID ? { cause } : {}, why), { details });
+}
+
+/** Whether a keeper has refused because it does not have the store, or may have lost a part. That says nothing about a phrase. */
+export function isKeeperIgnorant(error: unknown): boolean {
+  const lacksStore = LatticeError.from(error).message.startsWith(KEEPER_LACKS_STORE);
+  return lacksStore || codeIn(reasonOf(error))?.code === "keeper-restored";
 }
 
 /** Finds the advice in the words of a refusal, such as "ask for a new one", and returns it as data. */

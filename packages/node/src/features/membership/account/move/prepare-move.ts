@@ -40,7 +40,7 @@ export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): 
 
   const isCurrent = isAccountSynced || needsNoSync(own, account);
   const hasAllFiles = await fetchPrivateFiles(own, account, signal);
-  if (!(isCurrent && hasAllFiles) && force !== true) throw mayLackData();
+  if (!(isCurrent && hasAllFiles) && force !== true) throw mayLackData(own, account);
 
   // A renewal is a move that replaces a lost phrase, and `force` also says to go on without it.
   const isOldPhraseLost = isRenewal || force;
@@ -70,9 +70,38 @@ function assertInAllTeams(own: OwnAccount, newPhrase: string): void {
   throw new LatticeError("permission-denied", coded("old-phrase-needed", {}, text));
 }
 
-function mayLackData(): LatticeError {
-  const text = reason`this device may lack teams, private rows or files of its present account: ${advice("retry", "try again")} when its keeper or its other devices are online, or ${advice("force", "force it")}`;
-  return new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
+function mayLackData(own: OwnAccount, account: Store): LatticeError {
+  const what = "this device may lack teams, private rows or files of its present account";
+  const retry = advice("retry", "try again");
+  const force = advice("force", "force it");
+  const answer = answerOfKeeper(own, account);
+  const text =
+    answer === undefined
+      ? coded(
+          "keeper-unreachable",
+          {},
+          reason`${what}: ${retry} when its keeper or its other devices are online, or ${force}`,
+        )
+      : coded(
+          "account-not-kept",
+          {},
+          reason`${what}, and ${answer}: ${retry} when another device of yours has been online, or ${force}`,
+        );
+  return new LatticeError("unavailable", text);
+}
+
+/** Says why a keeper that has answered does not help. Undefined if one is out of reach, and may have what is missing. */
+function answerOfKeeper({ ports }: OwnAccount, account: Store): string | undefined {
+  const { membership, connector } = ports;
+  const peerings = membership.keepersOf(account).map((keeper) => connector.peeringWith(account, keeper));
+  const live = peerings.filter(({ session }) => session?.isLive === true);
+  const refusing = peerings.filter(
+    ({ session, failure }) => session?.isLive !== true && failure?.kind === "refused",
+  );
+  if (peerings.length === 0 || live.length + refusing.length < peerings.length) return undefined;
+  return live.length > 0
+    ? "its keeper lacks some too"
+    : "its keeper has lost it or does not know this device";
 }
 
 function teamStaysBehind(team: string): Reason {

@@ -79,7 +79,15 @@ async function syncNewAccount(own: OwnAccount, signal: AbortSignal): Promise<voi
   if (isSynced || !hasOtherDevices) return;
   // An account without a keeper may have lost its other devices permanently, so the move does not wait for them.
   if (membership.keepersOf(own.rootOrThrow()).length === 0) return;
-  const text = reason`the private tables of the new account have not synced: ${advice("retry", "try again")} when its keeper is online`;
+  const what = "the private tables of the new account have not synced";
+  // A keeper that has answered with a refusal is not called unreachable.
+  const [refusal] = own.encryption.keepers.losses(own.rootOrThrow());
+  if (refusal !== undefined)
+    throw new LatticeError(
+      "unavailable",
+      reason`${what}, because ${refusal}; then ${advice("retry", "try again")}`,
+    );
+  const text = reason`${what}: ${advice("retry", "try again")} when its keeper is online`;
   throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
 }
 

@@ -1,0 +1,115 @@
+/** A recovery from a backup while the keeper runs, whatever that keeper still has. */
+import { codeIn, reasonOf, say, toHex } from "@lattice/model";
+import { describe, expect, it } from "vitest";
+import { exportOf, importInto } from "../../../../test/harness/nodes/client-steps.ts";
+import type { Device } from "../../../../test/harness/nodes/device.ts";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { allOf } from "../../../../test/harness/nodes/steps.ts";
+import { backUpKeeper, started } from "../scene.ts";
+import { createTeam, founder, linked, read, savePhrase, teamsOf, write } from "./account-scene.ts";
+
+async function refusalOf(work: Promise<unknown>): Promise<string> {
+  const why = await work.then(() => "no error", reasonOf);
+  return `${codeIn(why)?.code}: ${say(why)}`;
+}
+
+/** Returns a new device that has imported these stores of another one. */
+async function imported(mesh: Mesh, from: Device, stores: readonly string[]): Promise<Device> {
+  const next = await started(mesh, "next");
+  for (const store of stores) await importInto(next, await exportOf(from, { store }));
+  return next;
+}
+
+/** Joins the device's only root as `store import --phrase` does, and returns the warnings. */
+async function joinImported({ client }: Device, phrase: string) {
+  const [root] = (await client.store.list({ rootsOnly: true })).stores;
+  const { link: token } = await client.store.link({ store: toHex(root!.id) });
+  const steps = await allOf(client.node.join({ token, phrase }));
+  return steps.at(-1)!.warnings;
+}
+
+describe("a keeper that has the team", () => {
+  it("admits a node that has imported it, and gives it the later writes", async () => {
+    await using mesh = new Mesh();
+    const { laptop, phrase } = await founder(mesh);
+    const next = await imported(mesh, laptop, ["flat"]);
+    await write(laptop, "flat", "rent", "900");
+    await laptop.stop();
+    expect(await joinImported(next, phrase)).toEqual([]);
+    expect(await read(next, "flat", "rent")).toBe("900");
+  });
+});
+
+describe("a keeper that has lost the account and its team, and does not know that", () => {
+  async function ownerOfDiary(mesh: Mesh) {
+    await founder(mesh);
+    const loseDiary = await backUpKeeper(mesh);
+    const old = await started(mesh, "old");
+    await createTeam(mesh, old, "diary");
+    return { old, phrase: await savePhrase(old), loseDiary };
+  }
+
+  it("does not keep a backup from being restored", async () => {
+    await using mesh = new Mesh();
+    const { old, phrase, loseDiary } = await ownerOfDiary(mesh);
+    const next = await imported(mesh, old, ["my-account", "diary"]);
+    await old.stop();
+    await loseDiary();
+
+    expect((await next.client.node.recoverAccount({ phrase })).failures).toEqual([]);
+    expect(await teamsOf(next)).toEqual(["diary: member"]);
+  });
+
+  it("is not called silent", async () => {
+    await using mesh = new Mesh();
+    const { old, phrase, loseDiary } = await ownerOfDiary(mesh);
+    const next = await imported(mesh, old, ["diary"]);
+    await old.stop();
+    await loseDiary();
+    const warnings = await joinImported(next, phrase);
+    expect(warnings).toEqual([expect.stringMatching(/^no member has let this node in/)]);
+  });
+
+  it("is named as a cause if the device cannot check the phrase", async () => {
+    await using mesh = new Mesh();
+    const { old, phrase, loseDiary } = await ownerOfDiary(mesh);
+    const token = old.node.link(old.node.open("diary"));
+    await old.stop();
+    await loseDiary();
+    const { node } = (await started(mesh, "next")).client;
+    const keeper = mesh.keeper().address();
+    expect(await refusalOf(node.recoverAccount({ phrase, keeper }))).toMatch(
+      /if it is right.*was lost there/,
+    );
+    expect(await refusalOf(allOf(node.join({ token, phrase })))).toMatch(/is right.*has lost the store/);
+  });
+});
+
+it("does not doubt a newer phrase that a team knows, if the keeper lacks its account", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const phone = await linked(mesh, laptop, "phone");
+  const loseAccount = await backUpKeeper(mesh);
+  await laptop.client.node.renewAccount({});
+  const phrase = await savePhrase(laptop);
+  await mesh.pass(5_000);
+  await laptop.stop();
+  await loseAccount();
+  const refusal = await refusalOf(phone.client.node.recoverAccount({ phrase, bringTeams: true }));
+  expect(refusal).toMatch(/^account-not-found: the phrase is right/);
+});
+
+it("does not call a keeper unreachable that refuses the account of a device that moves", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const forgetPhone = await backUpKeeper(mesh);
+  const phone = await linked(mesh, laptop, "phone");
+  await mesh.pass(5_000);
+  await laptop.stop();
+  await mesh.keeper().stop();
+  expect(await refusalOf(phone.client.node.renewAccount({}))).toMatch(/^keeper-unreachable/);
+  await forgetPhone();
+  expect(await refusalOf(phone.client.node.renewAccount({}))).toMatch(
+    /^account-not-kept: .*does not know this device/,
+  );
+});
