@@ -1,5 +1,5 @@
 import type { Problem } from "@lattice/app";
-import type { Device } from "../year/model.ts";
+import type { Device, Row } from "../year/model.ts";
 
 /** An answer of the product that was not true. A run notes it and goes on, so that one fault cannot hide another. */
 export interface Breach {
@@ -14,6 +14,8 @@ export interface Breach {
   readonly device: Device;
   /** The refusal, if the answer was one. */
   readonly problem?: Problem | undefined;
+  /** The row that is missing, if one is. */
+  readonly row?: Row | undefined;
 }
 
 /** The breaches with the same heading are one group in a report. */

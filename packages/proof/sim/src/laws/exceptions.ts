@@ -19,12 +19,12 @@ export const EXCEPTIONS: Readonly<Record<string, Exception>> = {
       law === 3 && cause === "no advice gets past outranked" && device.human.hasLostPaper === true,
   },
   "a former role from a keeper that does not know of its restore": {
+    docs: "docs/run/back-up-a-keeper.md",
     example: "followWarnings,reader,recovered,restored,right,app",
-    matches: ({ cause }, cell) =>
-      cell?.person === "reader" &&
-      cell.keeper === "restored" &&
+    matches: ({ row }, cell) =>
+      cell?.keeper === "restored" &&
       (cell.device === "recovered" || cell.device === "behind" || cell.operation === "recover") &&
-      (cause === "a confirmed row is missing" || cause === "saved, but a recovery lacks a row"),
+      row?.isByFormerWriter === true,
   },
 };
 

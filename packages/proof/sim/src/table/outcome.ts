@@ -59,7 +59,7 @@ async function isSavedAfterWriting(scene: Scene): Promise<boolean> {
     // A device that has learnt of a removal or a lower role meanwhile has taken the row back.
     const isShown = !!(await edge.show(club.id)) && (await edge.read(club.id, row)) !== undefined;
     const isConfirmed = isShown && !mayBeCut && (isSaved || (await edge.isKept(club.id)));
-    club.rows.push({ ...row, isConfirmed });
+    club.rows.push({ ...row, isConfirmed, isByFormerWriter: club.roles.get(device.human) === "reader" });
     town.world.tell(device, `${row.text} is ${isConfirmed ? "confirmed" : "not confirmed"}`);
   }
   town.world.tell(device, isSaved ? "shows as saved" : "shows as not saved");
@@ -101,9 +101,12 @@ async function assertRowsAreBack(scene: Scene, trusted: Device): Promise<void> {
   const edge = device.edge!;
   for (const club of town.clubsOf(person)) {
     const rows = club.rows.filter((row, at) => row.isConfirmed && (at === 0 || row.device === trusted));
-    for (const row of rows)
-      if ((await edge.read(club.id, row).catch(problemOf)) !== row.text)
-        return noteUnreal(scene, device, "saved, but a recovery lacks a row");
+    for (const row of rows) {
+      if ((await edge.read(club.id, row).catch(problemOf)) === row.text) continue;
+      const cause = "saved, but a recovery lacks a row";
+      const { operation } = scene.cell;
+      return town.noteBreach({ law: 2, operation, cause, text: `on ${device.name}`, device, row });
+    }
   }
   for (const { text } of privateRows.filter((row, at) => at === 0 || row.device === trusted))
     if (!(await edge.ofApp!.hasPrivate(text)))

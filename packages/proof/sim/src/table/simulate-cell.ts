@@ -138,7 +138,7 @@ function phraseGivenIn({ cell, town, person, earlierPhrase }: Scene): string | u
 
 /** The checks that the table shares with a year throw, which ends the cell. */
 function breachOf({ check, message, facts }: YearViolation, cell: Cell): Breach {
-  const { device, goal, problem } = facts;
+  const { device, goal, problem, row } = facts;
   if (check === "dead end")
     return {
       law: 3,
@@ -148,7 +148,7 @@ function breachOf({ check, message, facts }: YearViolation, cell: Cell): Breach 
       device,
       problem,
     };
-  return { law: 2, operation: cell.operation, cause: CAUSES[check] ?? check, text: message, device };
+  return { law: 2, operation: cell.operation, cause: CAUSES[check] ?? check, text: message, device, row };
 }
 
 /** Counts the breaches that have an exception, and fails the run for the others. Returns their headings. */

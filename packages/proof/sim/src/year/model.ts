@@ -54,6 +54,8 @@ export interface Departure {
 }
 
 export interface Row extends NewRow {
+  /** Set if its author was only a reader by then, and their device did not know. */
+  readonly isByFormerWriter?: boolean;
   readonly id: string;
   readonly device: Device;
   readonly atMs: number;
