@@ -1,6 +1,8 @@
 /** Your words for what can go wrong. `docs/reference/problems.md` of Lattice lists all codes. */
 import type { Problem } from "@lattice/app";
 
+const ONLY_HERE = "Some changes are only on this device. Go online, and try again.";
+
 export function wordsForAll(problems: readonly Problem[]): string {
   return [...new Set(problems.map(wordsFor))].join(" ");
 }
@@ -19,7 +21,7 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "passkey-cancelled":
       return "No passkey was used. Try again, or use the twelve words.";
     case "passkey-unknown":
-      return "No account has this passkey. Choose another one, or use the twelve words.";
+      return "The server has no account with this passkey. Choose another one, or use the twelve words.";
     case "passkey-not-kept":
       return "The server has not confirmed your passkey yet. Try again when you are online.";
     case "passkey-not-synced":
@@ -37,7 +39,7 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "phrase-invalid":
       return "That is not your recovery phrase. Check each word, and their order.";
     case "account-not-found":
-      return "No account has this phrase. If the server has moved, open the app on a device that you used before.";
+      return "The server has no account with this phrase. If the server has moved, open the app on a device that you used before.";
     case "account-exists":
       return "This browser has another account. If both are yours, you can bring its teams along.";
     case "old-phrase-needed":
@@ -77,15 +79,26 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "account-without-team":
       return "Your account is deleted 30 days after you have left your last team.";
     case "team-missing":
-      return `${data.team} is not on this device yet. Open the app on your other device, or choose “Sign in again” in your account.`;
+      if (advises("ask-readmission"))
+        return `This browser has left ${data.team}. If you are still a member, sign out, and sign in again. If not, take it off your list in your account.`;
+      return advises("recover-account")
+        ? `${data.team} is not on this device yet. Open the app on your other device, or choose “Sign in again” in your account.`
+        : text;
+    case "team-not-moved":
+      return `Only your earlier account has ${data.team}, so you would stay a member. Leave it on a device that has it.`;
+    case "role-unconfirmed":
+      return `Your access to ${data.team} may be outdated. Your changes may not count until another member has been online with you.`;
     case "team-ended":
       return `This device is out of ${data.team}, and its copy may be your last. If another device is still in, leave there.`;
     case "not-in-team":
       return `You are no longer in ${data.team}. Ask an admin to let you back in, or take it off your list.`;
     case "team-not-kept":
+      return advises("add-keeper")
+        ? `The server does not have ${data.team}, or does not know this device. Ask a member for a new link, or tell the app's support.`
+        : ONLY_HERE;
     case "account-not-kept":
     case "only-here":
-      return "Some changes are only on this device. Go online, and try again.";
+      return ONLY_HERE;
     case "device-still-in-team":
       return `${data.device} is still in ${data.team}. Remove it again.`;
     case "only-admin":

@@ -8,17 +8,12 @@ import { useIsActionRunning } from "./running-actions.ts";
 import { Icon } from "./ui/icon.tsx";
 
 /** The status in the header says these, or the list of links does. */
-const SHOWN_ELSEWHERE = new Set([
-  "phrase-unsaved",
-  "only-admin",
-  "team-not-kept",
-  "account-not-kept",
-  "group-link-ended",
-]);
+const SHOWN_ELSEWHERE = new Set(["phrase-unsaved", "only-admin", "account-not-kept", "group-link-ended"]);
 /** These also come and go during a sign-in, a move or a removal. */
 const HALF_DONE = new Set([
   "team-missing",
   "team-not-in-account",
+  "team-not-kept",
   "move-unfinished",
   "device-still-in-team",
   "device-still-in-account",
@@ -64,11 +59,13 @@ export function Notices({
   more?: readonly Problem[];
   actionFor?: (problem: Problem) => ReactNode;
 }) {
-  const { problems } = useSnapshot(account.status).value;
+  const { problems, teams } = useSnapshot(account.status).value;
   const isRunning = useIsActionRunning();
-  const shown = [...problems, ...more].filter(
-    ({ code }) => !SHOWN_ELSEWHERE.has(code) && !(isRunning && HALF_DONE.has(code)),
-  );
+  // The server also refuses a device that is out of the team, and the header says that already.
+  const isOut = (name: string) => !teams.some((team) => team.name === name && team.state === "member");
+  const shown = [...problems, ...more]
+    .filter(({ code }) => !SHOWN_ELSEWHERE.has(code) && !(isRunning && HALF_DONE.has(code)))
+    .filter(({ code, data }) => code !== "team-not-kept" || !isOut(data.team));
   return (
     <div className="notices" aria-live="polite">
       {[...new Map(shown.map((problem) => [wordsFor(problem), problem]))].map(([words, problem]) => (
