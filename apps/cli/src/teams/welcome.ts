@@ -10,12 +10,11 @@ import { quoteWord } from "../line/quote.ts";
 import { offerName } from "../people/offer-name.ts";
 import { oneLine } from "../print/text.ts";
 import { COMMAND_WORDING } from "../print/wording.ts";
+import { storeKey } from "../session/store-key.ts";
 import { isAtTerminal } from "../terminal/at-terminal.ts";
 
 type Arrival = "created" | "copied" | "joined";
 
-/** The API has warnings only as text. `account status` still shows these two. */
-const USUAL_WARNING = /^the recovery phrase is only on this device|: it has no keeper, /;
 const SAVE_PHRASE =
   'run "account phrase", and write down its twelve words: they let you back in if you lose this device';
 
@@ -25,7 +24,10 @@ export async function welcomeToTeam(context: Context, team: daemon.Store, arriva
   const warnings = warningsFor(team, account);
   if (!isAtTerminal(context)) return warnings.forEach((text) => output.warn(text));
 
-  for (const text of warnings) if (!USUAL_WARNING.test(text)) output.warn(text);
+  for (const text of warnings) {
+    const code = account.warningCodes[account.warnings.indexOf(text)];
+    if (!(await isUsual(context, team, code))) output.warn(text);
+  }
   // A link, or an invite for a device, leaves the team out of the account.
   if (!account.teams.some(({ id }) => equalBytes(id, team.id))) return;
   if (account.teams.length === 1) await askForName(context);
@@ -34,6 +36,14 @@ export async function welcomeToTeam(context: Context, team: daemon.Store, arriva
   const hasOtherCopy = arrival === "joined" || account.keepers.length > 0;
   if (hasOtherCopy && !account.phraseSaved) output.note(`next, ${SAVE_PHRASE}`);
   else if (arrival === "created") output.note(`next, ${firstStep(context, team, account)}`);
+}
+
+/** Whether every new team has a warning with this code. `account status` still shows those. */
+async function isUsual({ client, signal }: Context, team: daemon.Store, code?: string): Promise<boolean> {
+  if (code !== "team-not-kept") return code === "phrase-unsaved";
+  // The same code also says that a team's keeper refuses it.
+  const { keepers } = await (await client()).store.listKeepers({ store: storeKey(team) }, { signal });
+  return keepers.length === 0;
 }
 
 /** The team exists, so the command must not fail over Ctrl-D or an invalid name. */

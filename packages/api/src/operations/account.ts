@@ -77,7 +77,7 @@ export const account: Operations<"account"> = {
             saved: false,
             teams: [],
             devices: [],
-            warnings: [],
+            ...withCodes([]),
             keepers: [],
             backupGaps: [],
           },
@@ -207,7 +207,12 @@ function failureText({ team, error }: TeamFailure): Reason {
 
 async function withNotes(own: Account, notes: readonly Reason[]): Promise<WithReasons<daemon.Account>> {
   const reply = await toAccount(own);
-  return { ...reply, warnings: [...notes, ...reply.warnings] };
+  return { ...reply, ...withCodes([...notes, ...reply.warnings]) };
+}
+
+/** A warning leaves the node as a text, so its code travels beside it. */
+function withCodes(warnings: readonly Reason[]): { warnings: Reason[]; warningCodes: string[] } {
+  return { warnings: [...warnings], warningCodes: warnings.map((each) => codeIn(each)?.code ?? "") };
 }
 
 async function toAccount(own: Account, isFresh = false): Promise<WithReasons<daemon.Account>> {
@@ -240,6 +245,6 @@ async function toAccount(own: Account, isFresh = false): Promise<WithReasons<dae
     })),
     keepers: [...keepers],
     backupGaps: backupGaps.map((gap) => gap.reason),
-    warnings: [...warnings],
+    ...withCodes(warnings),
   };
 }

@@ -384,6 +384,12 @@ export interface Account {
      * @generated from protobuf field: optional bool needs_more_than_keeper = 11
      */
     needsMoreThanKeeper?: boolean;
+    /**
+     * The code of each warning's problem, in the same order. Empty for a warning without one.
+     *
+     * @generated from protobuf field: repeated string warning_codes = 12
+     */
+    warningCodes: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.AccountTeam
@@ -5491,7 +5497,8 @@ class Account$Type extends MessageType<Account> {
             { no: 8, name: "keepers", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 9, name: "backup_gaps", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 10, name: "phrase_lost", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
-            { no: 11, name: "needs_more_than_keeper", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 11, name: "needs_more_than_keeper", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 12, name: "warning_codes", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
