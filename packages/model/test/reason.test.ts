@@ -28,6 +28,11 @@ test("a reason keeps the advice of the reasons in it, and is a plain string with
   expect(reason`store ${"notes"}`).toBe("store notes");
 });
 
+test("an edge does not replace advice within a longer word", () => {
+  const said = reason`it is not enforced, forces nothing: ${advice("force", "force")}`;
+  expect(say(said, WORDING)).toBe("it is not enforced, forces nothing: add --force");
+});
+
 test("the advice of an error travels in its details", () => {
   const { code, message, details } = new LatticeError("conflict", REFUSAL, { details: { count: "1" } });
   const received = new LatticeError(code, message, { details });

@@ -38,7 +38,7 @@ export interface Advice {
 /** The words of one edge. Advice of any other kind keeps its neutral words. */
 export type Wording = { readonly [Kind in AdviceKind]?: string | ((subject: string) => string) };
 
-/** Returns a piece of advice to put into a reason. `text` must not occur earlier in that reason. */
+/** Returns a piece of advice to put into a reason. `text` must not occur earlier in that reason as whole words. */
 export function advice(kind: AdviceKind, text: string, subject?: string): Reason {
   return { text, advice: [{ kind, text, subject }] };
 }
@@ -82,7 +82,7 @@ export function reword(said: Reason, wording: Wording): Reason {
   let done = "";
   let rest = say(said);
   const all = adviceIn(said).flatMap((each) => {
-    const at = rest.indexOf(each.text);
+    const at = indexOfWords(rest, each.text);
     // The line was shortened on its way, or it does not quote its cause.
     if (at < 0) return [];
     const words = Object.hasOwn(wording, each.kind) ? wording[each.kind]! : each.text;
@@ -93,4 +93,12 @@ export function reword(said: Reason, wording: Wording): Reason {
   });
   const problem = codeIn(said);
   return { text: done + rest, advice: all, ...(problem && { problem }) };
+}
+
+/** Like `indexOf`, but skips a match within a longer word, such as "recover" in "recovery". */
+function indexOfWords(line: string, words: string): number {
+  const isInsideWord = (at: number): boolean => at > 0 && /^\w\w/.test(line.slice(at - 1));
+  let at = line.indexOf(words);
+  while (at >= 0 && (isInsideWord(at) || isInsideWord(at + words.length))) at = line.indexOf(words, at + 1);
+  return at;
 }
