@@ -6,7 +6,7 @@
  * such an *admitter*.
  */
 import type { Store } from "@lattice/kernel";
-import { advice, coded, equalBytes, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
+import { advice, equalBytes, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
 import { RoleChanges, type MadeInvite, type NodeCore } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
@@ -27,7 +27,7 @@ interface Invite {
 export async function assertOnline(node: NodeCore, store: Store, caller: Caller): Promise<void> {
   if (!needsAdmitter(node, store, caller)) return;
   if (caller.isOffline?.() !== true) await node.whenOnline(store, caller.signal);
-  if (node.livePeers(store).length === 0) refuseWithoutAdmitter(node, store);
+  if (node.livePeers(store).length === 0) await refuseWithoutAdmitter(node, store);
 }
 
 /** Withdraws the invite if it is of no use to the caller. */
@@ -94,7 +94,7 @@ async function passOn(node: NodeCore, { store, made, role }: Invite, caller: Cal
   const first = keepers.length > 0 ? await waitFor(keepers, INVITE_WAIT_MS) : [];
   if (first.length > 0 || !isNeeded) return first;
   const holders = await waitFor(admitters, INVITE_WAIT_MS_MAX);
-  if (holders.length === 0) refuseWithoutAdmitter(node, store);
+  if (holders.length === 0) await refuseWithoutAdmitter(node, store);
   return holders;
 }
 
@@ -102,16 +102,17 @@ function needsAdmitter(node: NodeCore, store: Store, caller: Caller): boolean {
   return caller.needsAdmitter === true && (caller.isPage === true || node.keepersOf(store).length > 0);
 }
 
-function refuseWithoutAdmitter(node: NodeCore, store: Store): never {
+async function refuseWithoutAdmitter(node: NodeCore, store: Store): Promise<never> {
   // The keeper may have answered during the wait, and refused this node as removed.
   node.departures.assertInside(store);
-  const text = reason`an invite needs the team's keeper, which is unreachable: ${advice("retry", "try again")} when it is online`;
-  throw new LatticeError(
-    "unavailable",
-    node.keepersOf(store).length > 0
-      ? coded("keeper-unreachable", {}, text)
-      : reason`a page invites through a node, and reaches none: ${advice("retry", "try again")} when one is online`,
-  );
+  const retry = advice("retry", "try again");
+  if (node.keepersOf(store).length === 0) {
+    const text = reason`a page invites through a node, and reaches none: ${retry} when one is online`;
+    throw new LatticeError("unavailable", text);
+  }
+  const keepers = await node.keepers();
+  const text = reason`an invite needs the team's keeper, which is unreachable: ${retry} when it is online`;
+  throw keepers.notSynced(store, text);
 }
 
 function has(keys: readonly PubKey[], key: PubKey): boolean {

@@ -43,6 +43,13 @@ const OF_ERRORS: Remedies = {
       await town.goOnline(device);
       await everybodyDropsBy(town, device);
     },
+  // They choose the other way that this advice names, and wait until the keeper has one of their teams again.
+  "keep-account": ({ town, device }) =>
+    !looking.has(device) &&
+    (async () => {
+      await everybodyDropsBy(town);
+      await town.world.pause(MINUTE_MS);
+    }),
   "give-phrase": ({ device: { human }, choices }) =>
     human.paper !== undefined && (() => (choices.phrase = human.paper)),
   "confirm-phrase":

@@ -137,7 +137,7 @@ async function whyTeamIsUnkept(own: OwnAccount, root: Store): Promise<Reason | u
   const name = teamName(root);
   if (own.ports.membership.keepersOf(root).length === 0)
     return reason`"${name}" has no keeper: an admin can ${advice("add-keeper", "add a keeper")}`;
-  const [trouble] = keeperTroubles(own, root);
+  const [trouble] = own.encryption.keepers.troubles(root);
   if (trouble !== undefined) return reason`${name}: ${trouble}`;
   const [absentFiles] = await absentFileWarnings(own, root);
   return absentFiles;
@@ -163,7 +163,7 @@ async function accountRootGaps(parts: AccountParts, counts: KeeperTest): Promise
 /** Like `whyTeamIsUnkept`. */
 function whyAccountIsUnkept(parts: AccountParts, root: Store): Reason | undefined {
   const { own } = parts;
-  const [trouble] = [...keeperFindings(parts, root), ...keeperTroubles(own, root)];
+  const [trouble] = [...keeperFindings(parts, root), ...own.encryption.keepers.troubles(root)];
   if (trouble !== undefined || own.ports.membership.keepersOf(root).length > 0) return trouble;
   return reason`no keeper has the account: ${advice("keep-account", "give the account a token of its own")}`;
 }
@@ -174,16 +174,6 @@ function noRoom(own: OwnAccount, root: Store): Reason[] {
   const text = reason`a recovery has no room for another device: ${advice("remove-from-account", "remove one that you no longer use")}`;
   const count = root.system.devicesOf(root.author).length;
   return [own.ports.retirements.crowding(root)[0] ?? coded("many-devices", { count }, text)];
-}
-
-/** Why a keeper that answers does not take everything: it refuses the root, or has no room. */
-function keeperTroubles({ encryption: { keepers }, ports }: OwnAccount, root: Store): Reason[] {
-  const stores = [root, ...ports.catalog.below(root)];
-  return [
-    ...keepers.losses(root),
-    ...keepers.identitiesOf(root).flatMap((keeper) => keepers.outdated(root, keeper)),
-    ...stores.flatMap((store) => keepers.quotas.warnings(store)),
-  ];
 }
 
 function unconfirmed(what: string): Reason {

@@ -322,6 +322,22 @@ export class Keepers implements NodeFeature {
       );
   }
 
+  /** Why a keeper that answers does not take all of a root and its children: it refuses the root, or has no room. */
+  troubles(root: Store): Reason[] {
+    const stores = [root, ...this.#options.catalog.below(root)];
+    return [
+      ...this.losses(root),
+      ...this.identitiesOf(root).flatMap((keeper) => this.outdated(root, keeper)),
+      ...stores.flatMap((store) => this.quotas.warnings(store)),
+    ];
+  }
+
+  /** The error of a step that needs a keeper's sync. Only a keeper without a known trouble is called unreachable. */
+  notSynced(root: Store, unreachable: Reason): LatticeError {
+    const [why = coded("keeper-unreachable", {}, unreachable)] = this.troubles(root);
+    return new LatticeError("unavailable", why);
+  }
+
   findings(store: Store): Reason[] {
     const { clock, membership } = this.#options;
     const list = this.#kept.get(store)?.list;

@@ -52,7 +52,7 @@ export function assertNotOnlyOwner(root: Store): void {
 export function notSynced(own: OwnAccount, root: Store): LatticeError {
   const { keepers } = own.encryption;
   const team = teamName(root);
-  const [trouble] = [...keepers.losses(root), ...keepers.quotas.warnings(root)];
+  const [trouble] = keepers.troubles(root);
   if (trouble === undefined) return unreachable(team);
   return new LatticeError("unavailable", reason`"${team}" cannot sync, because ${trouble}; or ${FORCE}`);
 }

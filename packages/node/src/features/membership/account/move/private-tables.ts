@@ -81,7 +81,7 @@ async function syncNewAccount(own: OwnAccount, signal: AbortSignal): Promise<voi
   if (membership.keepersOf(own.rootOrThrow()).length === 0) return;
   const what = "the private tables of the new account have not synced";
   // A keeper that has answered with a refusal is not called unreachable.
-  const [refusal] = own.encryption.keepers.losses(own.rootOrThrow());
+  const [refusal] = own.encryption.keepers.troubles(own.rootOrThrow());
   if (refusal !== undefined)
     throw new LatticeError(
       "unavailable",

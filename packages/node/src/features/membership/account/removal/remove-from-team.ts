@@ -5,18 +5,7 @@
  * theft. What the team's log shows as done is skipped, so the removal can be repeated.
  */
 import type { Store } from "@lattice/kernel";
-import {
-  advice,
-  assert,
-  bytesKey,
-  coded,
-  equalBytes,
-  LatticeError,
-  reason,
-  say,
-  type PubKey,
-  type Reason,
-} from "@lattice/model";
+import { advice, assert, bytesKey, equalBytes, reason, say, type PubKey, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { teamName } from "../../../../stores/store-name.ts";
 import { isCovered, recoveryKeysFor } from "../../people/phrases.ts";
@@ -77,7 +66,7 @@ function mayActIn({ ports }: OwnAccount, root: Store): boolean {
 function assertKnowsDevice(own: OwnAccount, root: Store, device: PubKey): void {
   if (!own.isActive(root) || root.system.admissionOf(device) !== undefined) return;
   const text = reason`a keeper is unreachable, and may know of the device's admission: ${advice("retry", "try again")} later`;
-  throw new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
+  throw own.encryption.keepers.notSynced(root, text);
 }
 
 interface Target {
