@@ -21,7 +21,7 @@ export const FOLLOW_PHRASE = advice(
 export function takesNewerPhrase(root: Store, devices: readonly PubKey[]): Reason {
   const [device = "", ...others] = devices.map((key) => root.system.deviceName(key) || shortForm(key));
   const along = others.length > 0 ? `, and ${others.join(", ")}` : "";
-  const text = reason`removing ${device} also removes a newer phrase${along}: if that phrase is yours, first ${FOLLOW_PHRASE}`;
+  const text = reason`removing ${device} also removes a newer phrase${along}: if that phrase is yours, first ${FOLLOW_PHRASE}, and then remove the device from the account`;
   return coded("newer-phrase", { team: teamName(root), device }, text);
 }
 
