@@ -32,8 +32,7 @@ const CLAIMS: Readonly<Record<string, Claim>> = {
   },
   "wrong phrase, but it is right": {
     isMade: ({ code }) => code === "phrase-wrong" || code === "phrase-invalid",
-    // A device that has not moved may refuse the newer phrase, if it says what to do with one.
-    isFalse: (call, { advice }) => hasRightPhrase(call) && (usesGivenPhrase(call) || advice.length === 0),
+    isFalse: refusesRightPhrase,
   },
   "check the phrase, but it is right": {
     isMade: ({ text }) => /check (the phrase|each word)/.test(text),
@@ -42,7 +41,7 @@ const CLAIMS: Readonly<Record<string, Claim>> = {
   },
   "needs the phrase, but has got it": {
     isMade: ({ code }) => code === "phrase-needed",
-    isFalse: hasRightPhrase,
+    isFalse: refusesRightPhrase,
   },
   "only owner, but there is another": {
     isMade: ({ code }) => code === "only-owner",
@@ -71,6 +70,12 @@ function reachesItsKeepers({ town, device }: Call): boolean {
 
 function hasRightPhrase({ device: { human }, phrase }: Call): boolean {
   return phrase !== undefined && (phrase === human.paper || phrase === human.phraseInPasskey);
+}
+
+/** A device that has not moved may refuse the newer phrase, if it says what to do with one. */
+function refusesRightPhrase(call: Call, { advice }: Problem): boolean {
+  const hasStepForNewer = advice.some(({ kind }) => kind === "bring-teams" || kind === "retry");
+  return hasRightPhrase(call) && (usesGivenPhrase(call) || !hasStepForNewer);
 }
 
 function usesGivenPhrase({ device: { host }, phrase }: Call): boolean {

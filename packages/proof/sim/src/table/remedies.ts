@@ -22,8 +22,8 @@ export function remediesForErrors(scene: Scene): Remedies {
       () =>
         writePhraseDown(scene, device),
     "bring-teams": (at) => {
-      const isAboutPhrase = at.problem.code === "newer-phrase" || at.problem.code === "phrase-wrong";
-      if (!isAboutPhrase) return () => (at.choices.bringTeams = true);
+      // Without a subject, the advice is to repeat the same call.
+      if (at.subject !== "recover") return () => (at.choices.bringTeams = true);
       return hasPhrase() && (async () => (at.choices.phrase = await followNewerPhrase(scene, at)));
     },
     // People force a call only if waiting is not advised, so that useless waiting shows as a dead end.

@@ -59,7 +59,11 @@ const OF_ERRORS: Remedies = {
   "bring-teams": (at) => {
     const { paper } = at.device.human;
     if (at.problem.code !== "phrase-wrong") return () => (at.choices.bringTeams = true);
-    return paper !== undefined && (() => moveTo(paper, at));
+    if (paper === undefined) return undefined;
+    return async () => {
+      // The phrase of a device that cannot move is lost, and the call has offered to go on without it.
+      if (!(await moveTo(paper, at))) Object.assign(at.choices, { phrase: undefined, withoutPhrase: true });
+    };
   },
   "without-phrase":
     ({ choices }) =>
@@ -81,7 +85,10 @@ const OF_ERRORS: Remedies = {
       ({ name, roles }) => name === at.subject && !roles.has(at.device.human),
     );
     const attempt: Goal<unknown>["attempt"] = (edge, choices) => edge.leave(club!.id, choices);
-    return club && (() => pursue({ ...at, what: "unlist", attempt, remedies: FORCE }));
+    // A device that moves on the way leaves a team that it lacks in its former account.
+    const isImpossible = ({ code }: Problem): boolean =>
+      code === "not-found" && at.device.human.hasLostPaper === true;
+    return club && (() => pursue({ ...at, what: "unlist", attempt, isImpossible, remedies: FORCE }));
   },
 };
 
@@ -243,19 +250,25 @@ export async function warningsOn(town: Town, device: Device): Promise<{ problem:
   return [...all, ...(await edge.account()).problems.map((problem) => ({ problem }))];
 }
 
-/** Moves the device to the account of a phrase. No keeper need have the account of somebody without a team. */
-export async function moveTo(phrase: string, at: Situation, remedies: Remedies = {}): Promise<void> {
+/**
+ * Moves the device to the account of a phrase, and resolves with whether it could. No keeper need have the account of
+ * somebody without a team, and a page cannot ask their other device.
+ */
+export async function moveTo(phrase: string, at: Situation, remedies: Remedies = {}): Promise<boolean> {
   const { town, device, club } = at;
   const isKept = town.usesKeepers && town.clubsOf(device.human).length > 0;
   const keeper = isKept ? town.keeper.address() : "";
-  await pursue({
+  const moved = await pursue({
     town,
     device,
     club,
     remedies,
     what: "move",
+    isImpossible: ({ code }) =>
+      code === "account-not-found" && town.usesKeepers && !isKept && device.human.uses !== "command",
     attempt: (edge, choices) => edge.recover({ ...choices, phrase, keeper, bringTeams: true }),
   });
+  return moved !== undefined;
 }
 
 export async function savePhrase(town: Town, device: Device): Promise<void> {

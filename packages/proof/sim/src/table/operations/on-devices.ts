@@ -1,6 +1,6 @@
 /** The operations that add and remove the person's devices. */
 import { idText } from "@lattice/model";
-import { pursue } from "../../year/advice.ts";
+import { pursue, type Remedies } from "../../year/advice.ts";
 import type { Device } from "../../year/model.ts";
 import { accountAddress } from "../arrange.ts";
 import { surviveLoss } from "../outcome.ts";
@@ -117,8 +117,19 @@ export const ON_DEVICES: Operations = {
     appliesTo: withSibling,
     async run(scene, attempt) {
       const device = scene.sibling!;
-      const done = await attempt((edge, choices) =>
-        edge.revokeDevice(scene.club.id, { ...choices, device: device.key }),
+      // After a move, only a removal from the account spares the newer phrase, as the advice says.
+      let hasMoved = false;
+      const move: Remedies["bring-teams"] = (at) => {
+        const step = remediesForErrors(scene)["bring-teams"]!(at);
+        hasMoved = Boolean(step);
+        return step;
+      };
+      const done = await attempt(
+        (edge, choices) =>
+          hasMoved
+            ? edge.removeDevice({ ...choices, device: device.key, sinceMs: 0, keep: [] })
+            : edge.revokeDevice(scene.club.id, { ...choices, device: device.key }),
+        { remedies: { "bring-teams": move } },
       );
       return done && (await giveUp(scene, device));
     },
@@ -150,7 +161,13 @@ export const ON_DEVICES: Operations = {
 };
 
 async function giveUp(scene: Scene, device: Device): Promise<Proof> {
-  await scene.town.destroy(device);
+  const { town, cell, person } = scene;
+  await town.destroy(device);
+  // On a device that has not moved, the earlier phrase declares the newer one a thief's, which goes with its devices.
+  if (cell.device === "behind" && cell.secret === "earlier") {
+    person.paper = scene.earlierPhrase;
+    for (const each of person.devices) if (each !== scene.device) await town.destroy(each);
+  }
   return otherSeesDevice(scene, { device, isMember: false });
 }
 
