@@ -57,7 +57,7 @@ describe.each(Object.entries(EXCEPTIONS))("the exception for %s", (name, { examp
     const { violation, counts } = await simulateCell(cellsWith(example)[0]!);
 
     expect(violation).toBeUndefined();
-    expect([...counts.keys()], "if the fault is fixed, remove its exception").toContain(KNOWN_FAULT + name);
-    if (docs !== undefined) expect(existsSync(new URL(`../../../../${docs}`, import.meta.url))).toBe(true);
+    expect([...counts.keys()], "if the limit is gone, remove its exception").toContain(KNOWN_FAULT + name);
+    expect(existsSync(new URL(`../../../../${docs}`, import.meta.url))).toBe(true);
   });
 });

@@ -1,10 +1,10 @@
-/** The breaches of the laws that do not fail a run: limits that the docs name, and open faults. Each matches only its own cause. */
+/** The breaches of the laws that do not fail a run: limits that the docs name. Each matches only its own cause. */
 import type { Cell } from "../table/cell.ts";
 import type { Breach } from "./breach.ts";
 
 interface Exception {
-  /** The page that names this limit. An exception without one is an open fault. */
-  readonly docs?: string;
+  /** The page that names this limit. */
+  readonly docs: string;
   /** A cell that needs the exception. A test fails once it no longer does. */
   readonly example: string;
   /** A year has no cell. */
