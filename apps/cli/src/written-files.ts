@@ -39,6 +39,12 @@ export function writeSecretFile(path: string, text: string): void {
   }
 }
 
+/** Throws if `writeSecretFile` would fail now. Only an attempt shows that, so the file exists for a moment. */
+export function assertCanCreate(path: string): void {
+  writeSecretFile(path, "\n");
+  rmSync(path);
+}
+
 /** Like `writeSecretFile`, for a caller that writes in parts. */
 export function openSecretFile(path: string, flags: "w" | "wx"): Promise<FileHandle> {
   closeSync(system.openPrivate(path, flags));

@@ -8,7 +8,7 @@
  */
 import { createInterface, cursorTo, moveCursor, clearScreenDown, type Interface } from "node:readline";
 import { askUser, type AskOptions } from "../terminal/ask-user.ts";
-import { paints, type Console } from "../terminal/console.ts";
+import { paints, writeLine, type Console } from "../terminal/console.ts";
 import type { ColorChoice, Paint } from "../print/paint.ts";
 import { ProgressLine } from "../terminal/progress-line.ts";
 import type { World } from "../world.ts";
@@ -140,6 +140,12 @@ export class ReplConsole implements Console {
     this.#progress.erase();
     if (this.#isPrompting) this.#above(line);
     else this.#world.output.write(`${line}\n`);
+  }
+
+  /** Only a running command calls this, so there is no prompt to keep. */
+  outAndWait(line: string): Promise<boolean> {
+    this.#progress.erase();
+    return writeLine(this.#world.output, line);
   }
 
   err(line: string): void {

@@ -5,10 +5,9 @@ import { explainOldNode } from "../compat/old-node.ts";
 import { UsageError } from "../errors.ts";
 import type { Context } from "../line/context.ts";
 import { oneLine } from "../print/text.ts";
-import { writeSecretFile } from "../written-files.ts";
+import { deliveryOf } from "./phrase-delivery.ts";
 import { wantsPhrase } from "./phrase-flags.ts";
 import { readPhrase } from "./read-phrase.ts";
-import { showUntilCopied } from "./show-phrase.ts";
 
 export async function createPerson(context: Context, args: CommandArguments): Promise<void> {
   const { output, signal } = context;
@@ -59,7 +58,7 @@ async function newPhrase(
   { replaces }: { replaces: boolean },
 ): Promise<string> {
   const { signal } = context;
-  const deliver = deliveryOf(context, args.value("save-phrase"));
+  const deliver = deliveryOf(context, args);
   const { node } = await context.client();
   // The node would refuse too, but only after the user has copied the words.
   if (replaces) await assertNoAccount(context);
@@ -79,31 +78,4 @@ async function assertNoAccount({ client, signal }: Context): Promise<void> {
   if (account === undefined || account.state === "none") return;
   const next = account.phraseSaved ? '"account new-phrase" gives you a new one' : '"account phrase" shows it';
   throw new LatticeError("failed-precondition", `this device has the phrase of its account: ${next}`);
-}
-
-export function deliveryOf(
-  context: Context,
-  path: string | undefined,
-  keepers: readonly string[] = [],
-): (phrase: string) => Promise<void> | void {
-  const { ask, output } = context;
-  const { console } = context.session.options;
-  const notes =
-    keepers.length === 0
-      ? []
-      : [
-          `a recovery also needs the address of a keeper, so keep it with the phrase: ${oneLine(keepers.join(" or "))}`,
-        ];
-  if (path === "-" && output.json)
-    throw new UsageError("use either --json or --save-phrase -, not both: both write to standard output");
-  if (path !== undefined)
-    return (phrase) => {
-      if (path === "-") output.line(phrase);
-      else writeSecretFile(path, `${phrase}\n`);
-      output.note("keep the phrase secret and away from this device: anyone who has it can act as you");
-      for (const text of notes) output.note(text);
-    };
-  if (ask === undefined || !console.isTerminal)
-    throw new UsageError("there is no terminal to show the recovery phrase; use --save-phrase FILE");
-  return (phrase) => showUntilCopied(context, { phrase, notes }, ask);
 }

@@ -5,8 +5,8 @@ import { shortHex } from "@lattice/model/internal/short-form";
 import type { CommandArguments } from "../commands/command.ts";
 import { explainOldNode } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
-import { deliveryOf } from "../people/create-person.ts";
 import { offerName } from "../people/offer-name.ts";
+import { assertDeliverable, deliveryOf } from "../people/phrase-delivery.ts";
 import { wantsPhrase } from "../people/phrase-flags.ts";
 import { readPhrase } from "../people/read-phrase.ts";
 import { PAGE_FLAG, pageUrl, showToken } from "../people/show-invite.ts";
@@ -21,6 +21,9 @@ import { withPhrase } from "./with-phrase.ts";
 /** A backup has the account of the phrase that its device had at that time. */
 const EARLIER_BACKUPS =
   'earlier backups of this device open only with its old phrase: make a new one with "account backup"';
+
+const PRINTED_UNCHECKED =
+  'the phrase is printed, and no longer on this device: "account phrase --phrase" checks your copy, and "account new-phrase" replaces a lost one';
 
 export async function showStatus(context: Context): Promise<void> {
   const { client, output, signal } = context;
@@ -42,7 +45,8 @@ export async function savePhrase(context: Context, args: CommandArguments): Prom
     );
   const account = await node.getAccount({ refresh: true }, { signal });
   output.show("Account", account, () => []);
-  output.note("your copy is right, and the phrase is not on this device");
+  const isPrinted = !wantsPhrase(args) && args.value("save-phrase") === "-";
+  if (!isPrinted) output.note("your copy is right, and the phrase is not on this device");
   for (const text of account.warnings) output.warn(text);
 }
 
@@ -53,8 +57,9 @@ async function takePhraseOff(context: Context, args: CommandArguments): Promise<
   const { phrase } = await node.showPhrase({}, { signal }).catch(explainOldNode);
   if (phrase === "") return false;
   const { keepers } = await node.getAccount({}, { signal });
-  await deliveryOf(context, args.value("save-phrase"), keepers)(phrase);
+  await deliveryOf(context, args, keepers)(phrase);
   await node.confirmPhrase({ phrase }, { signal });
+  if (args.value("save-phrase") === "-") context.output.note(PRINTED_UNCHECKED);
   return true;
 }
 
@@ -162,6 +167,11 @@ export async function save(context: Context, args: CommandArguments): Promise<vo
   const { node } = await context.client();
   const { signal, session } = context;
   const request = { force: args.has("force"), keeper: args.value("keeper") ?? "" };
+  // A repeated command has no phrase to write, so its file may exist.
+  if (args.value("save-phrase") !== undefined && !wantsPhrase(args)) {
+    const { phraseSaved } = await node.getAccount({}, { signal }).catch(explainOldNode);
+    if (!phraseSaved) assertDeliverable(context, args);
+  }
   const account = await withPhrase(context, args, (given) =>
     node.saveAccount({ ...request, ...given }, { signal }),
   );
@@ -169,16 +179,21 @@ export async function save(context: Context, args: CommandArguments): Promise<vo
     args.value("save-phrase") !== undefined ||
     (context.ask !== undefined && session.options.console.isTerminal);
   if (account.phraseSaved || !canShow) return show(context, account);
-  await showWithPhrase(context, args, account);
+  await showWithPhrase(context, args, account).catch((error: unknown) => {
+    context.output.warn('the account has been updated: run "account phrase" to get its phrase');
+    throw error;
+  });
 }
 
 export async function newPhrase(context: Context, args: CommandArguments): Promise<void> {
   const { node } = await context.client();
   const { signal } = context;
-  // This throws if the words could not be shown.
-  deliveryOf(context, args.value("save-phrase"));
+  assertDeliverable(context, args);
   const account = await node.renewAccount({ force: args.has("force") }, { signal }).catch(explainOldNode);
-  await showWithPhrase(context, args, account);
+  await showWithPhrase(context, args, account).catch((error: unknown) => {
+    context.output.warn('the new phrase is in use: if you have not got it, run "account phrase"');
+    throw error;
+  });
   context.output.note(EARLIER_BACKUPS);
 }
 

@@ -6,6 +6,8 @@ import type { World } from "../world.ts";
 export interface Console {
   /** Prints a line of output. */
   out(line: string): void;
+  /** Like `out`, and resolves with whether the output has taken the line. */
+  outAndWait(line: string): Promise<boolean>;
   /** Prints a note, warning or error. */
   err(line: string): void;
   /** Prints bytes unchanged, without a line break. */
@@ -29,6 +31,10 @@ export function streamConsole(
       progress.erase();
       world.output.write(`${line}\n`);
     },
+    outAndWait: (line) => {
+      progress.erase();
+      return writeLine(world.output, line);
+    },
     err: (line) => {
       progress.erase();
       world.errors.write(`${line}\n`);
@@ -41,6 +47,11 @@ export function streamConsole(
     isTerminal: world.output.isTTY === true,
     ...paints(world, color),
   };
+}
+
+/** Resolves with whether the stream has taken the line. */
+export function writeLine(output: World["output"], line: string): Promise<boolean> {
+  return new Promise((resolve) => output.write(`${line}\n`, (error) => resolve(!error)));
 }
 
 export function paints(
