@@ -181,7 +181,7 @@ describe("a keeper that is no longer named", () => {
     expect([again.figures().sessionCount, back.isInSync(store, mesh.keeper().self)]).toEqual([1, false]);
     await back.close();
     await expect(redeem(await mesh.node("ben"), token)).rejects.toThrow(
-      /the keeper does not know this invite/,
+      /because the inviter does not answer, .*the keeper does not know this invite/,
     );
   });
 

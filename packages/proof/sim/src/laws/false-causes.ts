@@ -22,7 +22,7 @@ interface Claim {
 /** The keys name the false claims in reports. */
 const CLAIMS: Readonly<Record<string, Claim>> = {
   "unreachable, but the keeper answers": {
-    isMade: blamesNetwork,
+    isMade: (problem) => blamesNetwork(problem) && !problem.text.includes("the inviter does not answer"),
     isFalse: reachesItsKeepers,
   },
   "unreachable, but the phrase is wrong": {

@@ -230,11 +230,16 @@ function nobodyAvailable(contacts: Contacts, failures: Failures): Reason {
     return reason`${title}${shortForm(peer)}: ${why}`;
   });
   const needed = hasInvite(contacts) ? titleOfAdmins(contacts) : "member or keeper in the link";
-  const remedy = reason`${advice("retry", "try again")} when one is online; if it is behind a router, forward its port, or ${advice("connect-back", "let it connect to")} the address of this node`;
+  // An inviter that answers has the last word, so it is out of reach if another does not know its invite.
+  const isInviteUnknown = tried.some((each) => codeIn(each)?.data["cause"] === "unknown-invite");
+  const cause = isInviteUnknown
+    ? "the inviter does not answer, and the others do not know this invite"
+    : `no ${needed} is available`;
+  const remedy = reason`${advice("retry", "try again")} when ${isInviteUnknown ? "the inviter" : "one"} is online; if it is behind a router, forward its port, or ${advice("connect-back", "let it connect to")} the address of this node`;
   const ifGone = hasInvite(contacts)
     ? reason`; if it is gone for good, ${advice("ask-invite", "ask for a new invite", "for a new invite")}`
     : "";
-  const text = reason`cannot join, because no ${needed} is available: ${remedy}${ifGone}. Tried ${joinReasons(tried, "; ")}`;
+  const text = reason`cannot join, because ${cause}: ${remedy}${ifGone}. Tried ${joinReasons(tried, "; ")}`;
 
   // The text takes the code of the first refusal, which says more than silence. A member that does not know the invite
   // is ignored, because it may not have received it yet.
