@@ -5,7 +5,7 @@
  * Only the page can talk to the authenticator, so it gets the secret here. The node does the rest.
  */
 import { problemOf, type Problem } from "@lattice/handle";
-import { advice, checkOptions, coded, LatticeError, reason } from "@lattice/model";
+import { advice, advises, checkOptions, coded, LatticeError, reason, reasonOf } from "@lattice/model";
 import type { AccountAccess } from "../account/account-access.ts";
 import type { Account } from "../account/account.ts";
 import { invalid } from "../schema/table-schema.ts";
@@ -84,14 +84,26 @@ export async function phraseForSignOut(
   signal: AbortSignal | undefined,
 ): Promise<string> {
   try {
-    return await phraseFromPasskey(access, { signal });
+    return await phraseFromPasskey(access, { ofThisAccount: true, signal });
   } catch (cause) {
-    const { code } = problemOf(cause);
-    if (code === "passkey-unsupported") throw refusal;
-    if (code !== "passkey-cancelled") throw cause;
-    const text = reason`no passkey was used, and you need one or the phrase to come back: ${advice("retry", "try again")}, ${advice("give-phrase", "give the phrase")}, or ${advice("force", "force it")}`;
-    throw new LatticeError("permission-denied", coded(code, {}, text), { cause });
+    if (signal?.aborted === true) throw cause;
+    throw problemOf(cause).code === "passkey-unsupported" ? refusal : withOtherWaysOut(cause);
   }
+}
+
+/** The words and `force` can sign out, whatever has gone wrong with the passkey. So the error advises both. */
+function withOtherWaysOut(cause: unknown): LatticeError {
+  const givePhrase = advice("give-phrase", "give the phrase");
+  const force = advice("force", "force it");
+  const { code } = problemOf(cause);
+  if (code === "passkey-cancelled") {
+    const text = reason`no passkey was used, and you need one or the phrase to come back: ${advice("retry", "try again")}, ${givePhrase}, or ${force}`;
+    return new LatticeError("permission-denied", coded(code, {}, text), { cause });
+  }
+  const text = advises(cause, "give-phrase")
+    ? reason`${reasonOf(cause)}, or ${force}`
+    : reason`${reasonOf(cause)}; to sign out without this passkey, ${givePhrase}, or ${force}`;
+  return new LatticeError(LatticeError.from(cause).code, text, { cause });
 }
 
 /** Throws if this page cannot use passkeys at all. */

@@ -139,6 +139,22 @@ it("reads a synced passkey again at a sign-out, and refuses without a change if 
   expect(await refusalOf(next.account.signOut())).toMatch(/^passkey-cancelled/);
 });
 
+it.each(["passkey-unknown", "phrase-wrong"])(
+  "asks for the words at a sign-out if another passkey answers: %s",
+  async (code) => {
+    await using world = scene();
+    const { laptop, manager } = await withPasskey(world);
+    await laptop.account.newPhrase();
+    const phrase = (await laptop.account.showPhrase())!;
+    await laptop.account.addPasskey();
+    // The passkey of the earlier phrase answers now. With another key, it opens nothing.
+    manager.passkeys.pop();
+    if (code === "passkey-unknown") manager.passkeys[0]!.key.fill(0);
+    expect(await refusalOf(laptop.account.signOut())).toBe(`${code}: give-phrase,force`);
+    await laptop.account.signOut({ phrase });
+  },
+);
+
 it("takes the words at a sign-out instead, also on a linked device without passkeys", async () => {
   await using world = scene();
   const { laptop, team, phrase, manager } = await withPasskey(world);
@@ -172,7 +188,7 @@ it("accepts no passkey at a sign-out that is no longer backed up, or that opens 
   await laptop.account.newPhrase();
   await laptop.account.addPasskey();
   manager.passkeys.reverse();
-  expect(await refusalOf(laptop.account.signOut())).toBe("phrase-wrong: ");
+  expect(await refusalOf(laptop.account.signOut())).toBe("phrase-wrong: give-phrase,force");
 
   manager.passkeys.reverse();
   manager.backup = "not yet";
