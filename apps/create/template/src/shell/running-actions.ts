@@ -1,20 +1,27 @@
 /** An action can outlast its form. Until it ends, the page must not warn that it is only half done. */
 import { useSyncExternalStore } from "react";
 
-const listeners = new Set<() => void>();
-let count = 0;
+/** A `move` takes this browser and its teams into another account, as a new phrase does. */
+type Kind = "action" | "move";
 
-export function track<Result>(action: Promise<Result>): Promise<Result> {
-  add(1);
-  return action.finally(() => add(-1));
+const listeners = new Set<() => void>();
+const counts: Record<Kind, number> = { action: 0, move: 0 };
+
+export function track<Result>(action: Promise<Result>, kind: Kind = "action"): Promise<Result> {
+  add(kind, 1);
+  return action.finally(() => add(kind, -1));
 }
 
 export function useIsActionRunning(): boolean {
-  return useSyncExternalStore(subscribe, () => count > 0);
+  return useSyncExternalStore(subscribe, () => counts.action > 0);
 }
 
-function add(change: number): void {
-  count += change;
+export function useIsMoving(): boolean {
+  return useSyncExternalStore(subscribe, () => counts.move > 0);
+}
+
+function add(kind: Kind, change: number): void {
+  counts[kind] += change;
   for (const listener of listeners) listener();
 }
 

@@ -1,6 +1,6 @@
 import { useLive, useSnapshot, useTeam } from "@lattice/react";
 import { account, app } from "../app.ts";
-import { useIsActionRunning } from "./running-actions.ts";
+import { useIsActionRunning, useIsMoving } from "./running-actions.ts";
 
 const status = (tone: "good" | "idle" | "warning", label: string, text: string) => ({ tone, label, text });
 
@@ -9,8 +9,9 @@ export function useStatus() {
   const team = useLive(useTeam(app).status);
   const { value: own, isReady } = useSnapshot(account.status);
   const isRunning = useIsActionRunning();
+  const isMoving = useIsMoving();
   if (!isReady) return status("idle", "Opening…", "The copy on this device is opening.");
-  if (team.membership !== "member" || own.state === "ended")
+  if (team.membership !== "member")
     return status("warning", "Not syncing", "This device is no longer in the team. You see its last copy.");
   if (!team.isOnline)
     return team.isSaved
@@ -20,6 +21,13 @@ export function useStatus() {
           "Offline, unsaved",
           "Some changes are only on this device until you are online again.",
         );
+  if (isMoving) return status("idle", "Saving…", "Your teams are moving to another account.");
+  if (own.state === "ended")
+    return status(
+      "warning",
+      "No account",
+      "This team still syncs, but your account has ended on this device.",
+    );
   if (!own.isPhraseSaved)
     return status(
       "warning",

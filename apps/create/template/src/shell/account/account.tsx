@@ -1,6 +1,7 @@
 import { useSnapshot } from "@lattice/react";
 import { account } from "../../app.ts";
 import { ActionForm, choicesIn, type Values } from "../action-form.tsx";
+import { useIsMoving } from "../running-actions.ts";
 import { Avatar } from "../ui/avatar.tsx";
 import { DialogRow } from "../ui/dialog.tsx";
 import { download } from "../ui/download.ts";
@@ -12,8 +13,14 @@ import { SaveAccount } from "./save-account.tsx";
 export function Account() {
   const { state, name, isPhraseSaved } = useSnapshot(account.status).value;
   const isActive = state === "active";
+  const isMoving = useIsMoving();
   return (
     <>
+      {isMoving && (
+        <p role="status" className="hides-rest">
+          Moving your teams. Keep this page open. <progress aria-label="Moving your teams" />
+        </p>
+      )}
       {isActive && (
         <section>
           <DialogRow

@@ -1,7 +1,8 @@
 import { useSnapshot } from "@lattice/react";
 import { useState } from "react";
 import { account } from "../../app.ts";
-import { ActionForm, choicesIn } from "../action-form.tsx";
+import { ActionForm, choicesIn, type Values } from "../action-form.tsx";
+import { track } from "../running-actions.ts";
 import { Progress } from "../start/progress.tsx";
 import { useRecovery } from "../start/sign-in.tsx";
 import { DialogRow } from "../ui/dialog.tsx";
@@ -72,7 +73,7 @@ function LostPhrase({ mayHavePasskey }: { mayHavePasskey: boolean }) {
           look={mayHavePasskey ? "secondary" : "primary"}
           closes
           canForce
-          action={(values) => account.newPhrase(choicesIn(values))}
+          action={(values) => track(account.newPhrase(choicesIn(values)), "move")}
         >
           <p>
             You keep your teams, and save your account again with a new passkey or new words. If you can, do
@@ -116,8 +117,9 @@ export function Repairs() {
 
 function Recover({ button, label }: { button: string; label?: string }) {
   const { recover, progress } = useRecovery();
+  const action = (values: Values) => (values.bringTeams ? track(recover(values), "move") : recover(values));
   return (
-    <ActionForm button={button} closes action={recover}>
+    <ActionForm button={button} closes action={action}>
       <PhraseField label={label} />
       <Progress progress={progress} />
     </ActionForm>

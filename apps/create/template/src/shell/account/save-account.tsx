@@ -2,6 +2,7 @@ import { useSnapshot } from "@lattice/react";
 import { lazy, useState } from "react";
 import { account } from "../../app.ts";
 import { ActionForm, type Values } from "../action-form.tsx";
+import { useIsMoving } from "../running-actions.ts";
 import { IS_SAFARI_TAB } from "../this-browser.ts";
 import { DialogButton } from "../ui/dialog.tsx";
 import { Icon } from "../ui/icon.tsx";
@@ -60,5 +61,7 @@ export async function addPasskey({ phrase }: Values) {
 
 function useIsUnsaved(): boolean {
   const { state, isPhraseSaved } = useSnapshot(account.status).value;
-  return state === "active" && !isPhraseSaved;
+  // The server has the new account only at the end of a move.
+  const isMoving = useIsMoving();
+  return state === "active" && !isPhraseSaved && !isMoving;
 }
