@@ -189,6 +189,7 @@ describeInEngines("the starter", ({ open }) => {
   it("Eve replaces a lost phrase, and her other browser follows", async () => {
     await eve.open("Account", "I have lost", "Make a new phrase");
     await eve.sees("Still in the old account");
+    await eve.seesNo("Moving your teams");
     const words = await eve.saveWords();
     await desk.sees("has a newer phrase");
     await desk.open("Account", "I have another account");
@@ -214,8 +215,13 @@ describeInEngines("the starter", ({ open }) => {
   it("Eve leaves without her phrase, and Ann removes what remains", async () => {
     await eve.open("Teams", "Leave the team", "Leave the team");
     await eve.sees("Ask an admin to remove you");
+    await ann.open("Members");
+    await ann.sees("Their recovery phrase still works");
     await ann.open("Remove Eve");
     await ann.seesNo("Eve has no device here");
+    await ann.open("Members");
+    await ann.sees("No longer in the team");
+    await ann.seesNo("Their recovery phrase still works");
   });
 
   it("Eve deletes her account without the phrase", async () => {

@@ -76,6 +76,7 @@ export function teamOf(
     // device may hear of its removal only there, while its copy of the members still lists it.
     me: live([members, status], () => people.me(status.read().value.membership === "member")),
     members: live([members], () => people.members),
+    membersWithoutDevice: live([members], () => people.withoutDevice),
     formerMembers: live([members], () => people.former),
     presence: liveOf(presence.source),
     setPresence: (state) => presence.set(state),

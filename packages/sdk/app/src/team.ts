@@ -181,6 +181,8 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   readonly me: Live<Me>;
   /** The people in the team, each with their devices. */
   readonly members: Live<readonly Member[]>;
+  /** The people who have no device in the team, but can return with a recovery phrase, and then have their role. */
+  readonly membersWithoutDevice: Live<readonly Person[]>;
   /** The people who have left or were removed. */
   readonly formerMembers: Live<readonly Person[]>;
   /** The other tabs and programs that are online and have called `setPresence`, each with its state. */

@@ -61,6 +61,7 @@ export class People {
   #own: MemberInfo | undefined;
   #members: readonly Member[] = [];
   #former: readonly Person[] = [];
+  #withoutDevice: readonly Person[] = [];
   #version = 0;
 
   /**
@@ -82,6 +83,11 @@ export class People {
    */
   get former(): readonly Person[] {
     return this.#former;
+  }
+
+  /** One entry for each person who has no device in the team, but whose recovery phrase can still enter it. */
+  get withoutDevice(): readonly Person[] {
+    return this.#withoutDevice;
   }
 
   /**
@@ -156,11 +162,12 @@ export class People {
    * person. A query with a condition on `$author` may then select other rows.
    */
   update(infos: readonly MemberInfo[]): boolean {
-    // This comes first, because the two lists below are built from those `Person` objects.
+    // This comes first, because the lists below are built from those `Person` objects.
     const hasChanged = this.#updatePersons(infos);
     this.#own = infos.find(({ isMe }) => isMe);
     this.#former = this.#formerOf(infos);
     this.#members = this.#membersOf(infos);
+    this.#withoutDevice = this.#withoutDeviceOf(infos);
     return hasChanged;
   }
 
@@ -188,6 +195,15 @@ export class People {
       formerById.set(person.id, this.#personByKey.get(readmitKey) ?? { ...this.get(key), key: readmitKey });
     }
     return [...formerById.values()];
+  }
+
+  #withoutDeviceOf(infos: readonly MemberInfo[]): Person[] {
+    const presentIds = new Set(this.#members.map(({ id }) => id));
+    // A device that was removed lacks a role here even if its copy shows nothing else, so its own person is left out.
+    const devices = infos.filter(
+      ({ person }) => person.hasPhrase && !person.isMe && !presentIds.has(person.id),
+    );
+    return [...new Map(devices.map(({ key, person }) => [person.id, this.get(key)])).values()];
   }
 
   #membersOf(infos: readonly MemberInfo[]): Member[] {

@@ -1,4 +1,4 @@
-import type { Member, Role } from "@lattice/app";
+import type { Member, Person, Role } from "@lattice/app";
 import { useLive, useSnapshot, useTeam } from "@lattice/react";
 import { app } from "../../app.ts";
 import { ActionForm } from "../action-form.tsx";
@@ -47,6 +47,7 @@ export function Members() {
           })}
         </ul>
       </section>
+      <MembersWithoutDevice />
       {me.isAdmin ? <FormerMembers /> : <small>An admin or owner can invite more people.</small>}
     </>
   );
@@ -66,20 +67,54 @@ function ChangeMember({ member }: { member: Member }) {
       </ActionForm>
       <section>
         <DialogRow icon="leave" label="Remove from the team" title={`Remove ${member.name}?`} isDanger>
-          <p>
-            They get no new changes, but keep what they have. Their entries stay, and the team's invite links
-            end.
-          </p>
-          <ActionForm
-            button={`Remove ${member.name}`}
-            look="danger"
-            closes
-            action={({ phrase }) => team.remove(member, { phrase })}
-            dryRun={({ phrase }) => team.remove(member, { phrase, dryRun: true })}
-          />
+          <RemoveMember member={member} />
         </DialogRow>
       </section>
     </>
+  );
+}
+
+function RemoveMember({ member }: { member: Person }) {
+  const team = useTeam(app);
+  return (
+    <>
+      <p>
+        They get no new changes, but keep what they have. Their entries stay, and the team's invite links end.
+      </p>
+      <ActionForm
+        button={`Remove ${member.name}`}
+        look="danger"
+        closes
+        action={({ phrase }) => team.remove(member, { phrase })}
+        dryRun={({ phrase }) => team.remove(member, { phrase, dryRun: true })}
+      />
+    </>
+  );
+}
+
+/** These people have signed out everywhere, or have left without a phrase that they had lost. */
+function MembersWithoutDevice() {
+  const team = useTeam(app);
+  const { isAdmin } = useLive(team.me);
+  const people = useSnapshot(team.membersWithoutDevice).value;
+  if (people.length === 0) return null;
+  return (
+    <section>
+      <h3>Without a device</h3>
+      <p>Their recovery phrase still works. Anyone who has it can enter the team, with that person's role.</p>
+      {people.map((person) => {
+        const row = { icon: <Avatar name={person.name} />, label: person.name };
+        return isAdmin ? (
+          <DialogRow key={person.id} {...row} verb="Remove" title={`Remove ${person.name}?`}>
+            <RemoveMember member={person} />
+          </DialogRow>
+        ) : (
+          <div key={person.id} className="row">
+            <Row {...row} />
+          </div>
+        );
+      })}
+    </section>
   );
 }
 
