@@ -23,7 +23,7 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "passkey-unknown":
       return "The server has no account with this passkey. Choose another one, or use the twelve words.";
     case "passkey-not-kept":
-      return "The server has not confirmed your passkey yet. Try again when you are online.";
+      return "The server has not confirmed your passkey yet. Try again in a moment, or use the twelve words.";
     case "passkey-not-synced":
       return "This passkey may not work on your other devices. Keep the twelve words too.";
     case "passkeys-not-moved":
@@ -41,7 +41,9 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "account-not-found":
       return "The server has no account with this phrase. If the server has moved, open the app on a device that you used before.";
     case "account-exists":
-      return "This browser has another account. If both are yours, you can bring its teams along.";
+      return advises("delete-account")
+        ? "This browser still has an account that has ended. First choose “Sign out” in your account, or bring its teams along."
+        : "This browser has another account. If both are yours, you can bring its teams along.";
     case "old-phrase-needed":
       return "Enter the old phrase of this browser too. If you have lost it, choose “Continue even if data is lost”.";
     case "move-unfinished":
@@ -65,7 +67,7 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "outranked":
       return `You may not change ${data.member}. ${advises("copy-store") ? "Nobody may, but you can copy the team." : "Use an older device, or ask a more senior admin."}`;
     case "account-deleted":
-      return "Your account was deleted.";
+      return "Your account was deleted. To start again, or to use another one, choose “Sign out” in your account.";
     case "device-removed":
       return "This device was removed from your account.";
     case "many-devices":

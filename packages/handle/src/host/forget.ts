@@ -33,9 +33,11 @@ export async function forgetAll(host: Host, request: SignOutRequest, signal: Abo
       const isGivenUp = root.store !== undefined && account.hasLeft(root.store);
       await release(host, root, { force: force || isGivenUp, beforeRemoval: () => releaseAll(others) });
     };
-    await releaseAll(teamsOf(node));
-    // The account goes last, because it lists the teams that are left.
-    await account.discard();
+    await account.whileSigningOut(async () => {
+      await releaseAll(teamsOf(node));
+      // The account goes last, because it lists the teams that are left.
+      await account.discard();
+    });
   });
 }
 

@@ -468,6 +468,11 @@ export class Account {
     await assertMaySignOut(this.#parts, signal, phrase);
   }
 
+  /** Runs the steps that follow the checks of a sign-out. The status has no warnings meanwhile. */
+  whileSigningOut(work: () => Promise<void>): Promise<void> {
+    return this.#own.whileSigningOut(work).finally(() => this.#tasks.noteChange());
+  }
+
   /** The rest of `signOut`. It never refuses, and the device stays listed wherever its step down does not arrive. */
   stepDown(): Promise<void> {
     return stepDown(this.#own);

@@ -14,6 +14,7 @@ import {
   advice,
   bytesKey,
   coded,
+  codeIn,
   equalBytes,
   fromHex,
   LatticeError,
@@ -74,6 +75,8 @@ export class OwnAccount {
   /** The roots whose phrase has last come from a passkey without a backup. This is not saved. */
   readonly #readWithBoundPasskey = new WeakSet<Store>();
   readonly #turns = new Turns();
+  /** The number of running calls of `whileSigningOut`. */
+  #signOutCount = 0;
   readonly ports: AccountPorts;
   readonly encryption: Encryption;
 
@@ -135,7 +138,7 @@ export class OwnAccount {
   get whyEnded(): Reason | undefined {
     const { entry, root, ports } = this;
     if (root === undefined) return undefined;
-    const otherwise = reason`otherwise ${advice("delete-account", "delete it here too")}`;
+    const otherwise = reason`otherwise ${advice("delete-account", "delete it here too")}, which frees this device for another account`;
     const closure = ports.lifecycle.closureOf(entry!);
     if (closure?.kind === "archived") {
       const text = reason`the account was archived: ${advice("unarchive", "unarchive it", STORE_NAME)}`;
@@ -355,6 +358,20 @@ export class OwnAccount {
     await noteEvidence(this.ports.inventory, root.genesisHash, "lost");
   }
 
+  /** Whether this device is giving up its account right now, because the user has asked for that. */
+  get isBeingRemoved(): boolean {
+    return this.#signOutCount > 0 || this.entry?.isDeleting === true;
+  }
+
+  async whileSigningOut(work: () => Promise<void>): Promise<void> {
+    this.#signOutCount += 1;
+    try {
+      await work();
+    } finally {
+      this.#signOutCount -= 1;
+    }
+  }
+
   /** Runs work that changes which account this node has, after all earlier work of that kind. */
   inTurn<T>(work: () => Promise<T>): Promise<T> {
     return this.#turns.take("account", work);
@@ -421,15 +438,22 @@ export class OwnAccount {
   async choose(genesisHash: Hash, unsavedPhrase?: string): Promise<void> {
     const { inventory } = this.ports;
     if (accountHexIn(inventory) === toHex(genesisHash)) return;
-    if (!this.isUnused) {
-      const text = reason`this device has another account: if both are yours, ${advice("bring-teams", "bring its teams along")}, which gives them to all devices of the account that it enters`;
-      throw new LatticeError("already-exists", coded("account-exists", {}, text));
-    }
+    if (!this.isUnused)
+      throw new LatticeError("already-exists", coded("account-exists", {}, this.#otherAccountText()));
 
     await this.discard();
     // The phrase is saved first, because a crash must not leave an account whose phrase nobody has.
     await setUnsavedPhrase(inventory, unsavedPhrase);
     await setAccountHex(inventory, toHex(genesisHash));
+  }
+
+  #otherAccountText(): Reason {
+    const move = reason`if both are yours, ${advice("bring-teams", "bring its teams along")}, which gives them to all devices of the account that it enters`;
+    // Deleting an account that has ended only takes it off this device. An archived one would be deleted everywhere.
+    const { whyEnded } = this;
+    const isLeftOver = whyEnded !== undefined && codeIn(whyEnded)?.code !== "account-ended";
+    if (!isLeftOver) return reason`this device has another account: ${move}`;
+    return reason`this device has another account, which has ended here: first ${advice("delete-account", "delete it")}; or, ${move}`;
   }
 
   /**

@@ -20,6 +20,8 @@ const ADD_KEEPER = reason`an admin can ${advice("add-keeper", "add a keeper")}`;
 /** All warnings except `absentFileWarnings`, which must be awaited. */
 export function statusWarnings(parts: AccountParts): Reason[] {
   const { own, joiner } = parts;
+  // The steps of a sign-out would look like a removal, a missing team and a damaged account.
+  if (own.isBeingRemoved) return [];
   const { root, whyClosed, whyEnded } = own;
   const withTeamName = (team: Store): Reason[] =>
     teamWarnings(own, team).map((warning) => reason`${teamName(team)}: ${warning}`);

@@ -1,0 +1,100 @@
+/** What a device and the other members see when an account ends, or the device signs out. */
+import { expect, it, vi } from "vitest";
+import { codesOf, refusalOf, scene } from "./account-scene.ts";
+
+it("lists a founder whose lost phrase has outlasted her account, for as long as it can enter", async () => {
+  await using world = scene();
+  const ann = await world.start("ann");
+  const hers = await ann.found("flat");
+  const lostPhrase = await ann.savePhrase();
+  const team = await (await world.start("ben")).join(await hers.invite());
+  await ann.account.newPhrase();
+  const phrase = await ann.savePhrase();
+  await hers.setRole("ben", "owner");
+  expect(codesOf(await ann.account.delete({ phrase }))).toContain("keys-remain");
+  await world.mesh.pass(3_000);
+  expect(await team.members.ready()).toMatchObject([{ name: "ben" }]);
+  const absent = await team.membersWithoutDevice.ready();
+  expect(absent).toMatchObject([{ name: "ann" }]);
+  expect(await refusalOf(team.remove(absent[0]!))).toBe("permission-denied: copy-store");
+
+  await (await world.start("next")).recover({ phrase: lostPhrase });
+  await world.mesh.until(async () => expect(await team.members.ready()).toHaveLength(2));
+  expect(await team.membersWithoutDevice.ready()).toEqual([]);
+});
+
+it("lists a member who has signed out everywhere, until an admin removes them", async () => {
+  await using world = scene();
+  const team = await (await world.start("ann")).found("flat");
+  const laptop = await world.start("laptop");
+  const phone = await world.start("phone");
+  await laptop.join(await team.invite());
+  const phrase = await laptop.savePhrase();
+  await phone.recover({ phrase });
+  await laptop.account.removeDevice("phone", { phrase });
+  await world.mesh.pass(3_000);
+  expect(await team.membersWithoutDevice.ready()).toEqual([]);
+  await laptop.account.signOut();
+  await world.mesh.pass(3_000);
+  const absent = await team.membersWithoutDevice.ready();
+  expect(absent).toHaveLength(1);
+  await team.remove(absent[0]!);
+  await world.mesh.until(async () => expect(await team.formerMembers.ready()).toHaveLength(1));
+  expect(await team.membersWithoutDevice.ready()).toEqual([]);
+});
+
+it.each(["delete", "signOut", "bringTeams"] as const)(
+  "frees a device that has recovered a deleted account, by %s",
+  async (remedy) => {
+    await using world = scene();
+    const ann = await world.start("ann");
+    const team = await ann.found("flat");
+    const ben = await world.start("ben");
+    await ben.join(await team.invite());
+    const deletedPhrase = await ben.savePhrase();
+    const phrase = await ann.savePhrase();
+    await ben.account.delete({ phrase: deletedPhrase });
+
+    const next = await world.start("next");
+    const advice = "remove-from-account,delete-account";
+    expect(codesOf(await next.recover({ phrase: deletedPhrase }))).toEqual(["account-deleted"]);
+    expect(await refusalOf(next.found("club"))).toBe(`account-deleted: ${advice}`);
+    expect(await refusalOf(next.join(await team.invite()))).toBe(`account-deleted: ${advice}`);
+    if (remedy !== "bringTeams") {
+      expect(await refusalOf(next.recover({ phrase }))).toBe("account-exists: delete-account,bring-teams");
+      await next.account[remedy]();
+    }
+    await next.recover({ phrase, bringTeams: remedy === "bringTeams" });
+    await next.found("club");
+    expect(await next.teamNames()).toEqual(["club: member", "flat: member"]);
+  },
+);
+
+it.each([
+  ["signOut", {}],
+  ["signOut", { force: true }],
+  ["delete", {}],
+] as const)("does not warn of its own steps during %s with %o", async (call, options) => {
+  await using world = scene();
+  const team = await (await world.start("ann")).found("flat");
+  const ben = await world.start("ben");
+  await ben.join(await team.invite());
+  const phrase = await ben.savePhrase();
+  // The only device of an account cannot step down from it.
+  await (await world.start("phone")).recover({ phrase });
+  const account = await ben.node.account();
+
+  // A watcher may read the status at any moment, so this reads it after the step down, and while each copy is deleted.
+  const seen: unknown[][] = [];
+  const look = async () => void seen.push([...(await account.status()).warnings]);
+  const stepDown = account.stepDown.bind(account);
+  vi.spyOn(account, "stepDown").mockImplementation(() => stepDown().then(look));
+  const roots = call === "delete" ? [account.open()] : [account.open(), ...account.teams()];
+  for (const root of roots) {
+    const close = root.close.bind(root);
+    vi.spyOn(root, "close").mockImplementation((...given) => look().then(() => close(...given)));
+  }
+  await ben.account[call]({ ...options, phrase });
+  expect(seen).not.toHaveLength(0);
+  expect(seen.flat()).toEqual([]);
+});
