@@ -4,6 +4,10 @@ import type { Standing } from "@lattice/node";
 
 const NAMED_STORE_COUNT_MAX = 3;
 
+/** A member gives a stranger no reason, so this names the possible ones. */
+export const REFUSES_DEVICE =
+  "refuses this device (it has no copy of the store, has not heard of this device yet, or you were removed)";
+
 /** Such as "lacks 12 writes, offline for 3 days". */
 export function standingText(standing: Standing, nowMs: number): string {
   return [copyText(standing), ...(standing.isOnline ? [] : [offlineText(standing, nowMs)])].join(", ");

@@ -17,7 +17,7 @@ import { WAIT_MS, WAIT_MS_MAX } from "../limits.ts";
 import { checkedFile, filesOf } from "../files/content-handlers.ts";
 import { namedHolders } from "../keepers/holders.ts";
 import { findDevices, memberLabel } from "./find-member.ts";
-import { standingText } from "./standing-text.ts";
+import { REFUSES_DEVICE, standingText } from "./standing-text.ts";
 
 /** Longer numbers are the start of a key. */
 const COUNT = /^-?\d{1,7}$/;
@@ -103,10 +103,11 @@ async function failureOf(
       { details },
     );
   if (short === "writes") {
-    const why = await explain(node, store, { quorum, holders });
+    const { why, isRefused } = await explain(node, store, { quorum, holders });
+    const when = isRefused ? "only if this device is accepted" : "later";
     const text = oneWrite
-      ? `written here, held by ${held} of ${wanted}: ${why}; the write stays and syncs later, so do not repeat it`
-      : `the writes${place} are held by ${held} of ${wanted}: ${why}; they stay and sync later, so you can wait again`;
+      ? `written here, held by ${held} of ${wanted}: ${why}; the write stays and syncs ${when}, so do not repeat it`
+      : `the writes${place} are held by ${held} of ${wanted}: ${why}; they stay and sync ${when}, so you can wait again`;
     return new LatticeError("timeout", text, { details });
   }
   const start = `${oneWrite ? "written here, but " : ""}only ${held} of ${wanted} members hold the content of the files${place}`;
@@ -181,18 +182,22 @@ async function explain(
   node: Node,
   store: Store,
   { quorum, holders }: { quorum: Quorum; holders: readonly PubKey[] },
-): Promise<string> {
-  if (!node.entries().some((entry) => entry.store === store)) return "the store was closed";
+): Promise<{ why: string; isRefused: boolean }> {
+  if (!node.entries().some((entry) => entry.store === store))
+    return { why: "the store was closed", isRefused: false };
   const held = new Set(holders.map(bytesKey));
   const wouldHelp = (key: PubKey): boolean =>
     heldCount(quorum, [...holders, key]) > heldCount(quorum, holders);
   const { standings } = await node.custody.report(store);
   const missing = standings.filter(({ key }) => !held.has(bytesKey(key)) && wouldHelp(key));
-  const texts = missing
-    .slice(0, EXPLAINED_COUNT_MAX)
-    .map((each) => `${memberLabel(each)} ${standingText(each, node.nowMs)}`);
-  return [
-    ...texts,
-    ...(missing.length > texts.length ? [`and ${missing.length - texts.length} more`] : []),
-  ].join("; ");
+  const refusing = missing.filter(({ key }) => node.isRefusedBy(store, key));
+  const texts = [
+    ...refusing.map((each) => `${memberLabel(each)} ${REFUSES_DEVICE}`),
+    ...missing
+      .filter((each) => !refusing.includes(each))
+      .map((each) => `${memberLabel(each)} ${standingText(each, node.nowMs)}`),
+  ];
+  const restCount = texts.length - EXPLAINED_COUNT_MAX;
+  const shown = [...texts.slice(0, EXPLAINED_COUNT_MAX), ...(restCount > 0 ? [`and ${restCount} more`] : [])];
+  return { why: shown.join("; "), isRefused: refusing.length > 0 };
 }

@@ -26,6 +26,7 @@ import { OF_STORES, operationHandlers } from "../operations/run-operation.ts";
 import { CANDIDATES_MAX } from "../limits.ts";
 import { pageOf } from "../list-page.ts";
 import { listPeers, why } from "../members/peers.ts";
+import { REFUSES_DEVICE } from "../members/standing-text.ts";
 import { callAt, restoreStore } from "../calls/past-handlers.ts";
 import { pipeline } from "../calls/pipeline.ts";
 import { pruningHandlers, toWindow } from "./pruning-handlers.ts";
@@ -104,9 +105,15 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
       await node.settleTimes(opened);
       // The caller may stop the node next.
       await node.holdings.refresh(opened);
+      // A refusal says more than the silence of another member, so it comes first.
+      const refused = results.filter(({ peer, error }) => error !== "" && node.isRefusedBy(opened, peer));
+      const explained = [
+        ...refused.map((each) => ({ ...each, error: `it ${REFUSES_DEVICE}` })),
+        ...results.filter((each) => !refused.includes(each)),
+      ];
       return {
         warnings: node.storeWarnings(opened),
-        peers: results.map(({ peer, received, sent, same, error }) => ({
+        peers: explained.map(({ peer, received, sent, same, error }) => ({
           peer,
           name: holderName(node, opened, peer),
           received: BigInt(received),
