@@ -9,6 +9,7 @@ import { phraseFlags, wantsPhrase } from "../people/phrase-flags.ts";
 import { alignRows } from "../print/table.ts";
 import { oneLine } from "../print/text.ts";
 import { ancestry, dataOf, isInUse } from "../session/store-family.ts";
+import { isStrangerTo } from "../session/is-stranger.ts";
 import { storeHex, storeKey } from "../session/store-key.ts";
 import { explainOldNode } from "../compat/old-node.ts";
 import { WAIT_FLAGS } from "../session/wait.ts";
@@ -148,7 +149,12 @@ async function deleteCopy(context: Context, args: CommandArguments): Promise<voi
   const { output, session, signal } = context;
   const store = await namedStore(context, args);
   // The node says why a store is not open, and what to do.
-  if (store.parentId.length === 0 && store.problem === "" && isInUse(store))
+  if (
+    store.parentId.length === 0 &&
+    store.problem === "" &&
+    isInUse(store) &&
+    !(await isStrangerTo(context, store))
+  )
     throw new LatticeError(
       "failed-precondition",
       `${labelOf(store)} is in use: run "store leave" or "store destroy" first`,

@@ -15,12 +15,10 @@ import { rejectStraySecret } from "../line/pasted-secrets.ts";
 import { isAtTerminal } from "../terminal/at-terminal.ts";
 import { accountLines, hasNamesake, teamLines } from "./account-lines.ts";
 import { assertConfirmed } from "./team-steps.ts";
-import { confirmMove, withMove } from "./with-move.ts";
+import { confirmMove, EARLIER_BACKUPS, withMove } from "./with-move.ts";
 import { withPhrase } from "./with-phrase.ts";
 
 /** A backup has the account of the phrase that its device had at that time. */
-const EARLIER_BACKUPS =
-  'earlier backups of this device open only with its old phrase: make a new one with "account backup"';
 
 const PRINTED_UNCHECKED =
   'the phrase is printed, and no longer on this device: "account phrase --phrase" checks your copy, and "account new-phrase" replaces a lost one';

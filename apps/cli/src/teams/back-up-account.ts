@@ -6,10 +6,15 @@ import type { CommandArguments } from "../commands/command.ts";
 import { explainOldNode } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
 import { oneLine } from "../print/text.ts";
+import { isStrangerTo } from "../session/is-stranger.ts";
+import { storeHex } from "../session/store-key.ts";
 import { exportSigned } from "../transfer/export.ts";
 import { writeError } from "../written-files.ts";
 import { accountOfFile, backupFileOf, backupFilesIn } from "./backup-files.ts";
 import { succeeds } from "./succeeds.ts";
+
+const MAY_STAY_LOCKED =
+  'has removed this device, so do not count on a restore to open it: to keep its data, run "team copy --accept-incomplete" and back up again';
 
 export async function backUpAccount(context: Context, args: CommandArguments): Promise<void> {
   const client = await context.client();
@@ -25,12 +30,18 @@ export async function backUpAccount(context: Context, args: CommandArguments): P
     output.warn(`${oneLine(name)} is not on this device: run "account recover", or add --accept-incomplete`);
   const failed = args.has("accept-incomplete") ? [] : missing.map(({ name }) => name);
   for (const store of roots.filter((root) => !missing.some(({ id }) => equalBytes(id, root.id)))) {
+    const name = oneLine(store.name) || storeHex(store).slice(0, 8);
+    if (await isLocked(context, store)) {
+      output.warn(
+        `${name} is left out, because this device is not a member and cannot read it: "store delete" removes it`,
+      );
+      continue;
+    }
     const path = backupFileOf(directory, store);
     others.delete(path);
-    if (!(await succeeds(context, store.name, exportSigned(context, args, { store, path }))))
-      failed.push(store.name);
-    else if (store.encrypted !== true)
-      output.note(`${oneLine(store.name)} is not encrypted, and neither is its file`);
+    if (!(await succeeds(context, name, exportSigned(context, args, { store, path })))) failed.push(name);
+    else if (store.encrypted !== true) output.note(`${name} is not encrypted, and neither is its file`);
+    else if (hasRemovedDevice(store)) output.warn(`${name} ${MAY_STAY_LOCKED}`);
   }
   for (const path of others)
     if (accountOfFile(path) !== undefined)
@@ -50,7 +61,18 @@ export async function backUpAccount(context: Context, args: CommandArguments): P
       "failed-precondition",
       "the backup is written, but your phrase would not bring all of it back: follow the warnings, and repeat it with --force; or add --accept-incomplete",
     );
-  output.note(`"account restore" brings ${opensAll ? "it" : "the rest"} back, with your recovery phrase`);
+  const bringsAll = opensAll && !roots.some(hasRemovedDevice);
+  output.note(`"account restore" brings ${bringsAll ? "it" : "the rest"} back, with your recovery phrase`);
+}
+
+/** An import of somebody else's encrypted export leaves such a store, of which not even the name can be read. */
+async function isLocked(context: Context, root: daemon.Store): Promise<boolean> {
+  return root.encrypted === true && root.name === "" && (await isStrangerTo(context, root));
+}
+
+/** Members refuse the recovery of a removed person, and a phrase that is younger than the removal has no key at all. */
+function hasRemovedDevice({ encrypted, status, ofAccount }: daemon.Store): boolean {
+  return encrypted === true && status === "removed" && ofAccount !== true;
 }
 
 /** The account comes first, because a recovery refuses a team that is older than its listing there. */

@@ -3,16 +3,28 @@ import { codeIn, LatticeError, reasonOf } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { verifyExport } from "@lattice/rpc/backup";
 import type { CommandArguments } from "../commands/command.ts";
+import { explainOldNode } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
 import { readPhrase } from "../people/read-phrase.ts";
 import { storeKey } from "../session/store-key.ts";
 import { InputFile } from "../transfer/input-file.ts";
 import { importOne, importRoots } from "../transfer/signed/import-signed.ts";
-import { adoptAccount, noteRootsImported, recoverRoot } from "../transfer/signed/phrase-recovery.ts";
-import { verifyAll, type Verified } from "../transfer/signed/verified-files.ts";
+import { listRoots, NewRoots } from "../transfer/signed/new-roots.ts";
+import { adoptAccount, recoverRoot } from "../transfer/signed/phrase-recovery.ts";
+import { idOf, verifyAll, type Verified } from "../transfer/signed/verified-files.ts";
 import { teamLines } from "./account-lines.ts";
 import { accountOfFile, backupFilesIn } from "./backup-files.ts";
 import { succeeds } from "./succeeds.ts";
+import { confirmMove, EARLIER_BACKUPS, withMove } from "./with-move.ts";
+
+interface Restore {
+  readonly args: CommandArguments;
+  readonly phrase: string;
+  /** The intact files, oldest first. */
+  readonly files: readonly Verified[];
+  /** The number of new writes in the root of each file, for the summary of its full import. */
+  readonly counts: Map<Verified, number>;
+}
 
 export async function restoreAccount(context: Context, args: CommandArguments): Promise<void> {
   const directory = args.text("dir");
@@ -22,7 +34,8 @@ export async function restoreAccount(context: Context, args: CommandArguments): 
       "not-found",
       `${directory} has no backup: name the directory that "account backup" has written`,
     );
-  const request = { phrase: await readPhrase(context, args), force: args.has("force") };
+  if (args.has("bring-teams")) await confirmMove(context, args);
+  const phrase = await readPhrase(context, args);
   const files: InputFile[] = [];
   const intact: Verified[] = [];
   const verify = async (path: string): Promise<void> => {
@@ -32,7 +45,7 @@ export async function restoreAccount(context: Context, args: CommandArguments): 
   try {
     for (const path of paths) await succeeds(context, "", verify(path));
     intact.sort((a, b) => Number(a.header.createdMs - b.header.createdMs));
-    const isWhole = await restore(context, intact, request);
+    const isWhole = await restoreFiles(context, { args, phrase, files: intact, counts: new Map() });
     await report(context);
     if (!isWhole || intact.length < paths.length)
       throw new LatticeError(
@@ -45,53 +58,58 @@ export async function restoreAccount(context: Context, args: CommandArguments): 
 }
 
 /** Returns whether all teams and files are back. */
-async function restore(
-  context: Context,
-  all: readonly Verified[],
-  request: { phrase: string; force: boolean },
-): Promise<boolean> {
-  const { counts, roots } = await importRoots(
-    context,
-    all.filter((each) => accountOf(each) === undefined),
-  );
-  const reply = await enterAccount(context, all, { request, counts }).catch((error) =>
-    noteRootsImported(context, error),
-  );
-  const { stores } = await (
-    await context.client()
-  ).store.list({ rootsOnly: true }, { signal: context.signal });
-  const wanted = [undefined, ...stores.filter(({ ofAccount }) => ofAccount === true).map(storeKey)];
-  const listed = new Set(reply.account!.teams.map(({ id }) => String(id)));
-  // The phrase need not cover a store outside the account.
-  for (const [store, { id, name }] of roots)
-    if (!listed.has(String(id)))
-      await succeeds(context, name || store, recoverRoot(context, { store, ...request }));
-  let isWhole = reply.failures.length === 0;
-  for (const each of all) {
+async function restoreFiles(context: Context, restore: Restore): Promise<boolean> {
+  const { output } = context;
+  const newRoots = await NewRoots.of(context, restore.files);
+  const { account, failures } = await newRoots.undoIfFails(enterAccount(context, restore));
+  if (restore.args.has("bring-teams")) {
+    for (const text of account!.warnings) output.warn(text);
+    output.note(EARLIER_BACKUPS);
+  }
+  const opensOthers = await enterUnlisted(context, restore, account!);
+  // A store without encryption can be read without being a member, so it stays.
+  const removed = await newRoots.removeUnentered(({ encrypted }) => encrypted === true);
+
+  const wanted = [undefined, ...(await ownAccounts(context))];
+  let isWhole = failures.length === 0 && opensOthers;
+  for (const each of restore.files) {
     if (!wanted.includes(accountOf(each))) {
-      context.output.note(`skipped ${each.file.name}, which belongs to another phrase`);
+      output.note(`skipped ${each.file.name}, which belongs to another phrase`);
       continue;
     }
-    const importing = importOne(context, each, counts.get(each)).then((warnings) =>
-      warnings.forEach((text) => context.output.warn(text)),
+    if (removed.includes(rootOf(each))) {
+      output.note(`skipped ${each.file.name}, which this device cannot read`);
+      isWhole = false;
+      continue;
+    }
+    const importing = importOne(context, each, restore.counts.get(each)).then((warnings) =>
+      warnings.forEach((text) => output.warn(text)),
     );
     if (!(await succeeds(context, "", importing))) isWhole = false;
   }
   return isWhole;
 }
 
-/** A backup keeps the account of a replaced phrase. The newest is tried first, so that the others stay off this device. */
-async function enterAccount(
-  context: Context,
-  all: readonly Verified[],
-  { request, counts }: { request: { phrase: string; force: boolean }; counts: Map<Verified, number> },
-): Promise<daemon.RecoverAccountReply> {
-  const accounts = Map.groupBy(all.toReversed(), accountOf);
-  accounts.delete(undefined);
-  for (const files of accounts.size > 0 ? accounts.values() : [[]]) {
-    for (const [file, count] of (await importRoots(context, files)).counts) counts.set(file, count);
-    const reply = await adoptAccount(context, request).catch(explainOtherAccount);
-    if (reply !== undefined) return reply;
+/** Imports the roots of the teams, and enters the account of the phrase. */
+async function enterAccount(context: Context, restore: Restore): Promise<daemon.RecoverAccountReply> {
+  const { args, phrase, files, counts } = restore;
+  const addRoots = async (account: string | undefined): Promise<void> => {
+    const group = files.filter((each) => accountOf(each) === account);
+    for (const [file, count] of (await importRoots(context, group)).counts) counts.set(file, count);
+  };
+  await addRoots(undefined);
+
+  // A backup keeps the account of a replaced phrase. The newest is tried first, because it usually is the right one.
+  const inBackup = new Set(files.toReversed().flatMap((each) => accountOf(each) ?? []));
+  const mustStay = !args.has("bring-teams") && (await isAccountInUse(context));
+  const candidates = mustStay ? await ownAccounts(context) : inBackup;
+  for (const candidate of candidates) {
+    await addRoots(candidate);
+    const reply = await withMove(context, args, (move) =>
+      adoptAccount(context, { phrase, force: args.has("force"), ...move }),
+    ).catch(explainOtherAccount);
+    if (reply === undefined && mustStay) throw otherAccount();
+    if (reply !== undefined && (await belongsTo(context, files, reply.account!))) return reply;
   }
   throw new LatticeError(
     "not-found",
@@ -99,16 +117,71 @@ async function enterAccount(
   );
 }
 
+/** The node replaces an account only while it has no team, and its phrase is not written down. */
+async function isAccountInUse({ client, signal }: Context): Promise<boolean> {
+  const { phraseSaved, teams } = await (await client()).node.getAccount({}, { signal }).catch(explainOldNode);
+  return phraseSaved || teams.length > 0;
+}
+
+/** The phrase of the device's own account always opens that account, whatever the backup has. */
+async function belongsTo(
+  context: Context,
+  files: readonly Verified[],
+  account: daemon.Account,
+): Promise<boolean> {
+  const own = [...(await ownAccounts(context)), ...account.teams.map(storeKey)];
+  return files.some((each) => own.includes(rootOf(each)));
+}
+
+/** Tries the phrase on the stores that the account does not list. Returns whether this device can read them all. */
+async function enterUnlisted(
+  context: Context,
+  { files, phrase }: Restore,
+  account: daemon.Account,
+): Promise<boolean> {
+  const listed = account.teams.map(storeKey);
+  let readsAll = true;
+  for (const root of await listRoots(context)) {
+    const store = storeKey(root);
+    const file = files.find((each) => rootOf(each) === store && accountOf(each) === undefined)?.file;
+    if (file === undefined || listed.includes(store)) continue;
+    const entering = recoverRoot(context, { store, phrase }).catch(explainOtherPhrase);
+    const isEntered = await succeeds(context, root.name || file.name, entering);
+    if (!isEntered && root.encrypted === true) readsAll = false;
+  }
+  return readsAll;
+}
+
+async function ownAccounts(context: Context): Promise<string[]> {
+  return (await listRoots(context)).filter(({ ofAccount }) => ofAccount === true).map(storeKey);
+}
+
 function accountOf({ file }: Verified): string | undefined {
   return accountOfFile(file.path);
 }
 
-/** The roots of the backup are here by now, so a recovery needs no address. */
+function rootOf({ header }: Verified): string {
+  return idOf(header.stores[0]!);
+}
+
 function explainOtherAccount(cause: unknown): never {
-  if (codeIn(reasonOf(cause))?.code !== "account-exists") throw cause;
+  throw codeIn(reasonOf(cause))?.code === "account-exists" ? otherAccount() : cause;
+}
+
+function otherAccount(): LatticeError {
+  return new LatticeError(
+    "already-exists",
+    "this device has an account with another phrase: give that one, even for an older backup; if the backup is of another account of yours, repeat the command with --bring-teams",
+  );
+}
+
+/** The phrase has opened the account, so the user must not doubt its words. */
+function explainOtherPhrase(cause: unknown): never {
+  const problem = codeIn(reasonOf(cause))?.code;
+  if (problem !== "phrase-wrong" && problem !== "invite-invalid") throw cause;
   const text =
-    'this device has another account: if both are yours, run "account recover --bring-teams", and then restore again';
-  throw new LatticeError("already-exists", text, { cause });
+    'this phrase is not in the store, which may have removed you before you made it: if the store has an earlier phrase of yours, give that to "store import --phrase"; otherwise ask a member for an invite';
+  throw new LatticeError("permission-denied", text, { cause });
 }
 
 async function report({ client, output, signal }: Context): Promise<void> {

@@ -5,6 +5,9 @@ import type { Context } from "../line/context.ts";
 import { readText } from "../people/read-phrase.ts";
 import { assertConfirmed } from "./team-steps.ts";
 
+export const EARLIER_BACKUPS =
+  'earlier backups of this device open only with its old phrase: make a new one with "account backup"';
+
 interface MoveFields {
   readonly bringTeams?: boolean;
   readonly oldPhrase?: string;

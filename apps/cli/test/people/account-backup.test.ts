@@ -105,11 +105,9 @@ it("restores on a device that has another account", async () => {
   await laptop.stop();
   const next = await started("next");
   await next.answer("team", "create", "yard");
-  expect((await next.run(["account", "restore", backup, ...phrase])).err).toContain(
-    '"account recover --bring-teams"',
-  );
-  await next.answer("account", "recover", "--bring-teams", "--yes", ...phrase);
-  expect(await next.answer("account", "restore", backup, ...phrase)).toContain("yard");
+  const restore = ["account", "restore", backup, ...phrase];
+  expect((await next.run(restore)).err).toContain("with --bring-teams");
+  expect(await next.answer(...restore, "--bring-teams", "--yes")).toContain("yard");
   await expectAll(next);
 });
 
@@ -238,7 +236,7 @@ it("blames the phrase if a backup does not know it, and then takes the right one
     ["account", "restore", backup],
   ]) {
     const { code, err } = await next.run([...words, "--phrase-file", newer]);
-    expect([code, err]).toEqual([1, expect.stringMatching(/imported so far[^]*the one that you had when/)]);
+    expect([code, err]).toEqual([1, expect.stringContaining("the one that you had when")]);
     expect(err).not.toContain("its port");
   }
   await next.answer("store", "import", ...files, ...phrase);

@@ -152,14 +152,14 @@ export class Inventory {
     await this.#storage.flush();
   }
 
-  /** Forgets stores and their receipts. Remembers that this node may have written to them. */
-  async removeStores(ids: readonly StoreId[]): Promise<void> {
+  /** Forgets stores and their receipts. With `isNoted`, it remembers that this node may have written to them. */
+  async removeStores(ids: readonly StoreId[], { isNoted = true } = {}): Promise<void> {
     this.#storage.transaction((table) => {
       const settings = table("settings");
       for (const id of ids) {
         for (const gte of [receiptsKey(id), refusalsKey(id), keeperKey(id)].map(utf8))
           for (const [key] of [...settings.range({ gte, lt: prefixEnd(gte)! })]) settings.delete(key);
-        settings.put(utf8(deletedKey(id)), new Uint8Array(0));
+        if (isNoted) settings.put(utf8(deletedKey(id)), new Uint8Array(0));
         settings.delete(utf8(nameKey(id)));
         settings.delete(utf8(backupKey(id)));
         settings.delete(utf8(unlistedKey(id)));

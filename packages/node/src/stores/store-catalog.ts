@@ -294,3 +294,10 @@ function startsId(text: string, id: StoreId, digitCountMin: number): boolean {
 function parentKeyOf({ parentHash }: StoreRow): string {
   return parentHash === undefined ? NO_PARENT : bytesKey(parentHash);
 }
+
+/** Whether this is an open root that came from an export file, and has never had this node as a member. */
+export function isOnlyImported({ row, store }: Entry): boolean {
+  if (store === undefined || store.parent || store.roster.wasAdmitted(store.author)) return false;
+  // The members are not known yet during a join, a rebuild, or the return of a lost log.
+  return !row.inviter && !row.isRestoring && !store.gate.find("rebuilding");
+}

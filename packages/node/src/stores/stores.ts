@@ -35,7 +35,7 @@ import { typeOfRow, type Inventory, type StoreRow } from "./inventory.ts";
 import type { Keeping } from "../keeping.ts";
 import { rememberNames } from "./remember-names.ts";
 import type { RootClocks } from "./clocks/root-clocks.ts";
-import type { Entry, StoreCatalog } from "./store-catalog.ts";
+import { isOnlyImported, type Entry, type StoreCatalog } from "./store-catalog.ts";
 import type { Logged } from "../error-log.ts";
 import type { Features } from "../feature.ts";
 import type { Repairs } from "./repairs.ts";
@@ -136,6 +136,8 @@ export class Stores {
         "failed-precondition",
         reason`the store is being rebuilt: ${advice("retry", "try again")} when that has ended`,
       );
+    // An account does not fetch a deleted team again, but must fetch one that this node has never been in.
+    const isNoted = !entries.some(isOnlyImported);
     for (const { row } of entries)
       this.#catalog.put({ row, store: undefined, problem: "it is being deleted", isDeleting: true });
     for (const { row, store } of entries.toReversed()) {
@@ -143,7 +145,10 @@ export class Stores {
       await this.discard(store);
     }
     try {
-      await this.#inventory.removeStores(entries.map(({ row }) => row.id));
+      await this.#inventory.removeStores(
+        entries.map(({ row }) => row.id),
+        { isNoted },
+      );
     } catch (error) {
       for (const { row } of entries) {
         this.#catalog.put({ row, store: undefined, problem: reasonOf(LatticeError.from(error)) });

@@ -1,6 +1,7 @@
 /** The commands that save a whole account in a directory, and bring it back. */
 import { PHRASE_FILE_FLAG } from "../../people/phrase-flags.ts";
 import type { Command } from "../command.ts";
+import { MOVE_FLAGS } from "./account.ts";
 
 export const accountBackupCommands: readonly Command[] = [
   {
@@ -28,7 +29,12 @@ export const accountBackupCommands: readonly Command[] = [
     positionals: [{ name: "dir" }],
     flags: [
       PHRASE_FILE_FLAG,
-      { name: "force", help: "accept a team that lacks writes which the account knows" },
+      ...MOVE_FLAGS,
+      { name: "yes", help: "with --bring-teams: confirm that both accounts are yours" },
+      {
+        name: "force",
+        help: "accept a team that lacks writes which the account knows; with --bring-teams, also a lost old phrase",
+      },
     ],
     run: async (context, args) =>
       (await import("../../teams/restore-account.ts")).restoreAccount(context, args),

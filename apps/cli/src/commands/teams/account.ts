@@ -11,7 +11,7 @@ import { CUT_FLAGS, FORCE_FLAG, KEEP_FLAG } from "../roles.ts";
 
 const load = () => import("../../teams/account-steps.ts");
 
-const MOVE_FLAGS = [
+export const MOVE_FLAGS = [
   { name: "bring-teams", help: "move this device out of another account of yours, with its teams" },
   {
     name: "old-phrase-file",

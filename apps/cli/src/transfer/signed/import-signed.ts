@@ -13,7 +13,8 @@ import type { daemon } from "@lattice/proto";
 import type { Context } from "../../line/context.ts";
 import { storeKey } from "../../session/store-key.ts";
 import type { InputFile } from "../input-file.ts";
-import { noteRootsImported, recoverRoots } from "./phrase-recovery.ts";
+import { NewRoots } from "./new-roots.ts";
+import { recoverRoots } from "./phrase-recovery.ts";
 import { contentOf, showResult } from "./summary.ts";
 import { idOf, takeImportable, verifyAll, type Verified } from "./verified-files.ts";
 
@@ -38,14 +39,10 @@ export async function importSigned(
   // The phrase can admit this node only to roots that it already has, so with a phrase the roots always go first.
   // Without one, they go first only if a snapshot may need the keys from another file. If a file brings the keys for
   // its own snapshots, `importOne` handles that.
-  const needsKeys = phrase !== undefined || (hasSnapshots && all.length > 1);
-  const early = needsKeys ? await importRoots(context, all) : undefined;
-  const refusedRoots =
-    early === undefined || phrase === undefined
-      ? []
-      : await recoverRoots(context, early.roots, phrase).catch((error) => noteRootsImported(context, error));
+  const entered = phrase === undefined ? undefined : await enterRoots(context, all, phrase);
+  const early = entered ?? (hasSnapshots && all.length > 1 ? await importRoots(context, all) : undefined);
   // One store that the phrase does not open must not keep the others from coming back.
-  const skipped = all.filter(({ header }) => refusedRoots.includes(idOf(header.stores[0]!)));
+  const skipped = all.filter(({ header }) => entered?.refused.includes(idOf(header.stores[0]!)));
   const waiting = all.filter((each) => !skipped.includes(each));
 
   const warnings = new Map<string, readonly string[]>();
@@ -63,6 +60,19 @@ export async function importSigned(
       "unavailable",
       `all files are imported except ${skipped.map(({ file }) => file.name).join(", ")}: follow the warnings, or leave that out`,
     );
+}
+
+/** Imports the roots, and joins them with the phrase. `refused` has the ids of those that have not admitted this node. */
+async function enterRoots(
+  context: Context,
+  all: readonly Verified[],
+  phrase: string,
+): Promise<ImportedRoots & { refused: string[] }> {
+  const newRoots = await NewRoots.of(context, all);
+  const imported = await newRoots.undoIfFails(importRoots(context, all));
+  const refused = await newRoots.undoIfFails(recoverRoots(context, imported.roots, phrase));
+  await newRoots.removeUnentered((root) => refused.includes(storeKey(root)));
+  return { ...imported, refused };
 }
 
 /**

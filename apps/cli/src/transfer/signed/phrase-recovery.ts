@@ -42,21 +42,13 @@ export async function recoverRoots(
   return [...errorByStore.keys()];
 }
 
-/** The roots come before the phrase can be checked, so a refusal must say that they are here. */
-export function noteRootsImported({ output }: Context, error: unknown): never {
-  output.note(
-    "only the root stores, which list the members, are imported so far; you can repeat the command",
-  );
-  throw error;
-}
-
 /**
  * Enters the account of a phrase, and its teams. Returns undefined if this node has no copy of that account. `force`
  * accepts a team's keeper or member even if it lacks a change of members that the account knows of, such as a removal.
  */
 export async function adoptAccount(
   context: Context,
-  request: { phrase: string; force?: boolean },
+  request: Partial<daemon.RecoverAccountRequest>,
 ): Promise<daemon.RecoverAccountReply | undefined> {
   const { node } = await context.client();
   const { output, signal } = context;

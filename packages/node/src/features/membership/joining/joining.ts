@@ -56,7 +56,7 @@ import type { Rebuilds } from "../../history/recovery/rebuilds.ts";
 import type { Returns } from "../../history/recovery/returns.ts";
 import { clockText } from "../../../stores/clocks/clock-check.ts";
 import type { RootClocks } from "../../../stores/clocks/root-clocks.ts";
-import type { Entry } from "../../../stores/store-catalog.ts";
+import { isOnlyImported, type Entry } from "../../../stores/store-catalog.ts";
 import { typeOfRow } from "../../../stores/inventory.ts";
 import { parseOffered, type Stores } from "../../../stores/stores.ts";
 import type { Encryption } from "../../secrecy/encryption/encryption.ts";
@@ -228,7 +228,7 @@ async function enrolInCopy(state: In<"alone">, join: Join): Promise<In<"arriving
 
 /**
  * Whether the phrase is the cause of a failed recovery, and not the silence of the members. The phrase that this node
- * uses already is right, even if the copy is too old to know it.
+ * uses already is right for a store that it has joined, even if the copy is too old to know it.
  */
 function isPhraseAtFault({ copy, recovery, error }: In<"alone">, { newcomer }: Join): boolean {
   const { system, genesisHash } = copy.store;
@@ -236,7 +236,8 @@ function isPhraseAtFault({ copy, recovery, error }: In<"alone">, { newcomer }: J
   const problem = codeIn(reasonOf(error))?.code;
   const isUnanswered = problem === "nobody-reachable" || problem === "link-needed";
   const isOwn = newcomer.phraseKey !== undefined && equalBytes(newcomer.phraseKey, publicKey);
-  return isUnanswered && !isOwn && recoveryKeysWith(system, boxTag(publicKey, genesisHash)).length === 0;
+  const isRight = isOwn && !isOnlyImported(copy);
+  return isUnanswered && !isRight && recoveryKeysWith(system, boxTag(publicKey, genesisHash)).length === 0;
 }
 
 async function createCopy({ acceptance }: In<"accepted">, join: Join): Promise<In<"syncing">> {

@@ -33,7 +33,7 @@ import { oneOf } from "../people/role-words.ts";
 import { cutCreation, type CutCreation } from "../members/cut-creation.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { Holdings } from "../../copies/receipts/holdings.ts";
-import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
+import { isOnlyImported, type Entry, type StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { Adoption } from "../../../stores/adoption.ts";
 import type { Stores } from "../../../stores/stores.ts";
 import type { NodeFeature } from "../../../feature.ts";
@@ -203,9 +203,10 @@ export class Lifecycle implements NodeFeature {
     });
     if (risks.length === 0) return;
 
-    const remedy = departures.isOutside(root)
-      ? reason`this node is no longer a member, so it cannot ask: ${advice("export", "export them")}`
-      : reason`let a member that is online keep the store (see ${advice("show-children", "its chosen children")}) and ${advice("await-copy", "wait for a second copy")}, ${advice("export", "export them")}`;
+    const remedy =
+      departures.isOutside(root) || isOnlyImported(entry)
+        ? reason`this node is not a member, so it cannot ask: ${advice("export", "export them")}`
+        : reason`let a member that is online keep the store (see ${advice("show-children", "its chosen children")}) and ${advice("await-copy", "wait for a second copy")}, ${advice("export", "export them")}`;
     throw new LatticeError(
       "failed-precondition",
       reason`${risksText(risks)} may exist only on this node; ${remedy}, or ${advice("force", "force it")}`,
@@ -219,7 +220,7 @@ export class Lifecycle implements NodeFeature {
   #assertUnused(entry: Entry, root: Store): void {
     const isRoot = entry.store === root;
     const isUnused = isRoot
-      ? entry.row.leaving !== undefined || this.#options.departures.isOutside(root)
+      ? entry.row.leaving !== undefined || this.#options.departures.isOutside(root) || isOnlyImported(entry)
       : !this.#isWanted(entry.row);
     if (isUnused) return;
 
