@@ -2,7 +2,6 @@
 import {
   advice,
   bytesKey,
-  equalBytes,
   LatticeError,
   reason,
   toHex,
@@ -339,12 +338,6 @@ export class NodeCore implements AsyncDisposable {
   failedDials(store: Store, peer: PubKey): readonly DialAttempt[] {
     const { failure } = this.#parts.connector.peeringWith(store, peer);
     return (failure?.kind === "dial" && failure.attempts) || [];
-  }
-
-  /** Whether the last answer of a member was to refuse the root store without a reason, as it does with a stranger. */
-  isRefusedBy(store: Store, peer: PubKey): boolean {
-    const refusals = this.#parts.connector.refusals(this.rootOf(store), "permission-denied");
-    return refusals.some((each) => equalBytes(each.peer, peer));
   }
 
   /** Dials all missing members now, also if earlier attempts have failed. */

@@ -199,6 +199,12 @@ export class Node extends NodeCore {
     return this.#parts.clockWarnings.aheadMs();
   }
 
+  /** Whether the last answer of a member was to refuse the root store without a reason, as it does with a stranger. */
+  isRefusedBy(store: Store, peer: PubKey): boolean {
+    const refusals = this.#parts.connector.refusals(this.rootOf(store), "permission-denied");
+    return refusals.some((each) => equalBytes(each.peer, peer));
+  }
+
   figures(): NodeFigures {
     const { catalog, membership, connector, totals, lastSeen, placeOf } = this.#parts;
     return nodeFigures({ catalog, membership, connector, totals, lastSeen, placeOf });
