@@ -12,7 +12,7 @@ import { versionOf } from "./compat/old-releases.ts";
 import { Exporter } from "./features/history/backup/exporter.ts";
 import { Importer } from "./features/history/backup/importer.ts";
 import { copyStore, type Copy, type CopyRequest } from "./features/history/copy/copy-store.ts";
-import { syncAcrossSwitches } from "./features/copies/custody/catch-up.ts";
+import { syncWithAppeals } from "./features/copies/custody/sync-with-appeals.ts";
 import { Diagnosis } from "./features/health/diagnosis/diagnosis.ts";
 import { nodeFigures, type NodeFigures } from "./features/health/diagnosis/figures.ts";
 import { nodeWarnings } from "./features/health/diagnosis/warnings.ts";
@@ -136,10 +136,17 @@ export class Node extends NodeCore {
 
   /** Compares a store with every member and exchanges what differs. If that brings a checkpoint, the given `Store` is closed afterwards. */
   async sync(given: Store, { signal }: { signal?: AbortSignal } = {}): Promise<PeerSync[]> {
-    const { clock, connector, membership, pruning, peerStates } = this.#parts;
+    const { catalog, clock, connector, membership, pruning, peerStates } = this.#parts;
     connector.retryNow(given);
     const peers = membership.peersOf(given);
-    const { store, synced } = await syncAcrossSwitches(given, peers, { clock, connector, pruning, signal });
+    const root = catalog.rootOf(given)?.store ?? given;
+    const { store, synced } = await syncWithAppeals(given, peers, {
+      root,
+      clock,
+      connector,
+      pruning,
+      signal,
+    });
     for (const { peer, kind } of synced)
       if (kind === "synced" && store.gate.find("returning"))
         await this.returns.fetchFrom(store, peer, signal);
