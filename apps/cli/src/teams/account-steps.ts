@@ -253,4 +253,8 @@ function show(context: Context, account: daemon.Account): void {
   const style = { paint: output.paint, isExplained: isAtTerminal(context) };
   output.show("Account", account, () => accountLines(account, style));
   for (const text of account.warnings) output.warn(text);
+  // A user whose other device has everything may have chosen to do without a keeper.
+  const isExplained =
+    account.warnings.length > 0 || account.devices.some(({ hasEverything }) => hasEverything);
+  if (!isExplained && account.whyUnsaved !== undefined) output.note(oneLine(account.whyUnsaved));
 }

@@ -219,3 +219,26 @@ it("leads a device back that a removal has taken along", async () => {
   await phone.answer("account", "recover", "--phrase-file", paper);
   await phone.answer("put", "b", "2", "--wait", "keeper");
 });
+
+it("names a next step if the account is not saved and nothing warns of that", async () => {
+  const ann = await started("ann");
+  await ann.answer("account", "save", "--save-phrase", join(temporaryDirectory(), "paper"));
+  await ann.answer("team", "create", "flat");
+  await ann.answer("team", "destroy", "flat", "--yes");
+  const { out, err } = await ann.run(["account", "status"]);
+  expect(out).toMatch(/^saved +no$/m);
+  expect(err).toBe('note: no keeper has the account: run "account save --keeper TOKEN"\n');
+});
+
+it("saves a store that is not encrypted by the advice of the status", async () => {
+  const ann = await started("ann");
+  const paper = join(temporaryDirectory(), "paper");
+  await ann.answer("account", "save", "--save-phrase", paper);
+  await ann.answer("store", "create", "loose", "--root");
+  const { err } = await ann.run(["account", "save", "--phrase-file", paper]);
+  expect(err).toContain('run "store copy NAME --encrypt"');
+  await ann.answer("store", "copy", "tight", "--encrypt", "--store", "loose");
+  await ann.answer("keeper", "add", await newToken(), "--store", "tight");
+  await ann.answer("account", "save", "--phrase-file", paper);
+  await until(async () => expect(await ann.answer("account", "status")).toContain("tight: on a keeper"));
+});

@@ -228,6 +228,7 @@ async function toAccount(own: Account, isFresh = false): Promise<WithReasons<dae
     phraseSaved: isPhraseSaved,
     ...(lostPhrase && { phraseLost: true }),
     saved: isSaved,
+    ...(gaps[0] && { whyUnsaved: gaps[0].reason }),
     ...(gaps.some(({ kind }) => kind !== "unkept") && { needsMoreThanKeeper: true }),
     teams: teams.map(({ genesisHash, role, isSaved: saved, isRoleUnconfirmed, ...team }) => ({
       ...team,

@@ -35,7 +35,7 @@ describe("a sign-out", () => {
     const phone = await linked(mesh, laptop, "phone");
     await mesh.until(async () => (await accountOf(phone)).saved);
     await mesh.keeper().stop();
-    expect(await signOut(phone)).toMatch(/^team-not-kept: .*no keeper has confirmed all of "flat"/);
+    expect(await signOut(phone)).toMatch(/^team-not-kept: .*no keeper of "flat" answers now/);
     mesh.keeper().start();
     expect(await signOut(phone)).toBe("signed out");
   });

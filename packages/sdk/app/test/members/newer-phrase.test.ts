@@ -41,7 +41,7 @@ it("refuses to take a newer phrase along, even with force, and changes nothing",
   expect(losses).toContainEqual(
     expect.objectContaining({ code: "would-remove", data: { devices: "tablet" } }),
   );
-  expect(codesOf(losses)).toContain("newer-phrase");
+  expect(codesOf(losses).filter((code) => code === "newer-phrase")).toHaveLength(1);
   expect((await laptop.status()).devices).toHaveLength(2);
   expect(laptop.people("flat")).toEqual(["laptop,phone,tablet"]);
 });

@@ -10,6 +10,9 @@ import type { AccountParts } from "./account-parts.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { recoveryGaps, type Gap } from "./recovery-gaps.ts";
 
+/** A long upload needs more time than the user would wait, so it ends in a refusal. */
+const CHECKS_MAX = 3;
+
 interface Answer {
   /** A root keeps its genesis hash when it switches to another `Store`. */
   readonly genesisHash: Hash;
@@ -18,6 +21,16 @@ interface Answer {
 
 /** Syncs with the keepers, and changes nothing else. */
 export async function confirmedGaps(parts: AccountParts, signal: AbortSignal): Promise<Gap[]> {
+  // The node may write during a check, such as a new key after another device has signed out.
+  for (let attempt = 1; ; attempt++) {
+    const gaps = await checkOnce(parts, signal);
+    const unkept = gaps.filter(({ kind }) => kind === "unkept");
+    const needsOnlyTime = unkept.length > 0 && unkept.every(({ isClosing }) => isClosing === true);
+    if (!needsOnlyTime || attempt === CHECKS_MAX) return gaps;
+  }
+}
+
+async function checkOnce(parts: AccountParts, signal: AbortSignal): Promise<Gap[]> {
   const { own } = parts;
   const roots = own.root === undefined ? [] : [own.root, ...own.teams()];
   const answersByRoot = await Promise.all(roots.map((root) => askKeepers(own, root, signal)));

@@ -43,6 +43,7 @@ import {
 import type { Removal, RemovalPlan, RemovalRequest, TeamRemoval } from "./removal/removal-plan.ts";
 import { removeFromTeam } from "./removal/remove-from-team.ts";
 import { revokeDevice } from "./removal/revoke-device.ts";
+import { rootLabel } from "./selectors.ts";
 import { missingTeams } from "./teams/team-copies.ts";
 import type { TeamFailure } from "./teams/team-joiner.ts";
 
@@ -219,8 +220,26 @@ async function removeFromTeams({ plan, failures }: In<"in-teams">, parts: Parts)
     else if (plan.isDryRun && plan.sinceMs !== undefined) warnings.push(notPreviewed(team));
   }
   if (plan.isDryRun) warnings.push(...otherDevicesThatGo(plan, teams));
-  const removal = { devices: plan.devices.map(plan.nameOf), teams, failures, warnings };
+  const removal = warnOnceOfNewerPhrase({
+    devices: plan.devices.map(plan.nameOf),
+    teams,
+    failures,
+    warnings,
+  });
   return { kind: plan.isDryRun ? "done" : "untold", removal };
+}
+
+/** The account and each team warn of the same phrase. A team's warning stays, because it names more devices. */
+function warnOnceOfNewerPhrase(removal: Removal): Removal {
+  const isOfNewerPhrase = (warning: Reason): boolean => codeIn(warning)?.code === "newer-phrase";
+  const ofTeams = removal.teams.flatMap(({ outcome }) => outcome.warnings ?? []);
+  const first = [...ofTeams, ...removal.warnings].find(isOfNewerPhrase);
+  const stays = (warning: Reason): boolean => warning === first || !isOfNewerPhrase(warning);
+  const teams = removal.teams.map(({ outcome, ...team }) => ({
+    ...team,
+    outcome: { ...outcome, warnings: outcome.warnings?.filter(stays) ?? [] },
+  }));
+  return { ...removal, teams, warnings: removal.warnings.filter(stays) };
 }
 
 async function tellKeepers({ removal }: In<"untold">, { own, account }: Parts): Promise<RemovalState> {
@@ -263,6 +282,6 @@ function notPreviewed(team: string): Reason {
 }
 
 function keeperNotTold(root: Store): Reason {
-  const text = `a keeper of "${teamName(root)}" has not heard of the removal yet, and serves the device until this one reaches it`;
+  const text = `a keeper of ${rootLabel(root)} has not heard of the removal yet, and serves the device until this one reaches it`;
   return coded("keeper-unreachable", {}, text);
 }

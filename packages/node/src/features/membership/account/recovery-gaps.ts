@@ -16,7 +16,7 @@ import { MOVE_UNFINISHED, newerPhraseFindings } from "./move/move-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { isOnKeeper } from "./sources/holders.ts";
 import { uninformedKeepers } from "./sources/uninformed-keepers.ts";
-import { absentFileWarnings, cutCheckpointWarnings } from "./status-warnings.ts";
+import { absentFileWarnings, cutCheckpointWarnings, howToGetKeeper } from "./status-warnings.ts";
 import { missingTeams, usableCopyOf } from "./teams/team-copies.ts";
 import { isListingCurrent } from "./teams/team-listing.ts";
 
@@ -46,6 +46,8 @@ export interface Gap {
   readonly team?: Hash;
   /** Says what is wrong, and what to do. */
   readonly reason: Reason;
+  /** Whether a connected keeper only needs more time to close the gap. */
+  readonly isClosing?: boolean;
 }
 
 /** Whether a keeper's receipts for a root and its children count as evidence. */
@@ -129,14 +131,16 @@ async function teamGaps(own: OwnAccount, root: Store, counts: KeeperTest): Promi
   if (isFindable && (await isOnKeeper(own, root, (keeper) => counts(root, keeper)))) return [];
   // The root may have closed during the wait.
   const cause = root.isOpen ? await whyTeamIsUnkept(own, root) : undefined;
-  return [gapOf("unkept", coded("team-not-kept", { team: name }, cause ?? unconfirmed(`all of "${name}"`)))];
+  const isClosing = cause === undefined && hasConnectedKeeper(own, root, counts);
+  const why = coded("team-not-kept", { team: name }, cause ?? unconfirmed(`"${name}"`, { isClosing }));
+  return [{ ...gapOf("unkept", why), isClosing }];
 }
 
 /** Undefined if no keeper has answered, or if a keeper only needs more time. */
 async function whyTeamIsUnkept(own: OwnAccount, root: Store): Promise<Reason | undefined> {
   const name = teamName(root);
   if (own.ports.membership.keepersOf(root).length === 0)
-    return reason`"${name}" has no keeper: an admin can ${advice("add-keeper", "add a keeper")}`;
+    return reason`"${name}" has no keeper: ${howToGetKeeper(root)}`;
   const [trouble] = own.encryption.keepers.troubles(root);
   if (trouble !== undefined) return reason`${name}: ${trouble}`;
   const [absentFiles] = await absentFileWarnings(own, root);
@@ -157,7 +161,9 @@ async function accountRootGaps(parts: AccountParts, counts: KeeperTest): Promise
   const uninformed = root.isOpen ? uninformedKeepers(parts, root) : [];
   if (isKept) return uninformed.map((why) => ({ kind: "uninformed", reason: why }));
   const cause = root.isOpen ? whyAccountIsUnkept(parts, root) : undefined;
-  return [{ kind: "unkept", reason: coded("account-not-kept", {}, cause ?? unconfirmed("the account")) }];
+  const isClosing = cause === undefined && hasConnectedKeeper(own, root, counts);
+  const why = coded("account-not-kept", {}, cause ?? unconfirmed("the account", { isClosing }));
+  return [{ kind: "unkept", reason: why, isClosing }];
 }
 
 /** Like `whyTeamIsUnkept`. */
@@ -176,6 +182,17 @@ function noRoom(own: OwnAccount, root: Store): Reason[] {
   return [own.ports.retirements.crowding(root)[0] ?? coded("many-devices", { count }, text)];
 }
 
-function unconfirmed(what: string): Reason {
-  return reason`no keeper has confirmed ${what}: ${advice("retry", "try again")} when one is online`;
+function hasConnectedKeeper({ ports }: OwnAccount, root: Store, counts: KeeperTest): boolean {
+  const isConnected = (keeper: PubKey): boolean => ports.connector.session(root, keeper)?.isLive === true;
+  return (
+    root.isOpen && ports.membership.keepersOf(root).some((each) => isConnected(each) && counts(root, each))
+  );
+}
+
+/** A keeper that does not answer may have confirmed everything earlier, so the text does not deny that. */
+function unconfirmed(what: string, { isClosing }: { readonly isClosing: boolean }): Reason {
+  const retry = advice("retry", "try again");
+  return isClosing
+    ? reason`a keeper is online, but has not confirmed all of ${what} yet: ${retry} in a moment`
+    : reason`no keeper of ${what} answers now: ${retry} when one is online`;
 }

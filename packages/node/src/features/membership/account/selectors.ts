@@ -1,9 +1,12 @@
 /**
- * The words with which advice names a device or a team of the account, so that a command or a call finds exactly that
+ * The words with which a message names a device or a team of the account, so that a command or a call finds exactly that
  * one. A name reads best, but anybody can choose it, even a thief. So an ambiguous name gives way to the start of an id.
  */
+import type { Store } from "@lattice/kernel";
 import { storeIdOf, type PubKey } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
+import { teamName } from "../../../stores/store-name.ts";
+import { ACCOUNT_TIMESTAMP } from "../people/account-timestamp.ts";
 import type { ListedTeam } from "./account-notes.ts";
 import type { OwnAccount } from "./own-account.ts";
 
@@ -21,4 +24,10 @@ export function teamSelector(own: OwnAccount, team: ListedTeam): string {
   const name = nameOf(team);
   const withSameName = [...own.notes.teams.values()].filter((each) => !each.isGone && nameOf(each) === name);
   return name === "" || withSameName.length > 1 ? shortForm(storeIdOf(team.genesisHash)) : name;
+}
+
+/** Names a team or an account in a sentence. The user of an app never sees the name of the account's store. */
+export function rootLabel(root: Store): string {
+  const isAccount = root.history.genesis.intention.timestamp === ACCOUNT_TIMESTAMP;
+  return isAccount ? "your account" : `"${teamName(root)}"`;
 }

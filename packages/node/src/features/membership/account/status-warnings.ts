@@ -5,6 +5,7 @@
  * come from other features, and show only to a user who asks for the account's status.
  */
 import type { Store } from "@lattice/kernel";
+import { cipherOf } from "@lattice/kernel/internal";
 import { advice, adviceIn, coded, counted, equalBytes, reason, type Reason } from "@lattice/model";
 import { teamName } from "../../../stores/store-name.ts";
 import { hasAllWrites } from "../../copies/custody/standing.ts";
@@ -102,8 +103,14 @@ function copyWarnings(own: OwnAccount, root: Store): Reason[] {
   // A page cannot link a device without a keeper.
   const orSecondDevice =
     own.ports.transport.isPage === true ? "" : reason`; for a copy on a second device, ${remedy}`;
-  const text = reason`it has no keeper, so the phrase alone does not bring it back: ${ADD_KEEPER}${orSecondDevice}`;
+  const text = reason`it has no keeper, so the phrase alone does not bring it back: ${howToGetKeeper(root)}${orSecondDevice}`;
   return [coded("team-not-kept", { team: teamName(root) }, text)];
+}
+
+/** The advice for a root without a keeper. */
+export function howToGetKeeper(root: Store): Reason {
+  if (cipherOf(root) !== undefined) return ADD_KEEPER;
+  return reason`a keeper takes only encrypted stores, so ${advice("copy-encrypted", "make an encrypted copy")}, and use that instead`;
 }
 
 /**

@@ -4,6 +4,7 @@ import { advice, coded, codeIn, LatticeError, reason, reasonOf, type Reason } fr
 import { teamName } from "../../../../stores/store-name.ts";
 import type { ListedTeam } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { rootLabel } from "../selectors.ts";
 
 const FORCE = advice("force", "force it");
 
@@ -51,22 +52,22 @@ export function assertNotOnlyOwner(root: Store): void {
 /** The error for a root that has not synced. A keeper that has answered with a refusal is not called unreachable. */
 export function notSynced(own: OwnAccount, root: Store): LatticeError {
   const { keepers } = own.encryption;
-  const team = teamName(root);
+  const label = rootLabel(root);
   const [trouble] = keepers.troubles(root);
-  if (trouble === undefined) return unreachable(team);
-  return new LatticeError("unavailable", reason`"${team}" cannot sync, because ${trouble}; or ${FORCE}`);
+  if (trouble === undefined) return unreachable(label);
+  return new LatticeError("unavailable", reason`${label} cannot sync, because ${trouble}; or ${FORCE}`);
 }
 
 /** The error for a team that this device could not enter. */
 export function notEntered(team: string, cause: LatticeError): LatticeError {
   const why = reasonOf(cause);
-  if (codeIn(why)?.code === "nobody-reachable") return unreachable(team, reason` (${why})`);
+  if (codeIn(why)?.code === "nobody-reachable") return unreachable(`"${team}"`, reason` (${why})`);
   const text = reason`this device must enter "${team}" to leave it, but ${why}; or ${FORCE}`;
   return new LatticeError("unavailable", coded("team-missing", { team }, text));
 }
 
-function unreachable(team: string, detail: Reason = ""): LatticeError {
-  const text = reason`cannot reach a keeper or a member of "${team}"${detail}: ${advice("retry", "try again")} when one is online, or ${FORCE}`;
+function unreachable(label: string, detail: Reason = ""): LatticeError {
+  const text = reason`cannot reach a keeper or a member of ${label}${detail}: ${advice("retry", "try again")} when one is online, or ${FORCE}`;
   return new LatticeError("unavailable", coded("keeper-unreachable", {}, text));
 }
 

@@ -25,7 +25,7 @@ import { presentKeys } from "../../people/grants.ts";
 import { turnToSeniors } from "../../people/rank/seniors.ts";
 import type { ListedTeam } from "../account-notes.ts";
 import type { AccountParts } from "../account-parts.ts";
-import { usableRecoveryKeys } from "../move/former-phrases.ts";
+import { formerRecoveryKeys, usableRecoveryKeys } from "../move/former-phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { otherDevices } from "../sources/holders.ts";
 import { usableCopyOf } from "../teams/team-copies.ts";
@@ -137,15 +137,12 @@ export async function assertMayLeave(own: OwnAccount, root: Store, request: Leav
  * oldest phrase.
  */
 export async function leaveAsPerson(own: OwnAccount, root: Store, request: LeaveRequest): Promise<Reason[]> {
-  const { system } = root;
   const hasRemovedKeys = await removeOtherKeys(own, root, { ...request, isDryRun: false });
 
   // The other keys have gone now, so any that is left is one that could not be removed.
   const remaining = otherKeysIn(root);
   const seniors = turnToSeniors(root, remaining);
-  const remainingNames = remaining.map((key) =>
-    system.isMember(key) ? system.deviceName(key) || "a device" : "a recovery phrase",
-  );
+  const remainingNames = remaining.map((key) => describeKey(own, root, key));
   const team = teamName(root);
   await own.ports.departures.leave(root, { signal: request.signal }).catch((cause: unknown) => {
     throw hasRemovedKeys ? stayedWithoutOwnKeys(cause) : cause;
@@ -153,6 +150,12 @@ export async function leaveAsPerson(own: OwnAccount, root: Store, request: Leave
   return remainingNames.length === 0
     ? []
     : [keysRemain(team, [...new Set(remainingNames)].join(", "), seniors)];
+}
+
+function describeKey({ notes }: OwnAccount, root: Store, key: PubKey): string {
+  if (root.system.isMember(key)) return root.system.deviceName(key) || "a device";
+  const isFormer = formerRecoveryKeys(notes, root).some((each) => equalBytes(each, key));
+  return isFormer ? "your earlier recovery phrase" : "a recovery phrase";
 }
 
 async function removeOtherKeys(

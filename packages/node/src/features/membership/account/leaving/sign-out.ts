@@ -74,7 +74,7 @@ function stateOf(own: OwnAccount): AccountState {
 }
 
 function notSaved(why: Reason): LatticeError {
-  const text = reason`the phrase would not bring everything back, because ${why}; or ${advice("force", "force it")}`;
+  const text = reason`the phrase may not bring everything back, because ${why}; or ${advice("force", "force it")}`;
   return new LatticeError("failed-precondition", text);
 }
 

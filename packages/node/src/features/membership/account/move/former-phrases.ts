@@ -98,7 +98,7 @@ export function newerRecoveryKeys(notes: Notes, root: Store): PubKey[] {
   return oldestFirst.slice(start).filter((key) => !includesKey(known, key));
 }
 
-function formerRecoveryKeys({ formerPhrases }: Notes, root: Store): PubKey[] {
+export function formerRecoveryKeys({ formerPhrases }: Notes, root: Store): PubKey[] {
   return formerPhrases.flatMap(({ phraseKey }) => recoveryKeysFor(root, phraseKey));
 }
 

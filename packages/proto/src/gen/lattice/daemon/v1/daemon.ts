@@ -390,6 +390,12 @@ export interface Account {
      * @generated from protobuf field: repeated string warning_codes = 12
      */
     warningCodes: string[];
+    /**
+     * The first reason why the account is not saved, with its next step. A warning may say the same.
+     *
+     * @generated from protobuf field: optional string why_unsaved = 13
+     */
+    whyUnsaved?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.AccountTeam
@@ -5498,7 +5504,8 @@ class Account$Type extends MessageType<Account> {
             { no: 9, name: "backup_gaps", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 10, name: "phrase_lost", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 11, name: "needs_more_than_keeper", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
-            { no: 12, name: "warning_codes", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 12, name: "warning_codes", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 13, name: "why_unsaved", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
