@@ -45,7 +45,8 @@ it("person create uses no phrase that the output has not taken", async () => {
 it("refuses a file that it cannot create before it makes or replaces a phrase", async () => {
   const ann = await RealNode.serving("ann");
   const folder = temporaryDirectory();
-  const [taken, paper] = [join(folder, "taken"), join(folder, "paper")];
+  const taken = join(folder, "taken");
+  const paper = join(folder, "paper");
   writeFileSync(taken, "");
   const refuseBadFiles = async (command: string): Promise<void> => {
     expect(await ann.refusal(`${command} --save-phrase ${taken}`, NO_PHRASE)).toContain("already exists");
