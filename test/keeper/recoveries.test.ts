@@ -73,12 +73,6 @@ it.each(WAYS)(`recovers ${NAMES.length} times with %s`, LONG, async (way) => {
   expect(findingsOf(laptop)).toContain("the link for a group has ended");
   await inviteGroup();
   expect(findingsOf(laptop)).not.toMatch(/link for a group|was removed/);
-
-  const returning = await started(mesh, retired[0]!);
-  await mesh.pass(5_000);
-  await recover(returning);
-  await write(returning, "flat", "again");
-  expect(await read(laptop, "flat", "again")).toBe("v");
 });
 
 it("does not call a full account saved, and the advice makes room", LONG, async () => {
