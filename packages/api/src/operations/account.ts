@@ -221,7 +221,9 @@ async function toAccount(own: Account, isFresh = false): Promise<WithReasons<dae
   // A backup needs no keeper, and also has the stores that the account does not list.
   const unopened = gaps.filter(({ kind }) => kind === "uncovered" || kind === "blocked");
   const lostPhrase = gaps.find((gap) => codeIn(gap.reason)?.code === "phrase-lost");
-  const backupGaps = lostPhrase ? [lostPhrase, ...unopened] : unopened;
+  // The private rows of an unfinished move are still in the old account, which a restore skips.
+  const move = gaps.find((gap) => codeIn(gap.reason)?.code === "move-unfinished");
+  const backupGaps = [lostPhrase, move, ...unopened].filter((gap) => gap !== undefined);
   return {
     state,
     name,
