@@ -21,3 +21,5 @@ export {
 export { strangeKeys } from "./features/membership/people/strange-keys.ts";
 export { REVOCATION_WAIT_MS } from "./limits.ts";
 export { AccountNotes } from "./features/membership/account/account-notes.ts";
+export { sealFormerPhrase } from "./features/membership/account/move/former-phrases.ts";
+export { Dialler } from "./reach/dialler.ts";

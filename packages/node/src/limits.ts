@@ -185,6 +185,8 @@ export const TEAM_WINDOW_MS = 30 * DAY_MS;
 export const ACCOUNT_TEAMS_MAX = 256;
 /** The links to one team that a recovery tries, and the members that a link in an account names besides the keepers. */
 export const ACCOUNT_LINKS_MAX = 4;
+/** The former accounts that a deletion enters, and the former phrases that a join tries. A thief can note any number. */
+export const FORMER_ACCOUNTS_MAX = 8;
 export const LISTED_MEMBERS_MAX = 3;
 /** A keeper or a device that has been silent for this many days no longer counts as a copy of an account. */
 export const HOLDER_SILENT_DAYS = 7;

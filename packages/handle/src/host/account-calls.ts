@@ -77,7 +77,10 @@ async function removeDevice(
   const outcome = failures.every(({ code }) => code === "outranked")
     ? "the device is out of the account, but stays listed in some teams, which is harmless if it is just dead"
     : "some teams still have the device, so repeat this";
+  // An error replaces the warnings, but the user must not miss this one.
+  const unmoved = warnings.find(({ code }) => code === "devices-not-moved");
+  const also = unmoved === undefined ? "" : reason`. Also, ${reasonIn(unmoved)}`;
   if (failures[0] !== undefined)
-    throw new LatticeError(errorCode as ErrorCode, reason`${outcome}; ${reasonIn(failures[0])}`);
+    throw new LatticeError(errorCode as ErrorCode, reason`${outcome}; ${reasonIn(failures[0])}${also}`);
   return [...warnings, ...teams.flatMap(({ removal }) => removal?.warnings ?? [])];
 }

@@ -3,7 +3,12 @@ import { strFromU8, unzipSync } from "fflate";
 import { describe, expect, it, vi } from "vitest";
 import { failureOf } from "../../../../../test/harness/failure-of.ts";
 import type { Settings } from "../../../../../test/harness/nodes/device.ts";
-import { forgeFormerLink, omitFormerLinks } from "../../../../../test/harness/nodes/former-links.ts";
+import {
+  forgeFormerLink,
+  forgeFormerPhrase,
+  omitFormerLinks,
+  spyOnJoins,
+} from "../../../../../test/harness/nodes/former-links.ts";
 import { codesOf, refusalOf, scene } from "./account-scene.ts";
 
 type World = ReturnType<typeof scene>;
@@ -96,6 +101,7 @@ describe("a sign-out", () => {
     );
     await failureOf(desk.recover({ phrase, bringTeams: true }));
     expect(await refusalOf(desk.account.signOut())).toBe("move-unfinished: save-account,force");
+    expect((await desk.status()).backupGaps.join()).toContain("has not finished its move");
     await desk.account.signOut({ force: true });
     await world.mesh.device("desk").stop();
     const { node } = await world.start("desk");
@@ -367,6 +373,23 @@ describe("a deletion", () => {
     await world.mesh.pass(5_000);
     await ben.account.removeDevice("phone", { phrase, ...(isCut && { since }) });
     expect(codesOf(await ben.account.delete({ phrase }))).toEqual(["keys-remain"]);
+    expect(await opensAccount(world, oldPhrase)).toBe(false);
+  });
+
+  it("makes few attempts for a thief's many former phrases, and says that it has left some out", async () => {
+    await using world = scene();
+    const { ben, phrase: oldPhrase } = await annAndBen(world);
+    await ben.account.newPhrase();
+    const phrase = await ben.savePhrase();
+    for (let count = 0; count < 14; count++)
+      await forgeFormerPhrase(
+        ben.node.open("my-account"),
+        await ben.node.people.newPhrase(),
+        world.mesh.random,
+      );
+    using joins = spyOnJoins();
+    expect(codesOf(await ben.account.delete({ phrase }))).toContain("account-not-deleted");
+    expect(joins.mock.calls.length).toBeLessThan(150);
     expect(await opensAccount(world, oldPhrase)).toBe(false);
   });
 

@@ -43,6 +43,7 @@ import {
 import type { Removal, RemovalPlan, RemovalRequest, TeamRemoval } from "./removal/removal-plan.ts";
 import { removeFromTeam } from "./removal/remove-from-team.ts";
 import { revokeDevice } from "./removal/revoke-device.ts";
+import { unmovedDeviceWarnings } from "./removal/unmoved-devices.ts";
 import { rootLabel } from "./selectors.ts";
 import { missingTeams } from "./teams/team-copies.ts";
 import type { TeamFailure } from "./teams/team-joiner.ts";
@@ -173,7 +174,11 @@ async function prepareTeams({ plan }: In<"out-of-account">, { own, joiner }: Par
   // If the person is out of a team, only an admin can let them back in. Repeating the removal would not help, so such a
   // team is a warning and not a failure.
   const isPersonOut = ({ error }: TeamFailure): boolean => codeIn(reasonOf(error))?.code === "awaiting-admin";
-  const warnings = [...plan.warnings, ...notEntered.filter(isPersonOut).map(onlyAdminsCanRemove)];
+  const warnings = [
+    ...plan.warnings,
+    ...notEntered.filter(isPersonOut).map(onlyAdminsCanRemove),
+    ...unmovedDeviceWarnings(own, plan),
+  ];
   const failures = notEntered.filter((each) => !isPersonOut(each)).map(withAdviceToLeave);
   return { kind: "in-teams", plan: { ...plan, warnings }, failures };
 }

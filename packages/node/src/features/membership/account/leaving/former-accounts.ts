@@ -10,16 +10,18 @@ import {
   advice,
   bytesKey,
   coded,
+  codeIn,
   decodeIntention,
   equalBytes,
   LatticeError,
   reason,
+  reasonOf,
   type Intention,
   type PubKey,
   type Reason,
 } from "@lattice/model";
 import { decodeStoreLink, encodeStoreLink } from "@lattice/systemstore";
-import { ACCOUNT_LINKS_MAX, ACCOUNT_TEAMS_MAX } from "../../../../limits.ts";
+import { ACCOUNT_LINKS_MAX, FORMER_ACCOUNTS_MAX } from "../../../../limits.ts";
 import type { Link } from "../../joining/join-method.ts";
 import { startJoin } from "../../joining/joining.ts";
 import { includesBytes } from "../../members/key-checks.ts";
@@ -27,7 +29,7 @@ import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { isGenesisOfPhrase, isPhraseKeyOf } from "../account-genesis.ts";
 import { isAddedByRemovedDevice, type ListedTeam } from "../account-notes.ts";
 import { lastStepOf } from "../last-step.ts";
-import { withFormerPhrases } from "../move/former-phrases.ts";
+import { phrasesToJoinWith, uncutFirst } from "../move/former-phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { sourcesOfTeam } from "../sources/whom-to-ask.ts";
 import { allKeysRemain, type LeaveRequest } from "./leave-request.ts";
@@ -42,6 +44,12 @@ interface NotedLink {
   readonly link: Link;
   readonly author: PubKey;
   readonly isCut: boolean;
+}
+
+interface Entering {
+  /** The account's phrase and the former ones. Empty if the user has lost it. */
+  readonly phrases: readonly string[];
+  readonly signal: AbortSignal;
 }
 
 type Outcome =
@@ -59,7 +67,12 @@ export async function enterFormerAccounts(
   request: LeaveRequest,
 ): Promise<{ roots: Store[]; warnings: Reason[] }> {
   const copiesBefore = formerAccountCopies(own);
-  const outcomes = await Promise.all(formerPhraseKeys(own).map((key) => enter(own, key, request)));
+  const phrases = request.phrase === undefined ? [] : phrasesToJoinWith(own.notes, request.phrase);
+  const phraseKeys = formerPhraseKeys(own);
+  const tried = phraseKeys.slice(0, FORMER_ACCOUNTS_MAX);
+  const outcomes = await Promise.all(
+    tried.map((key) => enter(own, key, { phrases, signal: request.signal })),
+  );
   const roots = outcomes.flatMap((each) => (each.kind === "entered" ? each.root : []));
   const unmoved = roots.flatMap((root) => unmovedTeams(own, root));
   const isRefused = request.signal.aborted || (unmoved.length > 0 && request.force !== true);
@@ -72,7 +85,8 @@ export async function enterFormerAccounts(
   request.signal.throwIfAborted();
   if (isRefused) throw teamHasNotMoved(unmoved[0]!);
 
-  const unreached = outcomes.some(({ kind }) => kind === "out-of-reach") ? [NOT_DELETED] : [];
+  const mayRemain = tried.length < phraseKeys.length || outcomes.some(({ kind }) => kind === "out-of-reach");
+  const unreached = mayRemain ? [NOT_DELETED] : [];
   return { roots, warnings: [...unmoved.map(allKeysRemain), ...unreached] };
 }
 
@@ -81,29 +95,38 @@ export function formerAccountCopies(own: OwnAccount): Store[] {
   return formerPhraseKeys(own).flatMap((phraseKey) => copyOf(own, phraseKey) ?? []);
 }
 
+/** The devices that the links name. They were still in a former account when another device moved out of it. */
+export function devicesInFormerAccounts(own: OwnAccount): PubKey[] {
+  const noted = formerPhraseKeys(own)
+    .slice(0, FORMER_ACCOUNTS_MAX)
+    .flatMap((phraseKey) => notedLinks(own, phraseKey).slice(0, ACCOUNT_LINKS_MAX));
+  const members = noted.filter(({ isCut }) => !isCut).flatMap(({ link }) => link.members);
+  return members.filter(({ isKeeper }) => isKeeper !== true).map(({ peer }) => peer);
+}
+
 function copyOf(own: OwnAccount, phraseKey: Uint8Array): Store | undefined {
   return own.ports.catalog.open().find((each) => !each.parent && isPhraseKeyOf(each, phraseKey));
 }
 
-/** A person who has moved back has the present phrase among the former ones. The limit is for a thief's flood. */
+/** A person who has moved back has the present phrase among the former ones. */
 function formerPhraseKeys(own: OwnAccount): Uint8Array[] {
-  const uncutFirst = own.notes.formerPhrases.toSorted((a, b) => Number(a.isCut) - Number(b.isCut));
-  const keys = uncutFirst.map(({ phraseKey }) => phraseKey);
+  const keys = uncutFirst(own.notes).map(({ phraseKey }) => phraseKey);
   const distinct = new Map(keys.map((key) => [bytesKey(key), key]));
-  return [...distinct.values()]
-    .filter((key) => !isPhraseKeyOf(own.rootOrThrow(), key))
-    .slice(0, ACCOUNT_TEAMS_MAX);
+  return [...distinct.values()].filter((key) => !isPhraseKeyOf(own.rootOrThrow(), key));
 }
 
-async function enter(own: OwnAccount, phraseKey: Uint8Array, request: LeaveRequest): Promise<Outcome> {
+async function enter(
+  own: OwnAccount,
+  phraseKey: Uint8Array,
+  { phrases, signal }: Entering,
+): Promise<Outcome> {
   const copy = copyOf(own, phraseKey);
   if (copy !== undefined && mayDestroy(own, copy)) {
     // Another device may have listed further teams. If the sync fails, so does the delivery of the destruction.
-    await own.ports.custody.catchUp(copy, request.signal);
+    await own.ports.custody.catchUp(copy, signal);
     return { kind: "entered", root: copy };
   }
 
-  const phrases = request.phrase === undefined ? [] : withFormerPhrases(own.notes, request.phrase);
   const noted = notedLinks(own, phraseKey);
   const isAbandoned = hasNoHolders(own, noted);
   const bare =
@@ -115,17 +138,20 @@ async function enter(own: OwnAccount, phraseKey: Uint8Array, request: LeaveReque
   const attempts = isAbandoned
     ? [sourcesOfTeam(own, bare).filter(({ isKeeper }) => isKeeper)]
     : links.map((link) => sourcesOfTeam(own, link));
-  for (const members of attempts.filter(({ length }) => length > 0)) {
-    const token = encodeStoreLink({ genesis: bare.genesis, members });
+  const tokens = attempts
+    .filter(({ length }) => length > 0)
+    .map((members) => encodeStoreLink({ genesis: bare.genesis, members }));
+  for (const token of new Set(tokens)) {
     // The last attempt needs no phrase, because a device that has moved is still a member of its former account.
     for (const phrase of [...phrases, undefined]) {
       try {
-        const choices = { phrase, sparesDevices: true, signal: request.signal };
+        const choices = { phrase, sparesDevices: true, signal };
         const { entry } = await lastStepOf(startJoin(token, choices, own.ports));
         if (own.ports.lifecycle.isDestroyed(entry!)) return { kind: "gone" };
         if (mayDestroy(own, entry!.store!)) return { kind: "entered", root: entry!.store! };
-      } catch {
-        // The next phrase or link may work, and the caller warns if none does.
+      } catch (error) {
+        // The next phrase or link may work, and the caller warns if none does. But no phrase helps if nobody answers.
+        if (codeIn(reasonOf(error))?.code === "nobody-reachable") break;
       }
     }
   }

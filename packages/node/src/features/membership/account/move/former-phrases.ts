@@ -10,6 +10,7 @@ import type { Store } from "@lattice/kernel";
 import { open, seal, type KeyPair } from "@lattice/keyring/hpke";
 import { equalBytes, SEED_BYTES, utf8, type PubKey, type Random } from "@lattice/model";
 import type { account } from "@lattice/proto";
+import { FORMER_ACCOUNTS_MAX } from "../../../../limits.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { recoveryKeysFor } from "../../people/phrases.ts";
 import type { Notes } from "../account-notes.ts";
@@ -41,10 +42,21 @@ export function openFormerPhrase(
   }
 }
 
-/** Returns the phrase itself, and then the former phrases that it opens. */
-export function withFormerPhrases({ formerPhrases }: Notes, phrase: string): string[] {
+/** Returns the phrase itself, and then the former phrases that it opens, each once. */
+export function withFormerPhrases(notes: Notes, phrase: string): string[] {
   const keys = keysOfPhrase(phrase);
-  return [phrase, ...formerPhrases.flatMap((each) => openFormerPhrase(each, keys) ?? [])];
+  const opened = uncutFirst(notes).flatMap((each) => openFormerPhrase(each, keys) ?? []);
+  return [...new Set([phrase, ...opened])];
+}
+
+/** Like `withFormerPhrases`, but only the first few, because each attempt to join takes time. */
+export function phrasesToJoinWith(notes: Notes, phrase: string): string[] {
+  return withFormerPhrases(notes, phrase).slice(0, 1 + FORMER_ACCOUNTS_MAX);
+}
+
+/** The notes about former phrases. The cut ones come last, because a removed device has written them. */
+export function uncutFirst({ formerPhrases }: Notes): Notes["formerPhrases"] {
+  return formerPhrases.toSorted((a, b) => Number(a.isCut) - Number(b.isCut));
 }
 
 /**

@@ -23,6 +23,8 @@ export const MOVE_UNFINISHED: Reason = coded(
   reason`this device has not finished its move from another account: ${advice("save-account", "save the account")}`,
 );
 
+export const MOVE_EACH_DEVICE: Reason = reason`to move each one that you still have, ${advice("link-device", "make a link")} here, and ${advice("bring-teams", "bring its teams along")} when it joins`;
+
 /** What is left for the user to do at the end of a move out of the account `former`. */
 export function moveWarnings(own: OwnAccount, former: Store): Reason[] {
   return [
@@ -56,7 +58,7 @@ function devicesLeftBehind(own: OwnAccount, former: Store): Reason[] {
     .filter((key) => !hasMoved(key))
     .map((key) => deviceNameIn(former, key))
     .join(", ");
-  const text = reason`still in the old account: ${devices}; to move each one that you still have, ${advice("link-device", "make a link")} here, and ${advice("bring-teams", "bring its teams along")} when it joins`;
+  const text = reason`still in the old account: ${devices}; ${MOVE_EACH_DEVICE}`;
   return devices ? [coded("devices-not-moved", { devices }, text)] : [];
 }
 

@@ -1,0 +1,36 @@
+/**
+ * Warns of what the removal of a device cannot reach: the person's former accounts (accounts.md). The device stays a
+ * member of those that it was in. So it syncs the private rows of the devices that have not moved, until they do.
+ */
+import type { Store } from "@lattice/kernel";
+import { bytesKey, coded, reason, type PubKey, type Reason } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
+import { includesBytes } from "../../members/key-checks.ts";
+import { devicesInFormerAccounts } from "../leaving/former-accounts.ts";
+import { MOVE_EACH_DEVICE } from "../move/move-findings.ts";
+import type { OwnAccount } from "../own-account.ts";
+import { wasRemoved } from "./device-history.ts";
+import type { RemovalPlan } from "./removal-plan.ts";
+
+/** Call this before the teams change, because the removal may take an unmoved device out of them. */
+export function unmovedDeviceWarnings(own: OwnAccount, plan: RemovalPlan): Reason[] {
+  if (own.notes.formerPhrases.length === 0) return [];
+  const teams = own.otherRoots();
+  // A move by release 0.5 has noted no link, and a former account may have gained devices since. The teams show those.
+  const ofTeams = teams.flatMap(({ system, author }) => system.devicesOf(author));
+  const known = new Map([...ofTeams, ...devicesInFormerAccounts(own)].map((key) => [bytesKey(key), key]));
+
+  const hasMoved = (key: PubKey): boolean => own.rootOrThrow().system.admissionOf(key) !== undefined;
+  const isGone = (key: PubKey): boolean =>
+    includesBytes(plan.devices, key) || teams.some((team) => wasRemoved(team, key));
+  const unmoved = [...known.values()].filter((key) => !hasMoved(key) && !isGone(key));
+  if (unmoved.length === 0) return [];
+
+  const devices = unmoved.map((key) => nameIn(teams, key)).join(", ");
+  const text = reason`${plan.nameOf(plan.device)} may still read the private rows of ${devices}, which an earlier account of yours holds: ${MOVE_EACH_DEVICE}`;
+  return [coded("devices-not-moved", { devices }, text)];
+}
+
+function nameIn(teams: readonly Store[], device: PubKey): string {
+  return teams.map(({ system }) => system.deviceName(device)).find(Boolean) ?? shortForm(device);
+}
