@@ -86,7 +86,7 @@ async function membershipOf(
   if (copy !== undefined && node.livePeers(copy).length === 0) void node.findByLink(invite);
   if (isNewInvite && host.isOffline?.() !== true) {
     const isInSync = (): boolean => node.custody.isInSync(copy) && knowsInvite(copy, invite);
-    await waitUntil(() => !copy.isOpen || isInSync() || node.departures.isOutside(copy), signal);
+    await waitUntil(() => !copy.isOpen || isInSync() || node.departures.isOutsideAfresh(copy), signal);
   }
 
   const known = node.storeOfInvite(invite);

@@ -49,10 +49,18 @@ async function runRecovery(
     lossByText.set(say(warning), warning);
   };
 
-  const copy = own.storeOf(genesisHash);
+  // The account syncs before the teams, so that its list of them is current. If that fails, the list serves as it is.
+  const syncAccount = (): Promise<boolean> =>
+    custody.catchUp(own.rootOrThrow(), choices.signal ?? new AbortController().signal);
+
+  const earlier = own.storeOf(genesisHash);
   // An earlier join with the phrase may have entered the root like any other store, without making it the account.
-  if (copy !== undefined && own.isActive(copy)) await own.inTurn(() => own.choose(genesisHash));
-  if (!isWorkingAccount(own, copy)) {
+  if (earlier !== undefined && own.isActive(earlier)) await own.inTurn(() => own.choose(genesisHash));
+  // This sync may be the first to show that the account has removed this device.
+  if (isWorkingAccount(own, earlier)) await syncAccount();
+  const copy = own.storeOf(genesisHash);
+  const mustJoin = !isWorkingAccount(own, copy);
+  if (mustJoin) {
     // The phrase has named that copy, or a team has its key.
     const isPhraseRight = copy !== undefined || own.otherRoots().some((root) => isCovered(root, phraseKey));
     const enter = async (members: Sources): Promise<void> => {
@@ -73,8 +81,7 @@ async function runRecovery(
   await people.usePhrase(phraseKey);
   await own.confirmIfTyped(phrase);
 
-  // The account syncs first, so that its list of teams is current. If that fails, the recovery uses the list as it is.
-  await custody.catchUp(own.rootOrThrow(), choices.signal ?? new AbortController().signal);
+  if (mustJoin) await syncAccount();
   const failures = await joiner.enterAll({ ...choices, phrase, onLoss });
 
   // Each recovery adds a device, and a person can have only so many. So `makeRoom` removes devices that have long been

@@ -104,8 +104,7 @@ export class Departures implements NodeFeature {
     // A repeated call only hurries the departure that is under way.
     if (this.#leaving(root) === undefined) {
       // A root has no entry once its copy is deleted.
-      const isMember =
-        catalog.entryOf(root) && root.roster.can(root.author, "read") && !this.#claims.isShutOut(root);
+      const isMember = catalog.entryOf(root) && root.roster.can(root.author, "read") && !this.isOutside(root);
       if (!isMember) throw notAMember();
       assertNotLastOwner(root);
       // The nonce identifies this departure's step down in the log, also after a restart.
@@ -276,8 +275,16 @@ export class Departures implements NodeFeature {
     await root.submitSystem({ oneofKind: "stepDown", stepDown });
   }
 
-  /** Whether this node has left a root store, or was removed from it. */
+  /** Whether this node has left a root store, or believes that it was removed. That lasts over a restart. */
   isOutside(root: Store): boolean {
+    return this.isOutsideAfresh(root) || this.whyOut(root) !== undefined;
+  }
+
+  /**
+   * Like `isOutside`, but a refusal must be a peer's latest answer. A saved one may be a lie, or out of date. So it is
+   * no reason to skip work that a member would have to do.
+   */
+  isOutsideAfresh(root: Store): boolean {
     const isLeft = this.#leaving(root)?.leftMs !== undefined;
     return isLeft || root.system.isFormerMember(root.author) || this.#claims.isShutOut(root);
   }

@@ -28,7 +28,9 @@ const BACK_IN_FORMER = reason`this device was moving from an earlier account, an
 /** Returns a warning for everything that remains. */
 export async function deleteAccount(parts: AccountParts, request: LeaveRequest): Promise<Reason[]> {
   const { own } = parts;
-  const { lifecycle, departures } = own.ports;
+  const { lifecycle, departures, custody } = own.ports;
+  // A removal that this device has heard of earlier may be a lie, or undone. A sync then disputes it.
+  if (departures.isOutside(own.rootOrThrow())) await custody.catchUp(own.rootOrThrow(), request.signal);
   const account = own.rootOrThrow();
   // An archived account is out of use too, but it has yet to be deleted.
   const isDestroyed = lifecycle.isDestroyed(own.entry!);

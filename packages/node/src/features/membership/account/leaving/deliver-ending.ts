@@ -17,7 +17,7 @@ export async function deliverEnding(own: OwnAccount, root: Store, signal: AbortS
   }
 
   // A root that this device is out of no longer takes its writes.
-  const hasListeners = membership.peersOf(root).length > 0 && !departures.isOutside(root);
+  const hasListeners = membership.peersOf(root).length > 0 && !departures.isOutsideAfresh(root);
   if (!hasListeners || !isDestroyedHere(own, root)) return true;
   if (membership.keepersOf(root).length > 0) await own.encryption.keepers.tell(root);
   else await custody.catchUp(root, signal);

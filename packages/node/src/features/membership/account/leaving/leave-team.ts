@@ -97,11 +97,9 @@ function stateInCopy(own: OwnAccount, genesisHash: Hash): TeamState {
   if (root === undefined) return { kind: "out" };
   if (own.isActive(root)) return { kind: "member", root };
   const { departures } = own.ports;
-  // Only `whyOut` knows a removal that this device has heard of before its restart.
-  const isOutside = departures.isOutside(root) || departures.whyOut(root) !== undefined;
   // A listed team that still shows the person's phrase has removed only this device, as far as this copy knows.
   const isPhraseStillIn =
-    isOutside && own.hasTeam(root) && root.system.recoveryKeyOf(root.author) !== undefined;
+    departures.isOutside(root) && own.hasTeam(root) && root.system.recoveryKeyOf(root.author) !== undefined;
   return isPhraseStillIn ? { kind: "shut-out", root } : { kind: "out" };
 }
 

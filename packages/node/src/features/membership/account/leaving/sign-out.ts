@@ -69,7 +69,6 @@ function stateOf(own: OwnAccount): AccountState {
   const root = own.rootOrThrow();
   if (own.whyEnded !== undefined) return { kind: "ended", root };
   if (own.isActive(root)) return { kind: "active", root };
-  // After a restart, a removal is only a saved claim until a peer repeats it, and `whyEnded` does not show that.
   return { kind: own.ports.departures.stateOf(root)?.kind === "leaving" ? "leaving" : "ended", root };
 }
 

@@ -56,7 +56,7 @@ export async function removeFromTeam(
 function mayActIn({ ports }: OwnAccount, root: Store): boolean {
   const { system, author } = root;
   if (system.admissionOf(author) === undefined) return false;
-  return !ports.departures.isOutside(root) || system.recoveryKeyOf(author) !== undefined;
+  return !ports.departures.isOutsideAfresh(root) || system.recoveryKeyOf(author) !== undefined;
 }
 
 /**

@@ -14,7 +14,7 @@ import { Turns } from "../../../../turns.ts";
 import { startJoin, type JoinChoices } from "../../joining/joining.ts";
 import { linksTo, type ListedTeam } from "../account-notes.ts";
 import { lastStepOf } from "../last-step.ts";
-import { withFormerPhrases } from "../move/former-phrases.ts";
+import { phrasesToJoinWith } from "../move/former-phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { sourcesOfTeam } from "../sources/whom-to-ask.ts";
 import { listTeam } from "./team-listing.ts";
@@ -179,6 +179,11 @@ export class TeamJoiner {
 
   async #enter(team: ListedTeam, choices: ChoicesWithPhrase): Promise<void> {
     const own = this.#own;
+    const sync = (root: Store): Promise<boolean> =>
+      own.ports.custody.catchUp(root, choices.signal ?? new AbortController().signal);
+    const earlier = own.storeOf(team.genesisHash);
+    // This sync may be the first to show that the team has removed this device.
+    if (earlier !== undefined && this.#isMemberWithKeys(earlier)) await sync(earlier);
     const copy = own.storeOf(team.genesisHash);
     const isIn = copy !== undefined && this.#isMemberWithKeys(copy);
     // This device's own copy agrees with the note that the person has left.
@@ -192,7 +197,7 @@ export class TeamJoiner {
     const root = isIn ? copy : await this.#joinWithAnyPhrase(team, { ...choices, onLoss });
     // Such a keeper may have lost a change of this person's role too, so it cannot confirm that role.
     if (losses.length > 0) await noteLossyKeeper(own.ports.inventory, team.genesisHash);
-    await own.ports.custody.catchUp(root, choices.signal ?? new AbortController().signal);
+    if (!isIn) await sync(root);
     // The person is in the team after all, so it goes back on the list. A listing names the devices that its author
     // will admit, and one that names none would only renew the link. So this one names this node, which needs no
     // admission.
@@ -212,7 +217,7 @@ export class TeamJoiner {
    */
   async #joinWithAnyPhrase(team: ListedTeam, choices: ChoicesWithPhrase): Promise<Store> {
     const errors: unknown[] = [];
-    for (const phrase of withFormerPhrases(this.#own.notes, choices.phrase)) {
+    for (const phrase of phrasesToJoinWith(this.#own.notes, choices.phrase)) {
       try {
         return await this.#joinByLinks(team, { ...choices, phrase });
       } catch (error) {
