@@ -37,7 +37,7 @@ export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
  * after it has left without the oldest phrase. But it may not if another device of its person has outlasted it, or a
  * thief could sign a stolen phone out, and return as its owner.
  */
-export function isBarred(system: SystemState, key: PubKey): boolean {
+function isBarred(system: SystemState, key: PubKey): boolean {
   if (!hasGoneAlone(system, key)) return false;
   if (isPhrase(system, key) || isRemovedAlone(system, key)) return true;
   const devices = lastingKeys(system, key).filter((each) => !isPhrase(system, each));
