@@ -30,8 +30,8 @@ export async function removeDevice(context: Context, args: CommandArguments): Pr
   const send = (more: Partial<daemon.RemoveFromAccountRequest>): Promise<daemon.RemoveFromAccountReply> =>
     node.removeFromAccount((request = { ...request, ...more }), { signal });
   let reply = await withPhrase(context, args, send);
-  const canAsk = context.ask !== undefined || session.options.env["LATTICE_PHRASE"] !== undefined;
-  const mayAsk = canAsk && !args.has("without-phrase");
+  const hasPhraseInVariable = session.options.env["LATTICE_PHRASE"] !== undefined;
+  const mayAsk = (context.ask !== undefined || hasPhraseInVariable) && !args.has("without-phrase");
   const sendPhrase = async (): Promise<daemon.RemoveFromAccountReply> =>
     await send({ phrase: await readPhrase(context, args) });
   if (reply.needsPhrase && mayAsk) reply = await sendPhrase();
@@ -43,8 +43,10 @@ export async function removeDevice(context: Context, args: CommandArguments): Pr
     assertReversible({ ...reply, devices: [reply.devices[0]!, ...others] }, keepAdmitted);
   if (isDone)
     reply = await send({ dryRun: false, evictAdmitted: args.has("yes") }).catch((error: unknown) => {
-      // A dry run only warns of a newer phrase. The user must read the choice that they have before they type one.
-      if (codeIn(reasonOf(error))?.code !== "phrase-needed" || !mayAsk) throw error;
+      // A dry run only warns of a newer phrase. The user must read the choice that they have before they type one,
+      // so a phrase in the environment answers it only with --phrase.
+      const willBeTyped = mayAsk && !hasPhraseInVariable;
+      if (codeIn(reasonOf(error))?.code !== "phrase-needed" || !willBeTyped) throw error;
       output.warn(errorText(error));
       return sendPhrase();
     });

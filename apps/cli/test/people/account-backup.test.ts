@@ -323,12 +323,14 @@ it.each(["a file", "the environment"])(
   "removes a newer phrase with the account's own from %s",
   async (source) => {
     const { laptop, oldPaper, warnings } = await afterNewPhrase();
-    const flags = source === "a file" ? ["--phrase-file", oldPaper] : [];
+    const flags = source === "a file" ? ["--phrase-file", oldPaper] : ["--phrase"];
     const env =
       source === "a file" ? laptop.env : { ...laptop.env, LATTICE_PHRASE: readFileSync(oldPaper, "utf8") };
     const remove = (flag: string) =>
       new InProcessCommand(["account", "remove-device", "phone", flag, ...flags], { env }).answer;
 
+    const unchosen = new InProcessCommand(["account", "remove-device", "phone", "--yes"], { env });
+    expect(await unchosen.answer).toMatchObject({ code: 1, err: expect.stringContaining("--phrase") });
     expect(await remove("--dry-run")).toMatchObject({ code: 0 });
     expect(await warnings()).toContain("newer phrase");
     expect(await remove("--yes")).toMatchObject({ code: 0 });
