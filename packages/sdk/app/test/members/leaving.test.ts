@@ -87,6 +87,7 @@ describe("a sign-out", () => {
     await keeper.stop();
     const { account } = await world.start("phone");
     expect(await refusalOf(account.signOut())).toBe("only-here: recover-account,force");
+    expect(await refusalOf(account.delete({ phrase }))).toBe("only-here: recover-account,force");
   });
 
   it("erases both accounts of an unfinished move by force", async () => {

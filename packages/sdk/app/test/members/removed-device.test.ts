@@ -76,6 +76,22 @@ describe("a device that has heard of its removal before a restart", () => {
   });
 });
 
+it("does not delete the account everywhere when its removal turns out to be a lie", async () => {
+  await using world = scene();
+  const { mesh, keeper } = world;
+  const { phone, laptop, phrase, removeLaptopFrom, restartWithout } = await twoTeams(world);
+  // The keeper never gets the phone's revocation.
+  mesh.cut(keeper, phone.node, laptop.node);
+  await mesh.pass(60_000);
+  await removeLaptopFrom("my-account");
+  const restarted = await restartWithout();
+  expect((await restarted.status()).state).toBe("ended");
+
+  mesh.heal(restarted.node, keeper);
+  await expect(restarted.account.delete({ phrase })).rejects.toThrow("in the account after all");
+  expect((await restarted.status()).state).toBe("active");
+});
+
 it("comes back by a recovery whose sync is the first to show the removal", async () => {
   await using world = scene();
   const { mesh, keeper } = world;

@@ -20,17 +20,18 @@ import { deliverEnding } from "./deliver-ending.ts";
 import { formerAccountCopies } from "./former-accounts.ts";
 import { notSynced, type LeaveRequest } from "./leave-request.ts";
 import { leaveAsPerson, noteTeamGone } from "./leave-team.ts";
+import { assertPrivateRowsSent } from "./sign-out.ts";
 
 const DEVICE_REMOVED =
   "the account itself is not deleted, because it had removed this device: use another one, or recover first";
+const NOT_REMOVED = reason`this device is in the account after all, and nothing was deleted: to end the account on all your devices, ${advice("delete-account", "delete it")} again`;
 const BACK_IN_FORMER = reason`this device was moving from an earlier account, and is back in that one: ${advice("delete-account", "delete it too")}`;
 
 /** Returns a warning for everything that remains. */
 export async function deleteAccount(parts: AccountParts, request: LeaveRequest): Promise<Reason[]> {
   const { own } = parts;
-  const { lifecycle, departures, custody } = own.ports;
-  // A removal that this device has heard of earlier may be a lie, or undone. A sync then disputes it.
-  if (departures.isOutside(own.rootOrThrow())) await custody.catchUp(own.rootOrThrow(), request.signal);
+  const { lifecycle, departures } = own.ports;
+  if (departures.isOutside(own.rootOrThrow())) await assertStillRemoved(own, request);
   const account = own.rootOrThrow();
   // An archived account is out of use too, but it has yet to be deleted.
   const isDestroyed = lifecycle.isDestroyed(own.entry!);
@@ -50,6 +51,19 @@ export async function deleteAccount(parts: AccountParts, request: LeaveRequest):
     const text = reason`the deletion has begun, and you may be out of your teams; repeat it to finish: ${reasonOf(cause)}`;
     throw withOutcome(cause, "written", text);
   }
+}
+
+/**
+ * A removal that this device has heard of earlier may be a lie, or undone. A sync then disputes it. The user expects to
+ * clean up only this device, so the call must not go on to delete the account everywhere.
+ */
+async function assertStillRemoved(own: OwnAccount, { signal, force }: LeaveRequest): Promise<void> {
+  const { custody, departures, lifecycle } = own.ports;
+  await custody.catchUp(own.rootOrThrow(), signal);
+  if (lifecycle.isDestroyed(own.entry!)) return;
+  const account = own.rootOrThrow();
+  if (!departures.isOutside(account)) throw new LatticeError("failed-precondition", NOT_REMOVED);
+  if (force !== true) assertPrivateRowsSent(own, account);
 }
 
 /** The account goes last, because a repeated deletion needs its lists. Returns warnings. */

@@ -80,7 +80,7 @@ function notSaved(why: Reason): LatticeError {
 /**
  * No keeper confirms anything for a device whose account has ended, so this checks only what the device knows already.
  */
-function assertPrivateRowsSent({ ports: { catalog, holdings } }: OwnAccount, root: Store): void {
+export function assertPrivateRowsSent({ ports: { catalog, holdings } }: OwnAccount, root: Store): void {
   // An empty child may have unsent writes too, such as those of an upgrade, but nothing is lost with them.
   const hasUnsentRows = (child: Store): boolean => !hasNoData(child) && holdings.hasUnsentWrites(child);
   if (!catalog.below(root).some(hasUnsentRows)) return;
