@@ -115,6 +115,21 @@ describeInBrowser("the screens of the starter", () => {
     await ann.watched.page.getByLabel(`Done: ${TASKS[0]}`).click();
   });
 
+  it("the focus comes back after a fallback has hidden the page", async () => {
+    await ann.watched.page.evaluate(`(async () => {
+      const frame = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+      const page = document.querySelector("main");
+      const fallback = Object.assign(document.createElement("main"), { tabIndex: -1, textContent: "Opening" });
+      page.style.display = "none";
+      page.after(fallback);
+      await frame();
+      page.style.display = "";
+      fallback.remove();
+      await frame();
+    })()`);
+    expect(await ann.all(":focus", "tagName")).toEqual(["MAIN"]);
+  });
+
   it("her passkey cannot hold an account, so she downloads and prints the words", async () => {
     const { page } = ann.watched;
     await ann.open("Save with a passkey");

@@ -2,7 +2,10 @@ export function topDialog(): HTMLDialogElement | undefined {
   return [...document.querySelectorAll<HTMLDialogElement>("dialog[open]")].at(-1);
 }
 
-/** Another member's change can remove any element. If that had the focus, the next row, the dialog or the page gets it. */
+/**
+ * Another member's change can remove any element, and React hides the page while it loads data. If such an element had
+ * the focus, the next row, the dialog or the page gets it.
+ */
 export function keepFocus(): () => void {
   let focused: Element | undefined;
   let neighbor: HTMLElement | null | undefined;
@@ -12,8 +15,10 @@ export function keepFocus(): () => void {
     neighbor = (row?.nextElementSibling ?? row?.previousElementSibling)?.querySelector("input, button");
   };
   const observer = new MutationObserver(() => {
-    if (focused?.isConnected !== false || document.activeElement !== document.body) return;
-    const next = neighbor?.isConnected ? neighbor : (topDialog() ?? document.querySelector("main"));
+    if (focused === undefined || isShown(focused)) return;
+    // A hidden element loses the focus only at the next frame.
+    if (document.activeElement !== document.body && document.activeElement !== focused) return;
+    const next = [neighbor, topDialog(), ...document.querySelectorAll("main")].find(isShown);
     next?.focus({ preventScroll: true });
   });
   observer.observe(document.body, { childList: true, subtree: true });
@@ -22,4 +27,8 @@ export function keepFocus(): () => void {
     observer.disconnect();
     document.removeEventListener("focusin", remember);
   };
+}
+
+function isShown(element: Element | null | undefined): boolean {
+  return (element?.getClientRects().length ?? 0) > 0;
 }
