@@ -6,7 +6,17 @@ import type { Device } from "../../../../test/harness/nodes/device.ts";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { allOf } from "../../../../test/harness/nodes/steps.ts";
 import { backUpKeeper, started } from "../scene.ts";
-import { createTeam, founder, linked, read, savePhrase, teamsOf, write } from "./account-scene.ts";
+import {
+  createTeam,
+  findingsOf,
+  founder,
+  invited,
+  linked,
+  read,
+  savePhrase,
+  teamsOf,
+  write,
+} from "./account-scene.ts";
 
 async function refusalOf(work: Promise<unknown>): Promise<string> {
   const why = await work.then(() => "no error", reasonOf);
@@ -37,6 +47,62 @@ describe("a keeper that has the team", () => {
     await laptop.stop();
     expect(await joinImported(next, phrase)).toEqual([]);
     expect(await read(next, "flat", "rent")).toBe("900");
+  });
+
+  it("does not promise to go on after a failed first sync, and admits the node again", async () => {
+    await using mesh = new Mesh();
+    const { laptop, phrase } = await founder(mesh);
+    const next = await imported(mesh, laptop, ["flat"]);
+    const file = await exportOf(laptop, { store: "flat" });
+    await laptop.stop();
+    const store = toHex((await next.client.store.list({ rootsOnly: true })).stores[0]!.id);
+    const { link } = await next.client.store.link({ store });
+    const breakOff = async () => {
+      for await (const { stage } of next.node.join(link, { phrase }))
+        if (stage === "admitted") await mesh.keeper().stop();
+    };
+    expect(await refusalOf(breakOff())).toMatch(/^join-unfinished: .*; repeat this to finish$/);
+
+    // The command removes a root that has not admitted the node.
+    await next.client.store.delete({ store, force: true });
+    mesh.keeper().start();
+    await importInto(next, file);
+    await joinImported(next, phrase);
+    await write(next, "flat", "rent", "900");
+  });
+});
+
+describe("a keeper that was restored to before a removal, and still bars the person", () => {
+  async function removedAfterBackup(mesh: Mesh) {
+    const { laptop: ann } = await founder(mesh);
+    const ben = await invited(mesh, ann, "flat", "ben");
+    const phrase = await savePhrase(ben);
+    await mesh.pass(5_000);
+    const next = await imported(mesh, ben, ["my-account", "flat"]);
+    await ben.stop();
+    const forgetRemoval = await backUpKeeper(mesh, { keepsBars: true });
+    await ann.client.store.revoke({ store: "flat", member: "ben", force: true });
+    await write(ann, "flat", "rent");
+    await ann.stop();
+    await forgetRemoval();
+    return { ann, next, phrase };
+  }
+
+  it("does not hide a member that knows of the removal", async () => {
+    await using mesh = new Mesh();
+    const { ann, next, phrase } = await removedAfterBackup(mesh);
+    mesh.network.cut("keeper", ann.name);
+    await ann.start();
+    const { failures } = await next.client.node.recoverAccount({ phrase });
+    expect(failures).toEqual([expect.stringContaining("no present member")]);
+  });
+
+  it("leaves the role unconfirmed if no member answers", async () => {
+    await using mesh = new Mesh();
+    const { next, phrase } = await removedAfterBackup(mesh);
+    expect((await next.client.node.recoverAccount({ phrase })).failures).toEqual([]);
+    await mesh.pass(60_000);
+    expect(findingsOf(next)).toContain("your role is unconfirmed");
   });
 });
 

@@ -18,7 +18,7 @@ import type { JoinMethod, Link, Recovering } from "./join-method.ts";
 import { isKeeperIgnorant } from "./refusals.ts";
 
 /** The node that wants to join. */
-export interface Asker extends Pick<AskOptions, "self" | "clock" | "signal" | "sparesInvite"> {
+export interface Asker extends Pick<AskOptions, "self" | "clock" | "signal" | "sparesInvite" | "hasBackup"> {
   readonly method: JoinMethod;
   readonly newcomer: Newcomer;
   readonly reach: Reach;
@@ -88,7 +88,7 @@ async function byPhrase(link: Link, recovery: Recovering, asker: Asker): Promise
   const { genesisHash } = link;
   const credentials = phraseCredentials(recovery, genesisHash, asker.newcomer);
   // Any member can answer a recovery. The first one takes the place of an inviter: it is asked first, and its refusal
-  // is final.
+  // is final, except as `hasBackup` says.
   const [{ peer: inviter, addresses }, ...others] = otherMembers(link, asker.self);
   const helpers = others.map((member) => ({ ...member, admits: true }));
   try {

@@ -27,7 +27,7 @@ import { requestJoin, JOIN_PROTOCOL, type JoinGrant, type JoinRequestOptions } f
 import type { InviteToken } from "@lattice/systemstore";
 import type { Dialler, Named } from "../../../reach/dialler.ts";
 import { INVITER_HEAD_START_MS } from "../../../reach/limits.ts";
-import { explainRefusal } from "./refusals.ts";
+import { explainRefusal, isKeeperIgnorant, namesFormerMember } from "./refusals.ts";
 
 export interface AskOptions {
   readonly self: PubKey;
@@ -36,6 +36,11 @@ export interface AskOptions {
   readonly nodeName: string;
   /** If this node is a member already, the invite stays unused. */
   readonly sparesInvite?: boolean | undefined;
+  /**
+   * This node would enrol in an imported copy if the inviter is a keeper that has lost the store or a part of it. So the
+   * others are asked too in that case, because they may know of a removal.
+   */
+  readonly hasBackup?: boolean | undefined;
   /** The addresses of this node. */
   readonly addresses: readonly string[];
   readonly signal: AbortSignal | undefined;
@@ -93,6 +98,7 @@ export async function askAdmins(
   const signal = options.signal === undefined ? over.signal : AbortSignal.any([over.signal, options.signal]);
   const dials = dialContacts(contacts, { ...options, signal });
   const failures = new Map<PubKey, LatticeError>();
+  let keeperRefusal: LatticeError | undefined;
   try {
     while (dials.size > 0) {
       const peer = await firstToSettle(dials);
@@ -107,10 +113,15 @@ export async function askAdmins(
         // `explainRefusal` adds advice for the user. `error` is thrown as it is, so that an abort keeps its reason.
         const error = explainRefusal(thrown, hasInvite(contacts) ? "invite" : "phrase");
         const failure = LatticeError.from(error);
-        if (signal.aborted || isFinal(failure, { isInviter: peer === contacts.inviter })) throw error;
+        if (signal.aborted) throw error;
+        if (isFinal(failure, { isInviter: peer === contacts.inviter })) {
+          if (options.hasBackup !== true || !isKeeperIgnorant(failure)) throw error;
+          keeperRefusal = failure;
+        }
         failures.set(peer, failure);
       }
     }
+    if (keeperRefusal !== undefined) throw [...failures.values()].find(namesFormerMember) ?? keeperRefusal;
     throw new LatticeError("unavailable", whyNobodyAdmits(contacts, failures));
   } finally {
     // This cancels the other dials. One may succeed all the same, and its channel must not stay open.

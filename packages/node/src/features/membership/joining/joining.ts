@@ -188,8 +188,10 @@ async function* advance(
  */
 async function ask(join: Join): Promise<In<"accepted" | "alone">> {
   const { method, catalog } = join;
+  const found = catalog.byGenesis(method.token.genesisHash);
+  const hasBackup = method.kind === "recovery" && found !== undefined && isOnlyImported(found);
   try {
-    return { kind: "accepted", acceptance: await seekAcceptance(join) };
+    return { kind: "accepted", acceptance: await seekAcceptance({ ...join, hasBackup }) };
   } catch (error) {
     // Only a phrase can admit this node in its own copy. A `recovery-by-invite` does not try that: it runs only after a
     // member has answered that this node is new to the store.
@@ -276,7 +278,9 @@ async function* firstSync(state: In<"syncing">, join: Join): AsyncGenerator<Join
 
   const error = yield* withProgress(syncing, copy, join);
   if (error === undefined) return { ...state, kind: "synced" };
-  const text = reason`joined, but the first sync with ${shortForm(contact)} failed: ${error}; it continues automatically`;
+  // The node does not keep the phrase, which the rest of a recovery needs. A caller may also remove the copy again.
+  const next = asRecovery(join.method) ? "repeat this to finish" : "it continues automatically";
+  const text = reason`joined, but the first sync with ${shortForm(contact)} failed: ${error}; ${next}`;
   throw new LatticeError("unavailable", unfinished(text));
 }
 

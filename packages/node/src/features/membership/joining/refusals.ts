@@ -152,6 +152,11 @@ export function isKeeperIgnorant(error: unknown): boolean {
   return lacksStore || codeIn(reasonOf(error))?.code === "keeper-restored";
 }
 
+/** Whether a team has refused a phrase because its whole person has left or was removed. */
+export function namesFormerMember(error: unknown): boolean {
+  return codeIn(reasonOf(error))?.code === "awaiting-admin";
+}
+
 /** Finds the advice in the words of a refusal, such as "ask for a new one", and returns it as data. */
 function adviceIn(refused: string): Advice[] {
   const [text, subject] =

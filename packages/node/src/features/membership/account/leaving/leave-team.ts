@@ -20,6 +20,7 @@ import {
   type Reason,
 } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
+import { namesFormerMember } from "../../joining/refusals.ts";
 import { RoleChanges, stayedWithoutOwnKeys } from "../../members/role-changes.ts";
 import { presentKeys } from "../../people/grants.ts";
 import { turnToSeniors } from "../../people/rank/seniors.ts";
@@ -29,7 +30,6 @@ import { formerRecoveryKeys, usableRecoveryKeys } from "../move/former-phrases.t
 import type { OwnAccount } from "../own-account.ts";
 import { otherDevices } from "../sources/holders.ts";
 import { usableCopyOf } from "../teams/team-copies.ts";
-import { namesFormerMember } from "../teams/team-joiner.ts";
 import { isPersonOut, setAbsence, setEntering } from "../teams/team-settings.ts";
 import { deliverEnding } from "./deliver-ending.ts";
 import {

@@ -12,6 +12,7 @@ import { encodeStoreLink } from "@lattice/systemstore";
 import { RETIRED_NOTICE_MS } from "../../../../limits.ts";
 import { Turns } from "../../../../turns.ts";
 import { startJoin, type JoinChoices } from "../../joining/joining.ts";
+import { namesFormerMember } from "../../joining/refusals.ts";
 import { linksTo, type ListedTeam } from "../account-notes.ts";
 import { lastStepOf } from "../last-step.ts";
 import { phrasesToJoinWith } from "../move/former-phrases.ts";
@@ -261,11 +262,6 @@ export class TeamJoiner {
     this.#failures.set(bytesKey(team.genesisHash), why);
     throw error;
   }
-}
-
-/** Whether a team has refused a phrase because its whole person has left or was removed. */
-export function namesFormerMember(error: unknown): boolean {
-  return codeIn(reasonOf(error))?.code === "awaiting-admin";
 }
 
 /**
