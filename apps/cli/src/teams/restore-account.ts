@@ -62,10 +62,11 @@ async function restoreFiles(context: Context, restore: Restore): Promise<boolean
   const { output } = context;
   const newRoots = await NewRoots.of(context, restore.files);
   const { account, failures } = await newRoots.undoIfFails(enterAccount(context, restore));
-  if (restore.args.has("bring-teams")) {
-    for (const text of account!.warnings) output.warn(text);
-    output.note(EARLIER_BACKUPS);
-  }
+  const isMove = restore.args.has("bring-teams");
+  // Of the account's usual warnings, only the one about an outdated copy concerns a restore.
+  for (const [at, text] of account!.warnings.entries())
+    if (isMove || account!.warningCodes[at] === "role-unconfirmed") output.warn(text);
+  if (isMove) output.note(EARLIER_BACKUPS);
   const opensOthers = await enterUnlisted(context, restore, account!);
   // A store without encryption can be read without being a member, so it stays.
   const removed = await newRoots.removeUnentered(({ encrypted }) => encrypted === true);
@@ -97,24 +98,30 @@ async function enterAccount(context: Context, restore: Restore): Promise<daemon.
     const group = files.filter((each) => accountOf(each) === account);
     for (const [file, count] of (await importRoots(context, group)).counts) counts.set(file, count);
   };
-  await addRoots(undefined);
-
-  // A backup keeps the account of a replaced phrase. The newest is tried first, because it usually is the right one.
-  const inBackup = new Set(files.toReversed().flatMap((each) => accountOf(each) ?? []));
   const mustStay = !args.has("bring-teams") && (await isAccountInUse(context));
-  const candidates = mustStay ? await ownAccounts(context) : inBackup;
-  for (const candidate of candidates) {
-    await addRoots(candidate);
-    const reply = await withMove(context, args, (move) =>
-      adoptAccount(context, { phrase, force: args.has("force"), ...move }),
-    ).catch(explainOtherAccount);
-    if (reply === undefined && mustStay) throw otherAccount();
-    if (reply !== undefined && (await belongsTo(context, files, reply.account!))) return reply;
-  }
-  throw new LatticeError(
-    "not-found",
-    'the backup has no account with this phrase: it needs the one that you had when you made it, so check each word, or give an earlier phrase; with only a newer one, run "account recover"; if the file of the account is lost, run "store import --phrase" with the others',
+  const wanted = await accountOfPhrase(restore);
+  // A move cannot be undone, and would fetch an account that the backup lacks from a keeper or another device.
+  if (wanted === undefined && !mustStay) throw noAccount();
+
+  await addRoots(undefined);
+  if (wanted !== undefined && (!mustStay || (await ownAccounts(context)).includes(wanted)))
+    await addRoots(wanted);
+  const reply = await withMove(context, args, (move) =>
+    adoptAccount(context, { phrase, force: args.has("force"), ...move }),
+  ).catch(explainOtherAccount);
+  if (reply === undefined && mustStay) throw otherAccount();
+  if (reply === undefined || !(await belongsTo(context, files, reply.account!))) throw noAccount();
+  return reply;
+}
+
+/** A backup also keeps the accounts of replaced phrases. Returns the id of the one that this phrase determines. */
+async function accountOfPhrase({ files, phrase }: Restore): Promise<string | undefined> {
+  // The import is dynamic, so that other commands do not load the kernel.
+  const { isAccountOfPhrase } = await import("@lattice/runtime/internal/account-of-phrase");
+  const file = files.find(
+    (each) => accountOf(each) !== undefined && isAccountOfPhrase(each.header.stores[0]!.genesis, phrase),
   );
+  return file && accountOf(file);
 }
 
 /** The node replaces an account only while it has no team, and its phrase is not written down. */
@@ -166,6 +173,13 @@ function rootOf({ header }: Verified): string {
 
 function explainOtherAccount(cause: unknown): never {
   throw codeIn(reasonOf(cause))?.code === "account-exists" ? otherAccount() : cause;
+}
+
+function noAccount(): LatticeError {
+  return new LatticeError(
+    "not-found",
+    'the backup has no account with this phrase: it needs the one that you had when you made it, so check each word, or give an earlier phrase; with only a newer one, run "account recover"; if the file of the account is lost, run "store import --phrase" with the others',
+  );
 }
 
 function otherAccount(): LatticeError {

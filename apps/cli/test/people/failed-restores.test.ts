@@ -64,6 +64,33 @@ it("refuses the backup of another account, and leaves the device as it was", asy
   await backUp(ben.machine);
 });
 
+it("does not move to an account that the backup lacks, although another device has it", async () => {
+  const ann = await owner("ann", "flat");
+  await ann.machine.stop();
+  const { machine: laptop, phrase: oldPhrase } = await owner("laptop", "home");
+  const phone = await started("phone");
+  await phone.answer("account", "join", await laptop.answer("account", "link", "--no-wait"), "--yes");
+  const newer = await savePhrase(phone, "new-phrase");
+  await until(async () => expect((await laptop.run(["account", "status"])).err).toContain("newer phrase"));
+  const move = ["--bring-teams", "--yes", "--old-phrase-file", oldPhrase[1]!];
+  expect(await refusal(laptop, "account", "restore", ann.backup, ...newer, ...move)).toContain(
+    "no account with this phrase",
+  );
+});
+
+it("moves to the older of two accounts in a backup while nobody answers", async () => {
+  const ann = await owner("ann", "flat");
+  await savePhrase(ann.machine, "new-phrase");
+  await ann.machine.answer("account", "backup", ann.backup, "--force");
+  const { machine: laptop, phrase: oldPhrase } = await owner("laptop", "home");
+  const phone = await started("phone");
+  await phone.answer("account", "join", await laptop.answer("account", "link", "--no-wait"), "--yes");
+  await Promise.all([ann.machine.stop(), phone.stop()]);
+  const move = ["--bring-teams", "--yes", "--force", "--old-phrase-file", oldPhrase[1]!];
+  await laptop.answer("account", "restore", ann.backup, ...ann.phrase, ...move);
+  expect(await laptop.answer("get", "owner", "--team", "flat")).toBe("ann");
+});
+
 it("keeps a copy that was here before a refusal, leaves it out of a backup, and can delete it", async () => {
   const ann = await owner("ann", "flat");
   await ann.machine.stop();
@@ -148,7 +175,8 @@ it("says that a member refuses a device which an older backup has let in", async
   const { ben, phrase, backup } = await removedMember();
   await ben.stop();
   const next = await started("next");
-  await next.answer("account", "restore", backup, ...phrase);
+  const { code, err: warnings } = await next.run(["account", "restore", backup, ...phrase]);
+  expect([code, warnings]).toEqual([0, expect.stringContaining("your role is unconfirmed")]);
   await until(async () =>
     expect((await next.run(["store", "sync"])).err).toMatch(
       /^error: .*; ann: it refuses this device.*removed/m,

@@ -6,7 +6,15 @@
  * account separately get the same store.
  */
 import { createGenesis, parseGenesis, type Offered, type Store } from "@lattice/kernel";
-import { equalBytes, sha256Parts, signerFromSeed, utf8, type Hash, type Intention } from "@lattice/model";
+import {
+  decodeIntention,
+  equalBytes,
+  sha256Parts,
+  signerFromSeed,
+  utf8,
+  type Hash,
+  type Intention,
+} from "@lattice/model";
 import type { StoreType } from "@lattice/store";
 import { ACCOUNT_TIMESTAMP } from "../people/account-timestamp.ts";
 import { keysOfPhrase, secretOfPhrase } from "../people/phrase/phrase.ts";
@@ -58,6 +66,13 @@ export function isPhraseKeyOf({ history }: Store, phraseKey: Uint8Array): boolea
 export function isGenesisOfPhrase(genesis: Intention, phraseKey: Uint8Array): boolean {
   const { nonce } = parseGenesis(genesis);
   return nonce.length >= NONCE_BYTES_MIN && equalBytes(nonce, nonceOf(phraseKey, nonce.length));
+}
+
+/** Like `isGenesisOfPhrase`, for the encoded genesis in an export. Throws `invalid-argument` if the phrase is mistyped. */
+export function isAccountOfPhrase(genesisBody: Uint8Array, phrase: string): boolean {
+  const { publicKey } = keysOfPhrase(phrase);
+  const genesis = decodeIntention(genesisBody);
+  return typeof genesis !== "string" && isGenesisOfPhrase(genesis, publicKey);
 }
 
 function nonceOf(phraseKey: Uint8Array, byteCount: number): Uint8Array {
