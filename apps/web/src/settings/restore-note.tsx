@@ -6,8 +6,10 @@ import { useAccount, usePeers } from "../data/queries.ts";
 import { Notice } from "../parts/notice.tsx";
 
 export function RestoreNote({ root }: { readonly root: daemon.Store }): ReactNode {
-  const { data: peers } = usePeers(toHex(root.id));
-  const { data: account } = useAccount();
+  const { data: peers, isFetched: arePeersFetched } = usePeers(toHex(root.id));
+  const { data: account, isFetched: isAccountFetched } = useAccount();
+  // This hides the controls below, which the note would push down.
+  if (!arePeersFetched || !isAccountFetched) return <div data-loading="" />;
   if (peers === undefined || account === undefined) return null;
   const hasPhrase = peers.some(({ self, person }) => self && person?.hasPhrase === true);
   const limit = root.encrypted === true ? "cannot read the backup" : "can read the backup, but not write";
