@@ -140,7 +140,7 @@ export async function recover(context: Context, args: CommandArguments): Promise
     for (const text of reply.account!.warnings) output.warn(text);
   if (args.has("bring-teams")) output.note(EARLIER_BACKUPS);
   warnOfNamesakes(context, reply.account!);
-  if (reply.account!.devices.length > 1)
+  if (reply.account!.state === "active" && reply.account!.devices.length > 1)
     output.note(
       'your other devices are still members: see "account status", and "account remove-device" for lost ones',
     );

@@ -209,6 +209,11 @@ it("leads a device back that a removal has taken along", async () => {
   await old.stop();
   const removal = await desk.run(["account", "remove-device", "old", "--yes", "--phrase-file", paper]);
   expect(removal.err).toContain('to bring back phone, run "account recover" there');
+  const late = await desk.run(["account", "remove-device", "old", "--keep", "phone", "--yes"]);
+  expect([late.code, late.err]).toEqual([
+    1,
+    expect.stringMatching(/too late to keep phone.*"account recover"/),
+  ]);
   await until(async () => expect(await said("account status")).toMatch(/mistake.*"account recover"/));
   expect(await said("account delete")).toContain("other devices keep theirs");
   await until(async () =>
@@ -218,6 +223,19 @@ it("leads a device back that a removal has taken along", async () => {
   expect(await said(`account join ${next} --yes`)).toContain('run "account recover"');
   await phone.answer("account", "recover", "--phrase-file", paper);
   await phone.answer("put", "b", "2", "--wait", "keeper");
+});
+
+it("speaks of no other devices after the recovery of a deleted account", async () => {
+  const old = await started("old");
+  const next = await started("next");
+  const paper = join(temporaryDirectory(), "paper");
+  await old.answer("team", "create", "flat", "--keeper", await newToken());
+  await old.answer("account", "phrase", "--save-phrase", paper);
+  const keeper = /keepers +(\S+)/.exec(await old.answer("account", "status"))![1]!;
+  await old.answer("account", "delete", "--yes", "--phrase-file", paper);
+  const { err } = await next.run(["account", "recover", keeper, "--phrase-file", paper]);
+  expect(err).toContain("the account was deleted");
+  expect(err).not.toContain("still members");
 });
 
 it("names a next step if the account is not saved and nothing warns of that", async () => {

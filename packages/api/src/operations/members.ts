@@ -63,7 +63,12 @@ export const members: Operations<"members"> = {
       const keeping = { self, beside: member, purpose: "keep the device" };
       const device = { keep: request.keep.map((word) => findDevice(word, root.system, keeping)) };
       const removal = { ...cutOf(request), member, device, force: request.force, signal };
-      const outcome = await node.service(RoleChanges).remove(root, removal);
+      // A user who names a recovery key wants that phrase to go.
+      const isPhrase = root.system.recoveryKeysOf(member).some((key) => equalBytes(key, member));
+      const cover = node.hasAccount && !isPhrase ? (await node.account()).phraseCover(root) : undefined;
+      const removed = await node.service(RoleChanges).remove(root, removal);
+      if (!request.dryRun && cover?.isTakenBy(removed)) await cover.restore();
+      const outcome = cover?.withoutWarning(removed) ?? removed;
       return { ...toRoleReply(root, member, outcome), name: root.system.memberName(member) };
     },
   },

@@ -25,6 +25,8 @@ it("joins two accounts, with their teams, private rows and files, and one phrase
   expect(await refusalOf(join({}))).toBe("phrase-needed: give-phrase");
   expect(await refusalOf(join({ phrase: oldPhrase }))).toBe("phrase-wrong: ");
   expect(await refusalOf(join({ phrase }))).toBe("old-phrase-needed: give-former-phrase,force");
+  expect(await refusalOf(join({ phrase, oldPhrase: phrase }))).toBe("phrase-wrong: ");
+  await expect(join({ phrase, oldPhrase: phrase })).rejects.toThrow("the old phrase is wrong");
   expect(await join({ phrase, oldPhrase })).toEqual({ isDone: true, problems: [] });
   await world.mesh.pass(10_000);
   for (const each of [laptop, desk]) {

@@ -59,6 +59,7 @@ import { OwnAccount } from "./own-account.ts";
 import { Passkeys } from "./passkeys.ts";
 import { needsPhrase, wrongPhrase } from "./phrase-errors.ts";
 import { recover, type RecoveryRequest } from "./recovery.ts";
+import { PhraseCover } from "./removal/phrase-cover.ts";
 import type { Removal, RemovalRequest } from "./removal/removal-plan.ts";
 import { saveAccount, type SaveRequest } from "./save-account.ts";
 import { TeamJoiner, type TeamFailure } from "./teams/team-joiner.ts";
@@ -399,6 +400,11 @@ export class Account {
     // Settling renews the account's links to the teams, so that a recovery knows of the removal.
     await this.settle();
     return removal;
+  }
+
+  /** For the removal of a device from one team alone, which must not take the account's phrase along. */
+  phraseCover(root: Store): PhraseCover {
+    return new PhraseCover(this.#own, root);
   }
 
   /** Takes all devices and the phrase out of a team. Returns warnings. */

@@ -24,6 +24,7 @@ import {
 } from "@lattice/model";
 import { KeyKind } from "@lattice/systemstore";
 import { teamName } from "../../../stores/store-name.ts";
+import { includesBytes } from "../members/key-checks.ts";
 import { assertKeepsNewerPhrase } from "../members/newer-phrase.ts";
 import { assertNoEviction } from "../members/preview/cut-warnings.ts";
 import { RoleChanges } from "../members/role-changes.ts";
@@ -42,7 +43,7 @@ import {
 } from "./removal/device-history.ts";
 import type { Removal, RemovalPlan, RemovalRequest, TeamRemoval } from "./removal/removal-plan.ts";
 import { removeFromTeam } from "./removal/remove-from-team.ts";
-import { revokeDevice } from "./removal/revoke-device.ts";
+import { onlyEarlierPhraseRemoves, revokeDevice } from "./removal/revoke-device.ts";
 import { unmovedDeviceWarnings } from "./removal/unmoved-devices.ts";
 import { rootLabel } from "./selectors.ts";
 import { missingTeams } from "./teams/team-copies.ts";
@@ -93,8 +94,9 @@ function advance(state: Exclude<RemovalState, In<"done">>, parts: Parts): Promis
   return tellKeepers(state, parts);
 }
 
-async function removeFromAccount({ request }: In<"in-account">, parts: Parts): Promise<RemovalState> {
+async function removeFromAccount(state: In<"in-account">, parts: Parts): Promise<RemovalState> {
   const { own, account } = parts;
+  const request = withEarlierPhrase(state.request, parts);
   const { device, phrase, keep = [] } = request;
   if (phrase !== undefined) own.assertPhrase(phrase);
   const home = rootThatKnows(device, parts);
@@ -111,6 +113,7 @@ async function removeFromAccount({ request }: In<"in-account">, parts: Parts): P
   const sinceMs = request.sinceMs ?? earliestCutMs(account, device);
   // A device from before the account is only in teams, so the account has nothing to revoke.
   const isDue = home === account && !isRemovedSince(account, device, sinceMs);
+  if (!isDue) assertNotTooLateToKeep(account, request, nameOf);
   const outcome = isDue ? await revokeDevice(own, account, { ...request, sinceMs }) : undefined;
 
   // The teams keep every device that the account keeps. After a dry run, the account still has the devices that would
@@ -126,6 +129,30 @@ async function removeFromAccount({ request }: In<"in-account">, parts: Parts): P
     warnings: outcome?.warnings ?? [],
   };
   return plan.isDryRun ? { kind: "in-teams", plan, failures: [] } : { kind: "out-of-account", plan };
+}
+
+/**
+ * Recognises a given phrase as an earlier one that a team needs. That cannot act in the account, so it is taken only for
+ * a device that is out of the account.
+ */
+function withEarlierPhrase(request: RemovalRequest, { own, account }: Parts): RemovalRequest {
+  const { device, phrase } = request;
+  if (phrase === undefined || account.system.isMember(device)) return request;
+  const isEarlier = own.teams().some((team) => onlyEarlierPhraseRemoves(own, team, { device, phrase }));
+  return isEarlier ? { ...request, phrase: undefined, earlierPhrase: phrase } : request;
+}
+
+/** A repeated removal cannot bring back a device that the first one has taken along. */
+function assertNotTooLateToKeep(
+  account: Store,
+  { device, keep = [] }: RemovalRequest,
+  nameOf: RemovalPlan["nameOf"],
+): void {
+  const added = devicesAddedBy(account, device, []);
+  const gone = keep.find((key) => includesBytes(added, key) && wasRemoved(account, key));
+  if (gone === undefined) return;
+  const text = reason`it is too late to keep ${nameOf(gone)}, which is removed already: to bring it back, ${advice("recover-account", "recover with the phrase")} on that device`;
+  throw new LatticeError("failed-precondition", text);
 }
 
 /** A dry run asks the teams, so that their refusal leaves the account unchanged too. */

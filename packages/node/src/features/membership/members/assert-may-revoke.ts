@@ -8,7 +8,7 @@
 import { assertOutranks, type Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
 import type { Membership } from "../../../stores/membership.ts";
-import { COPY_WITHOUT, mayRemove, turnToSeniors } from "../people/rank/seniors.ts";
+import { COPY_WITHOUT, mayRemove, needsLostPhrase, turnToSeniors } from "../people/rank/seniors.ts";
 import { includesBytes, isSamePerson } from "./key-checks.ts";
 
 export interface RankPorts {
@@ -51,13 +51,17 @@ export function assertMayRevoke(
       reason`only your earlier phrase can give up its role, which it keeps if it is lost: ${instead}`,
     );
   }
+  const isOlderOwnDevice = !equalBytes(target, author) && isSamePerson(system, target, author);
+  if (isOlderOwnDevice && !isOwnPhrase && needsLostPhrase(root, { targets: [target], lostPhrases }))
+    throw outranked(
+      reason`${name} is older than your present phrase: run this again with your earlier phrase if you find it; otherwise, ${seniors ?? COPY_WITHOUT}`,
+    );
   if (hasGivenPhrase) throw outranked(reason`the recovery phrase does not outrank ${name}: ${remedy}`);
   // A change of the user's own person also targets its recovery key, which only the phrase can act for.
   if (isOwnPhrase) throw phraseNeeded("this also changes the role of your recovery key");
   if (mayRemove(root, { targets: [target], lostPhrases }))
     throw phraseNeeded(`this node does not outrank ${name}, but its recovery phrase does`);
 
-  const isOlderOwnDevice = !equalBytes(target, author) && isSamePerson(system, target, author);
   if (isOlderOwnDevice) {
     const instead = seniors ?? reason`only that device can give up its role; ${COPY_WITHOUT}`;
     throw outranked(reason`${name} is older than this node: ${instead}`);

@@ -12,7 +12,7 @@ import { CUT_WARNING_MS } from "../../../../limits.ts";
 import { teamName } from "../../../../stores/store-name.ts";
 import { FOLLOW_PHRASE } from "../../members/newer-phrase.ts";
 import { passkeyBoxes } from "../../passkeys/stored-boxes.ts";
-import { removalAdvice, turnToSeniors } from "../../people/rank/seniors.ts";
+import { needsLostPhrase, removalAdvice, turnToSeniors } from "../../people/rank/seniors.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { deviceSelector } from "../selectors.ts";
 import { lostRecoveryKeys, newerRecoveryKeys, usableRecoveryKeys } from "./former-phrases.ts";
@@ -111,15 +111,19 @@ export function outranksAccount(own: OwnAccount, root: Store, device: PubKey): b
 }
 
 /**
- * Warns of a device that `outranksAccount`, and that the account has removed but the team still has. The user cannot
- * remove it, so the warning would never end. It therefore stops once the device has been silent for a week.
+ * Warns of a device that `outranksAccount`, and that the account has removed but the team still has. If the phrase
+ * stays lost, the warning would never end. It therefore stops once the device has been silent for a week.
  */
 export function outrankedFindings(own: OwnAccount, root: Store, device: PubKey): Reason[] {
   const { clock, holdings } = own.ports;
   if (clock.now() - holdings.activeMs(root, device) >= CUT_WARNING_MS) return [];
   const member = deviceNameIn(root, device);
   const remedy = turnToSeniors(root, [device]) ?? advice("copy-store", "copy the team");
-  const text = reason`${member} is older than your phrase, so it stays in this team: if it is stolen, ${remedy}`;
+  const removable = { targets: [device], lostPhrases: lostRecoveryKeys(own.notes, root) };
+  const ifFound = needsLostPhrase(root, removable)
+    ? "remove it with your earlier phrase if you find that, or "
+    : "";
+  const text = reason`${member} is older than your phrase, so it stays in this team: if it is stolen, ${ifFound}${remedy}`;
   return [coded("outranked", { member }, text)];
 }
 

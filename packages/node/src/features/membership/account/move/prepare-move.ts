@@ -8,8 +8,10 @@ import type { Store } from "@lattice/kernel";
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { isCovered } from "../../people/phrases.ts";
+import { isPhraseKeyOf } from "../account-genesis.ts";
 import type { AccountTasks } from "../background/account-tasks.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { wrongPhrase } from "../phrase-errors.ts";
 import { missingTeams } from "../teams/team-copies.ts";
 import { MOVE_UNFINISHED } from "./move-findings.ts";
 import type { MoveOrRenewal } from "./move-request.ts";
@@ -25,7 +27,7 @@ export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): 
   if (own.isMoving) throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
   const account = own.rootOrThrow();
   const oldPhrase = request.oldPhrase ?? own.unsavedPhrase;
-  if (oldPhrase !== undefined) own.assertPhrase(oldPhrase);
+  if (oldPhrase !== undefined) assertOldPhrase(account, oldPhrase);
 
   // Only the account's result matters. The copies of the teams stay on this device, and can sync later.
   const [isAccountSynced] = await Promise.all(
@@ -46,6 +48,12 @@ export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): 
   const isOldPhraseLost = isRenewal || force;
   if (oldPhrase === undefined && !isOldPhraseLost) assertInAllTeams(own, phrase);
   return missingTeams(own).map(({ name }) => teamStaysBehind(name));
+}
+
+/** The user gives two phrases, so the refusal says which one is wrong. */
+function assertOldPhrase(account: Store, oldPhrase: string): void {
+  if (isPhraseKeyOf(account, keysOfPhrase(oldPhrase).publicKey)) return;
+  throw wrongPhrase("the old phrase is wrong: give that of the account that this device leaves");
 }
 
 /**

@@ -22,6 +22,8 @@ export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evi
   readonly keep?: readonly PubKey[] | undefined;
   /** The account's recovery phrase, which is needed to remove a device that is older than this one. */
   readonly phrase?: string | undefined;
+  /** A phrase that was lost and is found again. It signs in the teams in which nothing else outranks the device. */
+  readonly earlierPhrase?: string | undefined;
   /** Goes ahead without the account's phrase, even if a newer phrase goes with the device. `force` does not. */
   readonly withoutPhrase?: boolean | undefined;
   /** Goes ahead even if only that device may hold something, or if other people lose their role. */

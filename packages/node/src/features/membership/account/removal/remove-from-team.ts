@@ -5,12 +5,11 @@
  * theft. What the team's log shows as done is skipped, so the removal can be repeated.
  */
 import type { Store } from "@lattice/kernel";
-import { advice, assert, bytesKey, equalBytes, reason, say, type PubKey, type Reason } from "@lattice/model";
-import { shortForm } from "@lattice/model/internal/short-form";
+import { advice, assert, bytesKey, equalBytes, reason, type PubKey } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
-import { isCovered, recoveryKeysFor } from "../../people/phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { hasAnyGrant, hasBelongedToOwnPerson, isCutSince, wasRemoved } from "./device-history.ts";
+import { PhraseCover } from "./phrase-cover.ts";
 import type { RemovalPlan, TeamRemoval } from "./removal-plan.ts";
 import { revokeDevice } from "./revoke-device.ts";
 
@@ -21,15 +20,12 @@ export async function removeFromTeam(
   plan: RemovalPlan,
 ): Promise<TeamRemoval[]> {
   assert(plan.devices[0] === plan.device, "a device is removed before those that it has added");
-  const { phraseKey } = own.notes;
   if (!mayActIn(own, root)) return [];
   // `tell` syncs with the team's keepers, and says whether it has reached all of them.
   const isSynced = await own.encryption.keepers.tell(root);
   if (!isSynced) assertKnowsDevice(own, root, plan.device);
 
-  // A phrase *covers* a team while it has a recovery key there. That is read first, because the removal may end it.
-  const wasCovered = phraseKey !== undefined && isCovered(root, phraseKey);
-  const ownRecoveryKeys = wasCovered ? recoveryKeysFor(root, phraseKey) : [];
+  const cover = new PhraseCover(own, root);
   const removals: TeamRemoval[] = [];
   for (const device of plan.devices) {
     // A dry run changes no log, so only the earlier results show which devices have gone along with another.
@@ -37,14 +33,13 @@ export async function removeFromTeam(
       outcome.devices.some((key) => equalBytes(key, device)),
     );
     if (hasGoneAlong || !isRevocationDue(own, root, { device, plan })) continue;
-    removals.push(await removeOne(own, root, { device, plan, ownRecoveryKeys }));
+    removals.push(await removeOne(own, root, { device, plan, cover }));
   }
 
   // Only a removal as of an earlier time can cut a checkpoint. This runs even if no revocation was due, so that it
   // finishes an earlier attempt.
   if (plan.isDryRun !== true && plan.sinceMs !== undefined) await undoCheckpoints(own, root, plan.signal);
-  // The device may have added the account's phrase to the team, and the phrase has then gone with it.
-  if (wasCovered && !isCovered(root, phraseKey)) await own.ports.people.cover(root);
+  await cover.restore();
   return removals;
 }
 
@@ -91,18 +86,12 @@ function isRevocationDue(own: OwnAccount, root: Store, { device, plan }: Target)
 async function removeOne(
   own: OwnAccount,
   root: Store,
-  { device, plan, ownRecoveryKeys }: Target & { readonly ownRecoveryKeys: readonly PubKey[] },
+  { device, plan, cover }: Target & { readonly cover: PhraseCover },
 ): Promise<TeamRemoval> {
   const { system } = root;
   // The names are read first, because the cut can take a name away.
   const nameByKey = new Map(system.memberKeys().map((key) => [bytesKey(key), system.deviceName(key)]));
-  const revoked = await revokeDevice(own, root, { ...plan, device });
-
-  // The account's phrase is added again if it goes with the device, so a warning that it goes would be wrong. That
-  // warning has no code, so it is found by its text.
-  const isAboutOwnPhrase = (warning: Reason): boolean =>
-    ownRecoveryKeys.some((key) => say(warning).includes(`phrase ${shortForm(key)}`));
-  const outcome = { ...revoked, warnings: revoked.warnings?.filter((each) => !isAboutOwnPhrase(each)) ?? [] };
+  const outcome = cover.withoutWarning(await revokeDevice(own, root, { ...plan, device }));
   const otherNames = outcome.devices
     .filter((key) => !equalBytes(key, device))
     .map((key) => nameByKey.get(bytesKey(key)) || plan.nameOf(key));

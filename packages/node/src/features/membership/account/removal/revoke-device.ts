@@ -5,10 +5,14 @@
  * by itself whether this device signs, or the recovery key of the phrase.
  */
 import type { Store } from "@lattice/kernel";
-import { equalBytes } from "@lattice/model";
+import { equalBytes, type PubKey } from "@lattice/model";
+import { includesBytes } from "../../members/key-checks.ts";
 import { RoleChanges } from "../../members/role-changes.ts";
 import type { RoleOutcome } from "../../members/role-steps.ts";
-import { usableRecoveryKeys } from "../move/former-phrases.ts";
+import { keysOfPhrase } from "../../people/phrase/phrase.ts";
+import { recoveryKeysFor } from "../../people/phrases.ts";
+import { needsLostPhrase } from "../../people/rank/seniors.ts";
+import { lostRecoveryKeys, usableRecoveryKeys } from "../move/former-phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { needsPhrase } from "../phrase-errors.ts";
 import { strangersIn } from "./device-history.ts";
@@ -45,6 +49,18 @@ export async function revokeDevice(
   });
 }
 
+/** Whether the phrase is one that the account takes for lost, and the only way to remove the device from the root. */
+export function onlyEarlierPhraseRemoves(
+  own: OwnAccount,
+  root: Store,
+  { device, phrase }: { readonly device: PubKey; readonly phrase: string },
+): boolean {
+  const lostPhrases = lostRecoveryKeys(own.notes, root);
+  if (!needsLostPhrase(root, { targets: [device], lostPhrases })) return false;
+  const keys = recoveryKeysFor(root, keysOfPhrase(phrase).publicKey);
+  return keys.some((key) => includesBytes(lostPhrases, key) && root.roster.mayRevoke(key, device));
+}
+
 /**
  * Undefined if this device signs by itself. Throws if only the phrase can remove the device, and the user has not given
  * it.
@@ -52,8 +68,10 @@ export async function revokeDevice(
 function phraseToSignWith(
   own: OwnAccount,
   root: Store,
-  { device, phrase }: RemovalRequest,
+  { device, phrase, earlierPhrase }: RemovalRequest,
 ): string | undefined {
+  if (earlierPhrase !== undefined && onlyEarlierPhraseRemoves(own, root, { device, phrase: earlierPhrase }))
+    return earlierPhrase;
   const { roster, author } = root;
   const mayPhraseRevoke = usableRecoveryKeys(own.notes, root).some((key) => roster.mayRevoke(key, device));
   // The phrase would not help here. If this device does not outrank the other one either, `RoleChanges` refuses.

@@ -31,6 +31,11 @@ export function mayRemove(root: Store, { targets, lostPhrases = [] }: Removable)
   return signers.some((key) => isSenior(root, key, targets));
 }
 
+/** Whether this node could remove the keys with a lost phrase, and in no other way. */
+export function needsLostPhrase(root: Store, removable: Removable): boolean {
+  return !mayRemove(root, removable) && mayRemove(root, { targets: removable.targets });
+}
+
 /**
  * Advises another device of the user, or another person, that can remove the keys: "use laptop, or ask Ann". Undefined
  * if there is neither.

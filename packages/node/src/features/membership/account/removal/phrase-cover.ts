@@ -1,0 +1,53 @@
+/**
+ * Keeps the account's phrase in a team while a device is removed there.
+ *
+ * A phrase *covers* a team while it has a recovery key there. If the removed device has added that key, the key goes
+ * with it. It cannot be spared, because a thief can add a key that seems to be the phrase's, and keep its secret. So this
+ * node adds a fresh key for the same phrase.
+ */
+import type { Store } from "@lattice/kernel";
+import { say, type PubKey, type Reason } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
+import type { RoleOutcome } from "../../members/role-steps.ts";
+import { isCovered, mayAddPhrase, recoveryKeysFor } from "../../people/phrases.ts";
+import type { OwnAccount } from "../own-account.ts";
+
+export class PhraseCover {
+  readonly #own: OwnAccount;
+  readonly #root: Store;
+  /** Undefined if the phrase did not cover the team before the removal. */
+  readonly #phraseKey: Uint8Array | undefined;
+  readonly #recoveryKeys: readonly PubKey[];
+
+  /** To be called before the removal. */
+  constructor(own: OwnAccount, root: Store) {
+    const { phraseKey } = own.notes;
+    const wasCovered = phraseKey !== undefined && isCovered(root, phraseKey);
+    this.#own = own;
+    this.#root = root;
+    this.#phraseKey = wasCovered ? phraseKey : undefined;
+    this.#recoveryKeys = wasCovered ? recoveryKeysFor(root, phraseKey) : [];
+  }
+
+  /** Whether this removal takes the phrase along. Another device may have removed it on purpose instead. */
+  isTakenBy({ warnings = [] }: RoleOutcome): boolean {
+    return warnings.some((warning) => this.#isAboutPhrase(warning));
+  }
+
+  /** Drops the warning that the phrase goes, if it will be added again. */
+  withoutWarning(outcome: RoleOutcome): RoleOutcome {
+    if (!mayAddPhrase(this.#root)) return outcome;
+    return { ...outcome, warnings: outcome.warnings?.filter((each) => !this.#isAboutPhrase(each)) ?? [] };
+  }
+
+  /** That warning has no code, so it is found by its text. */
+  #isAboutPhrase(warning: Reason): boolean {
+    return this.#recoveryKeys.some((key) => say(warning).includes(`phrase ${shortForm(key)}`));
+  }
+
+  /** Adds the phrase again if the removal has taken it. */
+  async restore(): Promise<void> {
+    const isGone = this.#phraseKey !== undefined && !isCovered(this.#root, this.#phraseKey);
+    if (isGone) await this.#own.ports.people.cover(this.#root);
+  }
+}

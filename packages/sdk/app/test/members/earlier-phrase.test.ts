@@ -1,0 +1,51 @@
+/** A user has replaced a lost phrase, loses the device too, and then finds the earlier phrase. */
+import { expect, it } from "vitest";
+import { failureOf } from "../../../../../test/harness/failure-of.ts";
+import { problemOf } from "../../src/index.ts";
+import { scene } from "./account-scene.ts";
+
+async function afterLoss(world: ReturnType<typeof scene>) {
+  const laptop = await world.start("laptop");
+  const next = await world.start("next");
+  await laptop.found("flat");
+  const earlier = await laptop.savePhrase();
+  await laptop.account.newPhrase();
+  const present = await laptop.savePhrase();
+  await world.mesh.pass(3_000);
+  await world.mesh.device("laptop").stop();
+  await next.recover({ phrase: present });
+  return { next, earlier, present, calls: world.mesh.device("next").client };
+}
+
+async function expectRecovery(world: ReturnType<typeof scene>, phrase: string): Promise<void> {
+  await world.mesh.pass(3_000);
+  await world.mesh.device("next").stop();
+  const last = await world.start("last");
+  await last.recover({ phrase });
+  expect(last.people("flat")).toEqual(["last,next"]);
+}
+
+it("leads to the earlier phrase, which finishes the removal from the account", async () => {
+  await using world = scene();
+  const { next, earlier, present } = await afterLoss(world);
+  const remove = (phrase: string) => next.account.removeDevice("laptop", { phrase, force: true });
+  const refusal = async (phrase: string) => problemOf(await failureOf(remove(phrase))).text;
+  expect(await refusal(earlier)).toContain("give the present one");
+  expect(await refusal(present)).toContain("run this again with your earlier phrase");
+  expect((await next.status()).warnings).toEqual([expect.stringContaining("with your earlier phrase")]);
+  await remove(earlier);
+  expect(await next.status()).toMatchObject({ saved: true, warnings: [] });
+  await expectRecovery(world, present);
+});
+
+it("leaves the present phrase in a team from which the earlier one removes the device", async () => {
+  await using world = scene();
+  const { earlier, present, calls } = await afterLoss(world);
+  const remove = (phrase: string, dryRun = false) =>
+    calls.store.revokeDevice({ store: "flat", device: "laptop", force: true, phrase, dryRun });
+  expect(problemOf(await failureOf(remove(present))).text).toContain(
+    "run this again with your earlier phrase",
+  );
+  for (const dryRun of [true, false]) expect((await remove(earlier, dryRun)).warnings).toEqual([]);
+  await expectRecovery(world, present);
+});
