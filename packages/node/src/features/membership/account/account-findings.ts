@@ -29,12 +29,13 @@ import { isPersonOut } from "./teams/team-settings.ts";
 
 export function accountFindings(parts: AccountParts): Reason[] {
   const { own } = parts;
-  const { root, whyEnded, whyPhraseUnsaved } = own;
+  const { root, whyEnded } = own;
+  const { whyUnsaved } = own.phrase;
   if (whyEnded !== undefined) return [whyEnded];
   // An unused account holds nothing that could be lost, so not even its unsaved phrase is worth a warning.
   if (root === undefined || own.isUnused) return [];
   return [
-    ...(whyPhraseUnsaved ? [whyPhraseUnsaved] : []),
+    ...(whyUnsaved ? [whyUnsaved] : []),
     ...keeperFindings(parts, root),
     ...absentTeams(parts).map((listed) => teamMissing(parts, listed)),
     ...strangersIn(root).map(strangerInAccount),

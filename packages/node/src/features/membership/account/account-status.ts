@@ -84,8 +84,8 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
 
   // The account may have changed during the waits, so its state is read only now. The teams are still those from before
   // the waits.
-  const { root, whyEnded, unsavedPhrase } = own;
-  const isPhraseSaved = root !== undefined && unsavedPhrase === undefined;
+  const { root, whyEnded } = own;
+  const isPhraseSaved = root !== undefined && own.phrase.unsaved === undefined;
   // A team that has ended has nothing that a recovery could bring back.
   const liveTeams = teams.filter(({ state }) => state !== "ended");
   const copiesOfEachRoot = [accountCopies, ...liveTeams.map(({ copies }) => copies)];

@@ -10,30 +10,25 @@
  *   AccountKeepers  keeps the account on the keepers of its teams
  *   TeamJoiner      brings the listed teams to this device
  *   AccountTasks    runs the two above, and the account's automatic writes, in the background
+ *   NewTeams        creates a team, or joins one with an invite
  *   Move            takes this device into another account
  *   Passkeys        gives passkeys a copy of the phrase
  */
 import type { Store } from "@lattice/kernel";
 import {
   bytesKey,
-  codeIn,
   equalBytes,
   LatticeError,
-  reasonOf,
   toHex,
   type Hash,
   type PubKey,
   type Reason,
 } from "@lattice/model";
-import { decodeInviteToken, decodeStoreLink } from "@lattice/systemstore";
+import { decodeInviteToken } from "@lattice/systemstore";
 import type { NodeFeature } from "../../../feature.ts";
-import { TEAM_WINDOW_MS } from "../../../limits.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
-import { checkStoreName } from "../../../stores/store-name.ts";
-import type { KeeperChoice } from "../../secrecy/keepers/ask-keeper.ts";
-import type { NewTeam } from "../../secrecy/keepers/team-founder.ts";
-import { assertNoAccountLink, linkOfTicket, ticketOfLink } from "../joining/account-link.ts";
-import { startJoin, type JoinChoices, type JoinStep } from "../joining/joining.ts";
+import { linkOfTicket, ticketOfLink } from "../joining/account-link.ts";
+import type { JoinChoices, JoinStep } from "../joining/joining.ts";
 import type { MadeInvite } from "../people/invite-types.ts";
 import { accountFindings, teamFindings } from "./account-findings.ts";
 import type { AccountParts } from "./account-parts.ts";
@@ -42,9 +37,8 @@ import { accountHexIn } from "./account-settings.ts";
 import { accountStatus, type AccountStatus } from "./account-status.ts";
 import { AccountKeepers } from "./background/account-keepers.ts";
 import { AccountTasks } from "./background/account-tasks.ts";
-import { dataChildName } from "./data-store.ts";
 import { removeDevice } from "./device-removal.ts";
-import { ensureAccount, prepareForNewTeam } from "./ensure-account.ts";
+import { ensureAccount } from "./ensure-account.ts";
 import { deleteAccount } from "./leaving/delete-account.ts";
 import { deliverEnding } from "./leaving/deliver-ending.ts";
 import type { LeaveRequest } from "./leaving/leave-request.ts";
@@ -62,27 +56,16 @@ import { recover, type RecoveryRequest } from "./recovery.ts";
 import { PhraseCover } from "./removal/phrase-cover.ts";
 import type { Removal, RemovalRequest } from "./removal/removal-plan.ts";
 import { saveAccount, type SaveRequest } from "./save-account.ts";
+import { NewTeams, type NewAccountTeam } from "./teams/new-teams.ts";
 import { TeamJoiner, type TeamFailure } from "./teams/team-joiner.ts";
-import { setAbsence, setEntering, setKeptInvite } from "./teams/team-settings.ts";
-
-export interface NewAccountTeam extends Pick<NewTeam, "fill"> {
-  readonly name: string;
-  /** Default: the node's first store type. */
-  readonly type?: string | undefined;
-  /** How long the team's data keeps its history. Default: 30 days. */
-  readonly windowMs?: number | undefined;
-  readonly keeper?: KeeperChoice | undefined;
-  /** The recovery phrase of a person who has one, but no account yet. */
-  readonly phrase?: string | undefined;
-}
+import { setEntering } from "./teams/team-settings.ts";
 
 export class Account {
   readonly #own: OwnAccount;
   readonly #parts: AccountParts;
   readonly #tasks: AccountTasks;
   readonly #move: Move;
-  /** The work that a page's join has left to the background; see `#settleAfterJoin`. Never rejects. */
-  #settling: Promise<void> | undefined;
+  readonly #newTeams: NewTeams;
   readonly feature: NodeFeature;
   readonly passkeys: Passkeys;
 
@@ -92,6 +75,7 @@ export class Account {
     this.#parts = { own, keepers: new AccountKeepers(own), joiner: new TeamJoiner(own) };
     this.#tasks = new AccountTasks(this.#parts);
     this.#move = new Move(this.#tasks);
+    this.#newTeams = new NewTeams(this.#tasks);
     this.passkeys = new Passkeys(this.#tasks);
 
     // The node calls `feature` on its events, most of which only start the background tasks.
@@ -148,7 +132,7 @@ export class Account {
 
   /** The phrase that this device has generated. It is *unsaved*, and stays here, until the user has typed it back. */
   get unsavedPhrase(): string | undefined {
-    return this.#own.unsavedPhrase;
+    return this.#own.phrase.unsaved;
   }
 
   /** The roots that the account lists, and that this node is a member of. */
@@ -211,92 +195,19 @@ export class Account {
   /** Deletes the phrase from this device, because the user has typed it back. Throws unless it is the account's. */
   async confirmPhrase(phrase: string): Promise<void> {
     // The phrase is useless until a keeper has the account, so this waits for the work that a join has left behind.
-    await this.#settling;
-    await this.#own.confirmPhrase(phrase);
+    await this.#newTeams.settled();
+    await this.#own.phrase.confirm(phrase);
     this.#tasks.noteChange();
   }
 
-  /** Creates an encrypted team for all devices of the account. If the keeper refuses, there is no team. */
-  async createTeam(team: NewAccountTeam): Promise<Entry> {
-    const own = this.#own;
-    const { name, keeper, phrase, fill, windowMs = TEAM_WINDOW_MS } = team;
-    // The arguments are checked first, so that a mistake creates no account. An empty name selects the default type.
-    const { type } = own.ports.stores.type(team.type ?? "");
-    checkStoreName(name);
-    if (keeper !== undefined) own.encryption.keepers.check(keeper);
-    await prepareForNewTeam(this.#tasks, phrase);
-
-    const child = { name: dataChildName(type), type, windowMs };
-    // A team that is marked as *entering* is listed in the account by a background task. The mark is saved while the
-    // team is still a draft, so that no crash leaves a team that the account never lists.
-    const onDrafted = ({ genesisHash }: Store): Promise<void> =>
-      setEntering(own.ports.inventory, genesisHash, true);
-    const entry = await own.encryption.founder.create({ name, type, child, fill, keeper, onDrafted });
-    await this.settle(entry.store);
-    return entry;
+  /** Creates an encrypted team for all devices of the account. */
+  createTeam(team: NewAccountTeam): Promise<Entry> {
+    return this.#newTeams.create(team);
   }
 
-  /**
-   * Joins a team with an invite, for all devices of the account. `phrase` is that of a person who has one, but no
-   * account yet. A link to a team, or an invite for a device, serves only that one team, and leaves the account out.
-   */
-  async *joinTeam(invite: string, { phrase, ...choices }: JoinChoices = {}): AsyncIterable<JoinStep> {
-    const { ports } = this.#own;
-    assertNoAccountLink(invite);
-    if (decodeStoreLink(invite)) return yield* startJoin(invite, { ...choices, phrase }, ports);
-    const { genesisHash, person } = decodeInviteToken(invite);
-    // An invite for a device names the person that it joins. This user's phrase has no part in that, and is dropped.
-    const isForDevice = Boolean(person?.length);
-    if (isForDevice) return yield* startJoin(invite, choices, ports);
-
-    await prepareForNewTeam(this.#tasks, phrase);
-    // If this device is still leaving the team, it finishes that first. The person's other keys have gone already, and
-    // they can only return together with this device. A join as a present member would seem to work, and leave them
-    // out.
-    const copy = this.#own.storeOf(genesisHash);
-    if (copy && ports.departures.stateOf(copy)?.kind === "leaving")
-      await ports.departures.leave(copy, choices);
-    // The team stays marked as entering if the join fails, because its sync may still finish in the background.
-    await setEntering(ports.inventory, genesisHash, true);
-    try {
-      // `ownPhrase` is used only if the team has readmitted the person, which turns the join into a recovery.
-      for await (const step of startJoin(invite, { ...choices, ownPhrase: phrase }, ports)) {
-        // This comes before the last step is yielded, because the caller may stop there.
-        if (step.stage === "done") await this.#settleAfterJoin(step.entry?.store);
-        yield step;
-      }
-    } catch (error) {
-      if (codeIn(reasonOf(error))?.code === "awaiting-admin") await this.#keepAskingBack(genesisHash, invite);
-      throw error;
-    }
-  }
-
-  /**
-   * Giving a new account to a keeper takes many round trips, and serves nobody until the phrase is saved. A command
-   * must still wait for that, because its process may end next. A page keeps running, so it shows the team first, and
-   * `confirmPhrase` waits for the keeper instead.
-   */
-  async #settleAfterJoin(team: Store | undefined): Promise<void> {
-    const { ports, unsavedPhrase } = this.#own;
-    const maySettleLater = ports.transport.isPage === true && unsavedPhrase !== undefined;
-    if (!maySettleLater) return await this.settle(team);
-    // Listing the team in the account needs no network, so that is still done now.
-    await this.#tasks.writes.run();
-    // The background tasks report and repeat what fails.
-    this.#settling = this.settle(team).catch(() => undefined);
-  }
-
-  /**
-   * A former member must wait for an admin's readmission. The background task repeats the join until then, also after a
-   * restart.
-   */
-  async #keepAskingBack(team: Hash, invite: string): Promise<void> {
-    const { inventory } = this.#own.ports;
-    // A change of the absence drops the kept invite, so the invite is saved second.
-    await setAbsence(inventory, team, "asked-back");
-    await setKeptInvite(inventory, team, invite);
-    // The caller reports its error without waiting for this attempt. A task never rejects.
-    void this.#tasks.fetches.runAfresh();
+  /** Joins a team with an invite, for all devices of the account. */
+  joinTeam(invite: string, choices?: JoinChoices): AsyncIterable<JoinStep> {
+    return this.#newTeams.join(invite, choices);
   }
 
   /**
@@ -338,7 +249,7 @@ export class Account {
     const own = this.#own;
     own.activeRootOrThrow();
     // A phrase that is still on this device is not lost, and may be that of an earlier attempt.
-    const phrase = own.unsavedPhrase ?? (await own.ports.people.newPhrase());
+    const phrase = own.phrase.unsaved ?? (await own.ports.people.newPhrase());
     // With `isRenewal`, the move stores `phrase` as the unsaved one, from which `ensure` then creates the new account.
     const { warnings } = await this.#move.run({ ...request, phrase, isRenewal: true }, () => this.ensure());
     return warnings;
@@ -368,8 +279,8 @@ export class Account {
     make = (root: Store): Promise<MadeInvite> => this.#own.ports.people.addDevice(root),
   ): Promise<MadeInvite> {
     const root = await this.ensure();
-    const { whyPhraseUnsaved } = this.#own;
-    if (whyPhraseUnsaved !== undefined) throw new LatticeError("failed-precondition", whyPhraseUnsaved);
+    const { whyUnsaved } = this.#own.phrase;
+    if (whyUnsaved !== undefined) throw new LatticeError("failed-precondition", whyUnsaved);
     await this.settle();
     // After `settle`, the account has listed its teams and reached its keepers, so the ticket can name those keepers as
     // contacts.
@@ -422,7 +333,7 @@ export class Account {
     withoutPhrase,
   }: Pick<LeaveRequest, "phrase" | "withoutPhrase">): Promise<void> {
     if (withoutPhrase !== true || phrase !== undefined) return;
-    await this.#own.notePhraseLost();
+    await this.#own.phrase.noteLost();
     this.#tasks.noteChange();
   }
 

@@ -98,7 +98,7 @@ async function removeFromAccount(state: In<"in-account">, parts: Parts): Promise
   const { own, account } = parts;
   const request = withEarlierPhrase(state.request, parts);
   const { device, phrase, keep = [] } = request;
-  if (phrase !== undefined) own.assertPhrase(phrase);
+  if (phrase !== undefined) own.phrase.assert(phrase);
   const home = rootThatKnows(device, parts);
   // Only those of a thief's writes that this node has can be undone, so it first syncs with the keepers.
   // A real run without the phrase also syncs the teams, because this device may not have heard of a newer phrase yet.

@@ -33,9 +33,10 @@ export function ensureAccount(tasks: AccountTasks, phrase?: string): Promise<Sto
   // Calls take turns, so that two at once do not create two accounts.
   return own.inTurn(async () => {
     // A person who has a phrase for their stores must give that one, or they would end up with two.
-    // `unsavedPhrase` is one that this device has drawn, and that the user has not typed back. If an earlier attempt
+    // An unsaved phrase is one that this device has drawn, and that the user has not typed back. If an earlier attempt
     // has left one, `ensure` uses it again and draws none.
-    const wouldDrawPhrase = phrase === undefined && own.root === undefined && own.unsavedPhrase === undefined;
+    const wouldDrawPhrase =
+      phrase === undefined && own.root === undefined && own.phrase.unsaved === undefined;
     if (wouldDrawPhrase && rootsWithPhrase(own).length > 0) throw needsExistingPhrase();
     // Those who watch the account's status are told even of a failure, which may have stored such a phrase already.
     return await own.ensure(phrase).finally(() => tasks.noteChange());

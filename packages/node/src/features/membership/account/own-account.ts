@@ -5,9 +5,8 @@
  * teams, and its children hold their private tables. This class knows which root that is and what state it is in, and
  * it creates and discards the copy. All operations of the account build on it.
  *
- * The account's genesis follows from its recovery phrase. A phrase that this device has *drawn* at random is *unsaved*:
- * it stays in the settings until the user has typed it back. After that, the device has only the phrase's public key,
- * the *phrase key*. The node adds that key to each new team, and keeps it in `people.newcomer`.
+ * The account's genesis follows from its recovery phrase, which `OwnPhrase` looks after. The node adds the phrase's
+ * public key, the *phrase key*, to each new team, and keeps it in `people.newcomer`.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -31,14 +30,7 @@ import type { Entry } from "../../../stores/store-catalog.ts";
 import { Turns } from "../../../turns.ts";
 import type { Encryption } from "../../secrecy/encryption/encryption.ts";
 import { mayWriteUnasked } from "../../secrecy/encryption/key-distributor.ts";
-import {
-  mayBeFromPasskey,
-  noteEvidence,
-  notePasskey,
-  phraseEvidence,
-  type PhraseEvidence,
-} from "../passkeys/phrase-evidence.ts";
-import { FOLLOW_PHRASE } from "../members/newer-phrase.ts";
+import { noteEvidence } from "../passkeys/phrase-evidence.ts";
 import { keyActor, mayBeNewer } from "../people/actor.ts";
 import { foundingSteps } from "../people/enrolment.ts";
 import { keysOfPhrase, newRecoveryKey } from "../people/phrase/phrase.ts";
@@ -46,21 +38,14 @@ import { isCovered } from "../people/phrases.ts";
 import { ACCOUNT_TYPE, accountGenesis, accountSeed, isPhraseKeyOf } from "./account-genesis.ts";
 import { AccountNotes, type ListedTeam, type Note, type Notes } from "./account-notes.ts";
 import type { AccountPorts } from "./account-ports.ts";
-import { accountHexIn, setAccountHex, setUnsavedPhrase, unsavedPhraseIn } from "./account-settings.ts";
+import { accountHexIn, setAccountHex, setUnsavedPhrase } from "./account-settings.ts";
 import { dataChildName, hasNoData } from "./data-store.ts";
 import { pendingMove, setPendingMove } from "./move/pending-move.ts";
-import {
-  needsExistingPhrase,
-  PHRASE_IN_BOUND_PASSKEY,
-  PHRASE_LOST,
-  PHRASE_UNSAVED,
-  wrongPhrase,
-} from "./phrase-errors.ts";
+import { OwnPhrase } from "./phrase/own-phrase.ts";
+import { needsExistingPhrase, OTHER_PHRASE, wrongPhrase } from "./phrase-errors.ts";
 import { clearEntering } from "./teams/team-settings.ts";
 
 const STORE_NAME = "my-account";
-const OTHER_PHRASE = "this is another recovery phrase than that of this device";
-const FORMER_PHRASE = "this is an earlier recovery phrase of yours: give the present one";
 const NO_NOTES: Notes = {
   phraseKey: undefined,
   consents: new Map(),
@@ -72,17 +57,17 @@ const NO_NOTES: Notes = {
 export class OwnAccount {
   /** The notes of each root, with their cache. A move has two roots, and one that opens again is a new `Store`. */
   readonly #notesByRoot = new WeakMap<Store, AccountNotes>();
-  /** The roots whose phrase has last come from a passkey without a backup. This is not saved. */
-  readonly #readWithBoundPasskey = new WeakSet<Store>();
   readonly #turns = new Turns();
   /** The number of running calls of `whileSigningOut`. */
   #signOutCount = 0;
   readonly ports: AccountPorts;
   readonly encryption: Encryption;
+  readonly phrase: OwnPhrase;
 
   constructor(ports: AccountPorts) {
     this.ports = ports;
     this.encryption = ports.encryption;
+    this.phrase = new OwnPhrase(this, ports.inventory);
   }
 
   /** The catalog's entry for the account's root, whether that store is open or not. */
@@ -168,7 +153,7 @@ export class OwnAccount {
     // A copy that is not open may hold anything.
     if (root === undefined) return this.whyClosed === undefined;
     // Once the user has the phrase, other devices may use the account. During a move, it is about to get teams.
-    if (this.unsavedPhrase === undefined || this.isMoving || this.notes.teams.size > 0) return false;
+    if (this.phrase.unsaved === undefined || this.isMoving || this.notes.teams.size > 0) return false;
 
     const children = catalog.below(root);
     // A child that is not open here may have data.
@@ -192,32 +177,6 @@ export class OwnAccount {
 
   #entryOf(genesisHex: string | undefined): Entry | undefined {
     return genesisHex === undefined ? undefined : this.ports.catalog.byGenesis(fromHex(genesisHex) as Hash);
-  }
-
-  /** Undefined once the user has typed it back. */
-  get unsavedPhrase(): string | undefined {
-    return unsavedPhraseIn(this.ports.inventory);
-  }
-
-  /** How the user has the phrase, as far as this device knows. Undefined without a root. */
-  get phraseEvidence(): PhraseEvidence | undefined {
-    const { root } = this;
-    return root && phraseEvidence(this.ports.inventory, root);
-  }
-
-  /** Whether the phrase that a call is given may have come from a passkey without a backup. It then proves nothing. */
-  get mayBeFromBoundPasskey(): boolean {
-    const { root } = this;
-    if (root === undefined) return false;
-    return this.#readWithBoundPasskey.has(root) || this.phraseEvidence === "bound-passkey";
-  }
-
-  /** Set if the user may not have the phrase after the loss of their devices. */
-  get whyPhraseUnsaved(): Reason | undefined {
-    if (this.unsavedPhrase !== undefined) return PHRASE_UNSAVED;
-    const evidence = this.phraseEvidence;
-    if (evidence === "bound-passkey") return PHRASE_IN_BOUND_PASSKEY;
-    return evidence === "lost" ? PHRASE_LOST : undefined;
   }
 
   /**
@@ -307,57 +266,6 @@ export class OwnAccount {
     return accountGenesis(phrase, this.encryption.typeOf(this.ports.stores.type(ACCOUNT_TYPE)));
   }
 
-  /** Throws `permission-denied` unless the phrase is the account's. */
-  assertPhrase(phrase: string): void {
-    const { publicKey } = keysOfPhrase(phrase);
-    if (isPhraseKeyOf(this.rootOrThrow(), publicKey)) return;
-    const isFormer = this.notes.formerPhrases.some((each) => equalBytes(each.phraseKey, publicKey));
-    throw wrongPhrase(isFormer ? FORMER_PHRASE : mayBeNewer(OTHER_PHRASE, FOLLOW_PHRASE));
-  }
-
-  /**
-   * Deletes the phrase from this device, because the user has shown that they have it. Throws unless it is the
-   * account's.
-   */
-  async confirmPhrase(phrase: string): Promise<void> {
-    this.assertPhrase(phrase);
-    const root = this.rootOrThrow();
-    this.#readWithBoundPasskey.delete(root);
-    await noteEvidence(this.ports.inventory, root.genesisHash, "words");
-    await this.deleteUnsavedPhrase();
-  }
-
-  /** Like `confirmPhrase`, for a phrase that another call was given. One from a passkey confirms nothing. */
-  async confirmIfTyped(phrase: string): Promise<void> {
-    this.assertPhrase(phrase);
-    const mayBeUntyped = mayBeFromPasskey(this.ports.inventory, this.rootOrThrow().genesisHash);
-    if (!mayBeUntyped && !this.mayBeFromBoundPasskey) await this.confirmPhrase(phrase);
-  }
-
-  /**
-   * Remembers that a passkey has given the phrase of an account. One without a backup is evidence only at a sign-in,
-   * because it says nothing against the evidence that a device of the account has already.
-   */
-  async notePasskey(genesisHash: Hash, isSynced: boolean): Promise<void> {
-    const { root } = this;
-    if (root !== undefined && equalBytes(root.genesisHash, genesisHash)) {
-      if (!isSynced) return void this.#readWithBoundPasskey.add(root);
-      this.#readWithBoundPasskey.delete(root);
-    }
-    await notePasskey(this.ports.inventory, genesisHash, isSynced);
-  }
-
-  async deleteUnsavedPhrase(): Promise<void> {
-    if (this.unsavedPhrase !== undefined) await setUnsavedPhrase(this.ports.inventory, undefined);
-  }
-
-  /** Remembers that the user has gone on without the phrase. One that is still on this device is not lost. */
-  async notePhraseLost(): Promise<void> {
-    const { root } = this;
-    if (root === undefined || this.unsavedPhrase !== undefined) return;
-    await noteEvidence(this.ports.inventory, root.genesisHash, "lost");
-  }
-
   /** Whether this device is giving up its account right now, because the user has asked for that. */
   get isBeingRemoved(): boolean {
     return this.#signOutCount > 0 || this.entry?.isDeleting === true;
@@ -383,12 +291,12 @@ export class OwnAccount {
     // A copy that is not open must not be replaced. The calls below then throw the reason.
     const exists = this.root !== undefined || this.whyClosed !== undefined;
     if (exists) {
-      if (givenPhrase !== undefined) this.assertPhrase(givenPhrase);
+      if (givenPhrase !== undefined) this.phrase.assert(givenPhrase);
       return this.activeRootOrThrow();
     }
 
     // An unsaved phrase without a root remains from an attempt that has failed, and is used again.
-    const phrase = givenPhrase ?? this.unsavedPhrase ?? (await people.newPhrase());
+    const phrase = givenPhrase ?? this.phrase.unsaved ?? (await people.newPhrase());
     const { publicKey } = keysOfPhrase(phrase);
     // A node that already uses a phrase for its stores must use the same one for its account.
     const { phraseKey = publicKey } = people.newcomer;
@@ -488,7 +396,7 @@ export class OwnAccount {
     const { phraseKey } = this.ports.people.newcomer;
     const store = this.entry?.store;
     if (phraseKey === undefined) return false;
-    return this.unsavedPhrase !== undefined || (store !== undefined && isPhraseKeyOf(store, phraseKey));
+    return this.phrase.unsaved !== undefined || (store !== undefined && isPhraseKeyOf(store, phraseKey));
   }
 
   /** Deletes this node's copy of any root and its children, even if no other node has all their writes. */

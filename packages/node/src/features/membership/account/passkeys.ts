@@ -84,10 +84,10 @@ export class Passkeys {
     }
 
     // A phrase that is not on this device has come from the user, who may have typed it.
-    if (own.unsavedPhrase === undefined) await own.confirmIfTyped(phrase);
+    if (own.phrase.unsaved === undefined) await own.phrase.confirmIfTyped(phrase);
     if (passkey.isSynced) {
-      await own.notePasskey(passkey.genesisHash, true);
-      await own.deleteUnsavedPhrase();
+      await own.phrase.notePasskey(passkey.genesisHash, true);
+      await own.phrase.deleteUnsaved();
     }
     this.#tasks.noteChange();
   }
@@ -121,7 +121,7 @@ export class Passkeys {
 
   /** The app passes the phrase on as a plain text, so the device must remember now where it came from. */
   async #noteOpened({ genesisHash, isSynced }: ReadPasskey): Promise<void> {
-    await this.#own.notePasskey(genesisHash, isSynced);
+    await this.#own.phrase.notePasskey(genesisHash, isSynced);
     this.#tasks.noteChange();
   }
 
@@ -187,10 +187,10 @@ export class Passkeys {
   #phraseOrThrow(given: string | undefined): string {
     const own = this.#own;
     own.activeRootOrThrow();
-    const phrase = given ?? own.unsavedPhrase;
+    const phrase = given ?? own.phrase.unsaved;
     if (phrase === undefined)
       throw needsPhrase("a passkey gets a copy of the phrase, which has left this device");
-    own.assertPhrase(phrase);
+    own.phrase.assert(phrase);
     return phrase;
   }
 }

@@ -4,6 +4,8 @@
  */
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
 
+export const OTHER_PHRASE = "this is another recovery phrase than that of this device";
+
 /** A device keeps a new phrase until the user has typed it back. This is both a warning and the reason of refusals. */
 export const PHRASE_UNSAVED: Reason = coded(
   "phrase-unsaved",

@@ -83,8 +83,8 @@ export async function recoveryGaps(parts: AccountParts, counts: KeeperTest = () 
 
 function phraseGaps(own: OwnAccount): Gap[] {
   const gaps: Gap[] = [];
-  const { whyPhraseUnsaved } = own;
-  if (whyPhraseUnsaved !== undefined) gaps.push({ kind: "phrase", reason: whyPhraseUnsaved });
+  const { whyUnsaved } = own.phrase;
+  if (whyUnsaved !== undefined) gaps.push({ kind: "phrase", reason: whyUnsaved });
   return gaps;
 }
 

@@ -79,7 +79,7 @@ async function runRecovery(
   }
   // The node adds this phrase to its future teams. If the user has just typed it, the device need not keep it.
   await people.usePhrase(phraseKey);
-  await own.confirmIfTyped(phrase);
+  await own.phrase.confirmIfTyped(phrase);
 
   if (mustJoin) await syncAccount();
   const failures = await joiner.enterAll({ ...choices, phrase, onLoss });

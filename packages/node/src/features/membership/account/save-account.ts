@@ -38,7 +38,7 @@ export interface SaveRequest {
 export async function saveAccount(tasks: AccountTasks, move: Move, request: SaveRequest): Promise<Reason[]> {
   const { own, keepers } = tasks.parts;
   const { phrase, force = false, keeper } = request;
-  const moveWarnings = own.isMoving ? await finishMove(own, move, phrase ?? own.unsavedPhrase) : [];
+  const moveWarnings = own.isMoving ? await finishMove(own, move, phrase ?? own.phrase.unsaved) : [];
 
   if (own.root === undefined && phrase !== undefined) {
     if (!force) assertPhraseOfStores(own, phrase);
@@ -58,7 +58,7 @@ export async function saveAccount(tasks: AccountTasks, move: Move, request: Save
 
 async function finishMove(own: OwnAccount, move: Move, phrase: string | undefined): Promise<Reason[]> {
   if (phrase === undefined) throw needsPhrase("finishing the move needs the phrase of the new account");
-  own.assertPhrase(phrase);
+  own.phrase.assert(phrase);
   // The check of the phrase has shown that this device is in the new account, so there is nothing to enter.
   const { warnings } = await move.run(
     { phrase, signal: new AbortController().signal },
@@ -104,7 +104,7 @@ async function findAccount(tasks: AccountTasks, phrase: string): Promise<void> {
  * has drawn it for this account.
  */
 async function ensureDespiteOtherPhrase(own: OwnAccount, phrase: string | undefined): Promise<void> {
-  if (own.root === undefined && own.unsavedPhrase === undefined) await own.ports.people.usePhrase(undefined);
+  if (own.root === undefined && own.phrase.unsaved === undefined) await own.ports.people.usePhrase(undefined);
   await own.inTurn(() => own.ensure(phrase));
 }
 

@@ -4,7 +4,7 @@ import type { OwnAccount } from "../own-account.ts";
 
 /** Throws if a passkey may be all that holds the phrase, and the user has not just given the phrase. */
 export function assertPhraseAtHand(own: OwnAccount, phrase: string | undefined): void {
-  if (phrase !== undefined || own.phraseEvidence !== "synced-passkey") return;
+  if (phrase !== undefined || own.phrase.evidence !== "synced-passkey") return;
   const text = reason`the phrase may be only in a passkey, which may have been deleted: ${advice("give-phrase", "give the phrase")} from that passkey or from your copy, ${advice("check-phrase", "confirm your copy")}, or ${advice("force", "force it")}`;
   throw new LatticeError("permission-denied", coded("phrase-needed", {}, text));
 }
@@ -15,6 +15,6 @@ export function assertPhraseAtHand(own: OwnAccount, phrase: string | undefined):
  */
 export function doubtSettledBy(own: OwnAccount, phrase: string | undefined): Reason | undefined {
   if (phrase === undefined) return undefined;
-  own.assertPhrase(phrase);
-  return own.mayBeFromBoundPasskey ? undefined : own.whyPhraseUnsaved;
+  own.phrase.assert(phrase);
+  return own.phrase.mayBeFromBoundPasskey ? undefined : own.phrase.whyUnsaved;
 }

@@ -26,9 +26,9 @@ export interface LeaveRequest {
  * an error that names the `action`, unless the user says that the phrase is lost. It returns undefined then.
  */
 export function phraseFor(own: OwnAccount, request: LeaveRequest, action: string): string | undefined {
-  const phrase = request.phrase ?? own.unsavedPhrase;
+  const phrase = request.phrase ?? own.phrase.unsaved;
   if (phrase !== undefined) {
-    own.assertPhrase(phrase);
+    own.phrase.assert(phrase);
     return phrase;
   }
   if (request.withoutPhrase === true) return undefined;

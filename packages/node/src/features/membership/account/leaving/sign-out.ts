@@ -44,8 +44,8 @@ export async function assertMaySignOut(
   if (gap !== undefined) throw notSaved(gap.reason);
   assertNoTeamHasRemovedDevice(own);
   // A passkey without a backup does not show that the synced one still exists.
-  const needsSyncedPasskey = own.phraseEvidence === "synced-passkey";
-  if (needsSyncedPasskey && phrase !== undefined && own.mayBeFromBoundPasskey)
+  const needsSyncedPasskey = own.phrase.evidence === "synced-passkey";
+  if (needsSyncedPasskey && phrase !== undefined && own.phrase.mayBeFromBoundPasskey)
     throw notSaved(PHRASE_IN_BOUND_PASSKEY);
   // This comes last, so that nobody is asked for a passkey and then refused.
   assertPhraseAtHand(own, phrase);

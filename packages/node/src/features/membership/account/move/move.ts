@@ -67,7 +67,8 @@ export class Move {
 
   /** Saves the settings of the old account, and then replaces them with those of the new one. */
   async #begin(newAccountHex: string, request: MoveOrRenewal): Promise<void> {
-    const { ports, unsavedPhrase } = this.#own;
+    const { ports } = this.#own;
+    const unsavedPhrase = this.#own.phrase.unsaved;
     const { inventory, people, random } = ports;
     const { phrase, oldPhrase = unsavedPhrase, isRenewal } = request;
     const newPhraseKey = keysOfPhrase(phrase).publicKey;

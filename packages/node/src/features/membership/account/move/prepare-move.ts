@@ -26,7 +26,7 @@ export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): 
   const { phrase, force, isRenewal, signal } = request;
   if (own.isMoving) throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
   const account = own.rootOrThrow();
-  const oldPhrase = request.oldPhrase ?? own.unsavedPhrase;
+  const oldPhrase = request.oldPhrase ?? own.phrase.unsaved;
   if (oldPhrase !== undefined) assertOldPhrase(account, oldPhrase);
 
   // Only the account's result matters. The copies of the teams stay on this device, and can sync later.

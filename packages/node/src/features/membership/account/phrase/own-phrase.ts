@@ -1,0 +1,127 @@
+/**
+ * The recovery phrase of this node's account: whether given words are that phrase, and whether the user has it.
+ *
+ * A phrase that this device has *drawn* at random is *unsaved*: it stays in the settings until the user has typed it
+ * back. After that, the device has only the phrase's public key, and its *evidence* of how the user has the words.
+ */
+import type { Store } from "@lattice/kernel";
+import { equalBytes, type Hash, type Reason } from "@lattice/model";
+import type { Inventory } from "../../../../stores/inventory.ts";
+import {
+  mayBeFromPasskey,
+  noteEvidence,
+  notePasskey,
+  phraseEvidence,
+  type PhraseEvidence,
+} from "../../passkeys/phrase-evidence.ts";
+import { FOLLOW_PHRASE } from "../../members/newer-phrase.ts";
+import { mayBeNewer } from "../../people/actor.ts";
+import { keysOfPhrase } from "../../people/phrase/phrase.ts";
+import { isPhraseKeyOf } from "../account-genesis.ts";
+import type { Notes } from "../account-notes.ts";
+import { setUnsavedPhrase, unsavedPhraseIn } from "../account-settings.ts";
+import {
+  OTHER_PHRASE,
+  PHRASE_IN_BOUND_PASSKEY,
+  PHRASE_LOST,
+  PHRASE_UNSAVED,
+  wrongPhrase,
+} from "../phrase-errors.ts";
+
+const FORMER_PHRASE = "this is an earlier recovery phrase of yours: give the present one";
+
+/** The part of `OwnAccount` that the phrase needs. */
+interface AccountCopy {
+  readonly root: Store | undefined;
+  readonly notes: Notes;
+  rootOrThrow(): Store;
+}
+
+export class OwnPhrase {
+  readonly #account: AccountCopy;
+  readonly #inventory: Inventory;
+  /** The roots whose phrase has last come from a passkey without a backup. This is not saved. */
+  readonly #readWithBoundPasskey = new WeakSet<Store>();
+
+  constructor(account: AccountCopy, inventory: Inventory) {
+    this.#account = account;
+    this.#inventory = inventory;
+  }
+
+  /** The phrase that this device has drawn. Undefined once the user has typed it back. */
+  get unsaved(): string | undefined {
+    return unsavedPhraseIn(this.#inventory);
+  }
+
+  /** How the user has the phrase, as far as this device knows. Undefined without a root. */
+  get evidence(): PhraseEvidence | undefined {
+    const { root } = this.#account;
+    return root && phraseEvidence(this.#inventory, root);
+  }
+
+  /** Whether the phrase that a call is given may have come from a passkey without a backup. It then proves nothing. */
+  get mayBeFromBoundPasskey(): boolean {
+    const { root } = this.#account;
+    if (root === undefined) return false;
+    return this.#readWithBoundPasskey.has(root) || this.evidence === "bound-passkey";
+  }
+
+  /** Set if the user may not have the phrase after the loss of their devices. */
+  get whyUnsaved(): Reason | undefined {
+    if (this.unsaved !== undefined) return PHRASE_UNSAVED;
+    const evidence = this.evidence;
+    if (evidence === "bound-passkey") return PHRASE_IN_BOUND_PASSKEY;
+    return evidence === "lost" ? PHRASE_LOST : undefined;
+  }
+
+  /** Throws `permission-denied` unless the phrase is the account's. */
+  assert(phrase: string): void {
+    const { publicKey } = keysOfPhrase(phrase);
+    if (isPhraseKeyOf(this.#account.rootOrThrow(), publicKey)) return;
+    const isFormer = this.#account.notes.formerPhrases.some((each) => equalBytes(each.phraseKey, publicKey));
+    throw wrongPhrase(isFormer ? FORMER_PHRASE : mayBeNewer(OTHER_PHRASE, FOLLOW_PHRASE));
+  }
+
+  /**
+   * Deletes the phrase from this device, because the user has shown that they have it. Throws unless it is the
+   * account's.
+   */
+  async confirm(phrase: string): Promise<void> {
+    this.assert(phrase);
+    const root = this.#account.rootOrThrow();
+    this.#readWithBoundPasskey.delete(root);
+    await noteEvidence(this.#inventory, root.genesisHash, "words");
+    await this.deleteUnsaved();
+  }
+
+  /** Like `confirm`, for a phrase that another call was given. One from a passkey confirms nothing. */
+  async confirmIfTyped(phrase: string): Promise<void> {
+    this.assert(phrase);
+    const mayBeUntyped = mayBeFromPasskey(this.#inventory, this.#account.rootOrThrow().genesisHash);
+    if (!mayBeUntyped && !this.mayBeFromBoundPasskey) await this.confirm(phrase);
+  }
+
+  /**
+   * Remembers that a passkey has given the phrase of an account. One without a backup is evidence only at a sign-in,
+   * because it says nothing against the evidence that a device of the account has already.
+   */
+  async notePasskey(genesisHash: Hash, isSynced: boolean): Promise<void> {
+    const { root } = this.#account;
+    if (root !== undefined && equalBytes(root.genesisHash, genesisHash)) {
+      if (!isSynced) return void this.#readWithBoundPasskey.add(root);
+      this.#readWithBoundPasskey.delete(root);
+    }
+    await notePasskey(this.#inventory, genesisHash, isSynced);
+  }
+
+  async deleteUnsaved(): Promise<void> {
+    if (this.unsaved !== undefined) await setUnsavedPhrase(this.#inventory, undefined);
+  }
+
+  /** Remembers that the user has gone on without the phrase. One that is still on this device is not lost. */
+  async noteLost(): Promise<void> {
+    const { root } = this.#account;
+    if (root === undefined || this.unsaved !== undefined) return;
+    await noteEvidence(this.#inventory, root.genesisHash, "lost");
+  }
+}
