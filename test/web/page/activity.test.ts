@@ -55,7 +55,7 @@ describeOnScreens("the activity of a store", (screen) => {
     await until(async () => expect(await row("ann changed customers/1003").count()).toBe(2));
     await screen.check();
     await screen.use(rows().first().getByRole("link"));
-    expect(page.url()).toContain(`/data/${Buffer.from("customers/1003").toString("hex")}`);
+    await until(() => expect(page.url()).toContain(`/data/${Buffer.from("customers/1003").toString("hex")}`));
   });
 
   it("filters by member and time, and shows new writes while it is open", async () => {

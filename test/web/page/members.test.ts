@@ -112,7 +112,7 @@ describeOnScreens("the members of a store", (screen) => {
     await screen.use(button(dialog(), "Connect"));
     await expectShown(heading("office is connected and has every write"));
     await screen.use(button(dialog(), "Close"));
-    expect(screen.page.url()).toMatch(/\/members$/);
+    await until(() => expect(screen.page.url()).toMatch(/\/members$/));
   });
 
   it("removes a member after a preview, and withdraws an invite", async () => {
