@@ -23,7 +23,8 @@ async function team(): Promise<{ folder: string; photo: string; stores: SharedSt
     await node.answer("node", "set-name", ["ann", "ben", "cara"][at]!);
   await stores[0]!.create();
   for (const guest of stores.slice(1)) await stores[0]!.admit(guest);
-  await stores[0]!.answer("store wait all");
+  // The wait for a family leaves out the grandchild, which has no writes yet.
+  for (const store of [stores[0]!, stores[0]!.deep]) await store.answer("store wait all");
   writeFileSync(join(folder, "photo"), CONTENT);
   return { folder, photo: `@${join(folder, "photo")}`, stores };
 }

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { newKeeper, startNode, temporaryDirectory } from "../harness/daemons/index.ts";
+import { until } from "../harness/until.ts";
 
 it("a keeper carries a store to a new member across a crash, and learns nothing of it", async () => {
   const keeper = newKeeper({ flags: ["--metrics", "0", "--log-level", "debug", "--json"] });
@@ -26,6 +27,8 @@ it("a keeper carries a store to a new member across a crash, and learns nothing 
   const second = JSON.parse(await keeper.start()) as { metrics: string };
   await ben.answer("join", invite);
   expect(await ben.answer("get", "secret-key")).toBe("secret-value");
+  // A join syncs only the root, and the node opens its children in the background.
+  await until(() => ben.answer("store", "status", "--store", "secret-child"));
   await ben.answer("store", "sync", "--store", "secret-child");
   expect((await ben.run(["get", "secret-file", "--store", "secret-child"])).out === content).toBe(true);
   await ben.answer("put", "secret-key", "secret-answer", "--wait", "keeper");

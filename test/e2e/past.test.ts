@@ -105,6 +105,8 @@ describe("the past", () => {
   it("loses the writes in a child store that a revocation cuts later", async () => {
     const [ann, ben] = await startPair(IN_PROCESS);
     const child = ["--store", await ann.answer("store", "create", "docs", "--wait", "all")];
+    // That wait covers only the parent, and Ben's node opens the child in the background.
+    await until(() => ben.answer("store", "status", ...child));
     await ben.answer("put", "stolen", "1", "--wait", "all", ...child);
     const then = (await ann.answer("store", "activity", "--limit", "1", ...child)).split(" ")[0]!;
     await ann.answer("put", "later", "1", ...child);

@@ -176,7 +176,9 @@ class Story {
   async #write({ node }: SharedStore, key: string): Promise<void> {
     const { data, hasRows } = this.#team;
     const store = new SharedStore(node, data);
-    await until(() => store.answer("store status"));
+    // A newcomer's copy opens empty, and refuses a row until the table has arrived.
+    if (hasRows) await store.shows("list issues", /a1 [^]*a2 /);
+    else await until(() => store.answer("store status"));
     await store.answer(hasRows ? `insert issues id=${key} title=written` : `put ${key} written`);
     this.#reads.push([data, hasRows ? `get issues ${key}` : `get ${key}`, /written/]);
   }

@@ -7,6 +7,7 @@ import { createInterface } from "node:readline";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { makeContribution } from "./contributed-type.ts";
 import { expectSame, expectVerified, newNode, startNode, type Daemon } from "../../harness/daemons/index.ts";
+import { until } from "../../harness/until.ts";
 
 /** The example of docs/build/store-types.md, and a copy with another name. */
 const workshop = mkdtempSync(join(tmpdir(), "lattice-e2e-types-"));
@@ -183,10 +184,13 @@ describe("a contributed store type", () => {
     const child = await alice.answer("store", "create", "score", "--type", "example:counter");
     await alice.answer("increment", "3", "--store", child);
     await bob.answer("store", "sync", "--store", parent);
-    await bob.answer("put", "a", "1", "--store", parent);
-    expect(await bob.answer("store", "list")).toMatch(
-      /score.*problem: this node does not know the store type/,
+    // The node adds the child in the background, after its parent has synced.
+    await until(async () =>
+      expect(await bob.answer("store", "list")).toMatch(
+        /score.*problem: this node does not know the store type/,
+      ),
     );
+    await bob.answer("put", "a", "1", "--store", parent);
     await bob.stop();
     await bob.start("--types", counter);
     await bob.answer("store", "sync", "--store", child);
