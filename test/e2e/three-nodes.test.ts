@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { beforeAll, describe, expect, it } from "vitest";
 import { expectVerified, sharedNode, type Daemon } from "../harness/daemons/index.ts";
+import { until } from "../harness/until.ts";
 
 const alice = sharedNode();
 const bob = sharedNode();
@@ -106,6 +107,8 @@ it("watch --json prints the writes of other nodes", async () => {
   // A change from before can arrive if it happened while the stream was starting.
   while (event["key"] === "news/1") event = await next();
   expect(event).toMatchObject({ kind: "put", key: "news/2", value: "fresh", conflicted: false });
+  // Carol can delete only a value that has reached her too.
+  await until(async () => expect(await carol.answer("get", "news/2")).toBe("fresh"));
   await carol.answer("delete", "news/2");
   expect(await next()).toMatchObject({ kind: "delete", key: "news/2" });
   watching.kill("SIGTERM");

@@ -60,6 +60,8 @@ async function expectToLockOutBen({
   phone,
 }: Record<"ann" | "ben" | "phone", Daemon>): Promise<void> {
   await until(() => teamAt(ben).answer("put kept 1 --wait ann"));
+  // That receipt may be the phone's, and release 0.3 cuts without a sync.
+  await teamAt(ann).shows("get kept", /^1$/);
 
   await teamAt(ann).answer("peer revoke ben --yes");
   await teamAt(ann).answer("put later 2");

@@ -26,9 +26,12 @@ it("a team adds a keeper, meets through it, and moves to another, as the example
   const blocks = ["docs/run/keepers.md", "docs/run/move-to-another-keeper.md"].flatMap((page) =>
     blocksOf(page),
   );
-  for (const [at, block] of blocks.entries())
+  for (const [at, block] of blocks.entries()) {
+    // A removal gives the members only a moment to confirm that they know the next keeper.
+    if (block.steps[0]!.command.includes("keeper remove")) await nodes.ann.answer("store", "wait", "all");
     await runBlock(block, nodes, {
       "latticekeeper1…": (at === 0 ? first : second).token,
       "3f9a12c4": first.key,
     });
+  }
 });
