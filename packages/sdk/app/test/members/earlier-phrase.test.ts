@@ -1,4 +1,5 @@
 /** A user has replaced a lost phrase, loses the device too, and then finds the earlier phrase. */
+import { toHex } from "@lattice/model";
 import { expect, it } from "vitest";
 import { failureOf } from "../../../../../test/harness/failure-of.ts";
 import { problemOf } from "../../src/index.ts";
@@ -48,4 +49,27 @@ it("leaves the present phrase in a team from which the earlier one removes the d
   );
   for (const dryRun of [true, false]) expect((await remove(earlier, dryRun)).warnings).toEqual([]);
   await expectRecovery(world, present);
+});
+
+it("does not add the phrase again in a dry run that hears of its removal", async () => {
+  await using world = scene();
+  const laptop = await world.start("laptop");
+  const phone = await world.start("phone");
+  const tablet = await world.start("tablet");
+  const calls = world.mesh.device("laptop").client;
+  await calls.node.createTeam({ name: "flat" });
+  await laptop.savePhrase();
+  await laptop.account.newPhrase();
+  await laptop.savePhrase();
+  for (const each of [phone, tablet]) await each.joinAccount(await laptop.account.link());
+  const phrasesOn = ({ node }: typeof laptop) => node.open("flat").system.recoveryKeysOf(node.self);
+
+  // The team has no keeper, so the phone syncs it only during the dry run.
+  world.mesh.cut(phone.node, laptop.node, tablet.node);
+  await calls.store.revokeDevice({ store: "flat", device: toHex(phrasesOn(laptop)[1]!), force: true });
+  await world.mesh.pass(120_000);
+  world.mesh.heal(phone.node, laptop.node, tablet.node);
+  expect([laptop, phone].map((each) => phrasesOn(each).length)).toEqual([1, 2]);
+  await phone.account.removeDevice("tablet", { dryRun: true });
+  expect(phrasesOn(phone)).toEqual(phrasesOn(laptop).slice(0, 1));
 });

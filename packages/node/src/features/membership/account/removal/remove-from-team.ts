@@ -35,10 +35,11 @@ export async function removeFromTeam(
     if (hasGoneAlong || !isRevocationDue(own, root, { device, plan })) continue;
     removals.push(await removeOne(own, root, { device, plan, cover }));
   }
+  if (plan.isDryRun === true) return removals;
 
   // Only a removal as of an earlier time can cut a checkpoint. This runs even if no revocation was due, so that it
   // finishes an earlier attempt.
-  if (plan.isDryRun !== true && plan.sinceMs !== undefined) await undoCheckpoints(own, root, plan.signal);
+  if (plan.sinceMs !== undefined) await undoCheckpoints(own, root, plan.signal);
   await cover.restore();
   return removals;
 }
