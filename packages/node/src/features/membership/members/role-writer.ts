@@ -212,16 +212,18 @@ function deviceRemovalWarnings(root: Store, member: PubKey, targets: readonly Pu
     );
 
   const addedPhrases = targets.filter((key) => includesBytes(phrases, key) && !equalBytes(key, member));
-  for (const key of addedPhrases)
-    warnings.push(
-      `the device has added the recovery phrase ${shortForm(key)}, which goes with it: unless that is a thief's, keep it by this id, or let its person add it again`,
-    );
+  warnings.push(...addedPhrases.map(takesAddedPhrase));
 
   if (includesBytes(phrases, member) && deviceCount > 0)
     warnings.push(
       "the devices that the phrase has admitted go with it, because a thief can make its own look like the first: keep those that you know",
     );
   return warnings;
+}
+
+/** The warning about a recovery key that goes with the device that has added it. */
+export function takesAddedPhrase(recoveryKey: PubKey): string {
+  return `the device has added the recovery phrase ${shortForm(recoveryKey)}, which goes with it: unless that is a thief's, keep it by this id, or let its person add it again`;
 }
 
 function cannotRemoveItself(): LatticeError {

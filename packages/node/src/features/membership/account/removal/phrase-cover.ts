@@ -6,9 +6,9 @@
  * node adds a fresh key for the same phrase.
  */
 import type { Store } from "@lattice/kernel";
-import { say, type PubKey, type Reason } from "@lattice/model";
-import { shortForm } from "@lattice/model/internal/short-form";
+import type { PubKey, Reason } from "@lattice/model";
 import type { RoleOutcome } from "../../members/role-steps.ts";
+import { takesAddedPhrase } from "../../members/role-writer.ts";
 import { isCovered, mayAddPhrase, recoveryKeysFor } from "../../people/phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
 
@@ -40,9 +40,8 @@ export class PhraseCover {
     return { ...outcome, warnings: outcome.warnings?.filter((each) => !this.#isAboutPhrase(each)) ?? [] };
   }
 
-  /** That warning has no code, so it is found by its text. */
   #isAboutPhrase(warning: Reason): boolean {
-    return this.#recoveryKeys.some((key) => say(warning).includes(`phrase ${shortForm(key)}`));
+    return this.#recoveryKeys.some((key) => warning === takesAddedPhrase(key));
   }
 
   /** Adds the phrase again if the removal has taken it. */
