@@ -82,10 +82,8 @@ export async function recoveryGaps(parts: AccountParts, counts: KeeperTest = () 
 }
 
 function phraseGaps(own: OwnAccount): Gap[] {
-  const gaps: Gap[] = [];
   const { whyUnsaved } = own.phrase;
-  if (whyUnsaved !== undefined) gaps.push({ kind: "phrase", reason: whyUnsaved });
-  return gaps;
+  return whyUnsaved === undefined ? [] : [{ kind: "phrase", reason: whyUnsaved }];
 }
 
 function stateGaps(own: OwnAccount): Gap[] {

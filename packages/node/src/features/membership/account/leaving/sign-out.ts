@@ -19,8 +19,8 @@ import { hasNoData } from "../data-store.ts";
 import { MOVE_UNFINISHED } from "../move/move-findings.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { PHRASE_IN_BOUND_PASSKEY } from "../phrase-errors.ts";
+import type { Gap } from "../recovery-gaps.ts";
 import { usableCopyOf } from "../teams/team-copies.ts";
-import { assertPhraseAtHand, doubtSettledBy } from "./assert-phrase-at-hand.ts";
 
 type AccountState = { kind: "unused" } | { kind: "active" | "leaving" | "ended"; root: Store };
 
@@ -37,18 +37,18 @@ export async function assertMaySignOut(
   if (state.kind === "ended") assertPrivateRowsSent(own, state.root);
   if (state.kind !== "active") return;
 
-  const settledDoubt = doubtSettledBy(own, phrase);
-  const gaps = await confirmedGaps(parts, signal);
-  // This device has nothing to lose of a team that it lacks.
-  const gap = gaps.find((each) => each.kind !== "missing" && each.reason !== settledDoubt);
+  if (phrase !== undefined) own.phrase.assert(phrase);
+  const hasShownPhrase = phrase !== undefined && !own.phrase.mayBeFromBoundPasskey;
+  // This device has nothing to lose of a team that it lacks, and a user who has just shown the phrase has it.
+  const matters = ({ kind }: Gap): boolean => kind !== "missing" && !(kind === "phrase" && hasShownPhrase);
+  const gap = (await confirmedGaps(parts, signal)).find(matters);
   if (gap !== undefined) throw notSaved(gap.reason);
   assertNoTeamHasRemovedDevice(own);
-  // A passkey without a backup does not show that the synced one still exists.
-  const needsSyncedPasskey = own.phrase.evidence === "synced-passkey";
-  if (needsSyncedPasskey && phrase !== undefined && own.phrase.mayBeFromBoundPasskey)
-    throw notSaved(PHRASE_IN_BOUND_PASSKEY);
-  // This comes last, so that nobody is asked for a passkey and then refused.
-  assertPhraseAtHand(own, phrase);
+
+  // The user may have deleted a synced passkey since this device last read it, and one without a backup says nothing
+  // about that. This check comes last, so that nobody is asked for a passkey and then refused.
+  if (own.phrase.evidence === "synced-passkey" && !hasShownPhrase)
+    throw phrase === undefined ? needsPasskeyOrWords() : notSaved(PHRASE_IN_BOUND_PASSKEY);
 }
 
 /** Leaves the teams and the account with this device alone, and waits briefly for confirmations. Never rejects. */
@@ -70,6 +70,11 @@ function stateOf(own: OwnAccount): AccountState {
   if (own.whyEnded !== undefined) return { kind: "ended", root };
   if (own.isActive(root)) return { kind: "active", root };
   return { kind: own.ports.departures.stateOf(root)?.kind === "leaving" ? "leaving" : "ended", root };
+}
+
+function needsPasskeyOrWords(): LatticeError {
+  const text = reason`the phrase may be only in a passkey, which may have been deleted: ${advice("give-phrase", "give the phrase")} from that passkey or from your copy, ${advice("check-phrase", "confirm your copy")}, or ${advice("force", "force it")}`;
+  return new LatticeError("permission-denied", coded("phrase-needed", {}, text));
 }
 
 function notSaved(why: Reason): LatticeError {
