@@ -83,6 +83,12 @@ export class Connector {
     return this.#peerings.sessionsWith(peer);
   }
 
+  /** The code of the peer's last answer, if that was a refusal. */
+  refusalCode(store: Store, peer: PubKey): string | undefined {
+    const { session, failure } = this.peeringWith(store, peer);
+    return session?.isLive !== true && failure?.kind === "refused" ? failure.code : undefined;
+  }
+
   /** The peers whose last answer was a refusal with this code. `grantCount` is how many grants this node had then. */
   refusals(store: Store, code: string): { peer: PubKey; message: string; grantCount: number }[] {
     const refusals = [];

@@ -44,6 +44,5 @@ async function appealInRoot(peer: PubKey, ports: Ports): Promise<void> {
 }
 
 function isRefused(store: Store, peer: PubKey, { connector }: Ports): boolean {
-  const { session, failure } = connector.peeringWith(store, peer);
-  return session?.isLive !== true && failure?.kind === "refused";
+  return connector.refusalCode(store, peer) !== undefined;
 }

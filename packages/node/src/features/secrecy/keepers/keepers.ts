@@ -166,7 +166,7 @@ export class Keepers implements NodeFeature {
     const root = catalog.openRootOf(store);
     // With a larger token, files may fit that did not before.
     for (const each of [root, ...catalog.below(root)]) files?.wake(each, identity);
-    const isRefused = (): boolean => this.#refusal(root, identity) !== undefined;
+    const isRefused = (): boolean => this.#options.connector.refusalCode(root, identity) !== undefined;
     let error = await this.#sync(root, identity, choice.signal);
     // A keeper with an old copy may not know this node. A refusal adds an appeal to the next attempt.
     if (error !== undefined && isRefused()) error = await this.#sync(root, identity, choice.signal);
@@ -305,7 +305,9 @@ export class Keepers implements NodeFeature {
     const { receipts, membership } = this.#options;
     return (this.#kept.get(store)?.list.present() ?? [])
       .filter(
-        ({ identity }) => receipts.isAbsent(store, identity) && this.#refusal(store, identity) !== OUTDATED,
+        ({ identity }) =>
+          receipts.isAbsent(store, identity) &&
+          this.#options.connector.refusalCode(store, identity) !== OUTDATED,
       )
       .map(({ identity }) =>
         this.#options.account.isGuest(store, identity)
@@ -365,15 +367,10 @@ export class Keepers implements NodeFeature {
   /** Returns a warning if the keeper's software is too old for the root. */
   outdated(root: Store, identity: PubKey): Reason[] {
     const known = this.#options.upgrades.levelOf(identity, root.system.levelNow());
-    if (known !== "waiting" && this.#refusal(root, identity) !== OUTDATED) return [];
+    if (known !== "waiting" && this.#options.connector.refusalCode(root, identity) !== OUTDATED) return [];
     const keeper = this.#options.membership.labelOf(root, identity);
     const text = `${keeper} runs an older Lattice, and lets no newcomer in or sync: its operator must update it`;
     return [coded("keeper-outdated", { keeper }, text)];
-  }
-
-  #refusal(root: Store, keeper: PubKey): string | undefined {
-    const { session, failure } = this.#options.connector.peeringWith(root, keeper);
-    return session?.isLive !== true && failure?.kind === "refused" ? failure.code : undefined;
   }
 
   /** A thief may have replaced the keeper, which then gives a recovered device only the root. */

@@ -5,7 +5,7 @@
  * the teams and private files, and refuses a move that would lose something. The user can override that with `force`.
  */
 import type { Store } from "@lattice/kernel";
-import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
+import { advice, coded, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { isCovered } from "../../people/phrases.ts";
 import { isPhraseKeyOf } from "../account-genesis.ts";
@@ -101,13 +101,12 @@ function mayLackData(own: OwnAccount, account: Store): LatticeError {
 /** Says why a keeper that has answered does not help. Undefined if one is out of reach, and may have what is missing. */
 function answerOfKeeper({ ports }: OwnAccount, account: Store): string | undefined {
   const { membership, connector } = ports;
-  const peerings = membership.keepersOf(account).map((keeper) => connector.peeringWith(account, keeper));
-  const live = peerings.filter(({ session }) => session?.isLive === true);
-  const refusing = peerings.filter(
-    ({ session, failure }) => session?.isLive !== true && failure?.kind === "refused",
-  );
-  if (peerings.length === 0 || live.length + refusing.length < peerings.length) return undefined;
-  return live.length > 0
+  const keepers = membership.keepersOf(account);
+  const isLive = (keeper: PubKey): boolean => connector.session(account, keeper)?.isLive === true;
+  const hasAnswered = (keeper: PubKey): boolean =>
+    isLive(keeper) || connector.refusalCode(account, keeper) !== undefined;
+  if (keepers.length === 0 || !keepers.every(hasAnswered)) return undefined;
+  return keepers.some(isLive)
     ? "its keeper lacks some too"
     : "its keeper has lost it or does not know this device";
 }
