@@ -24,6 +24,7 @@ import {
 } from "@lattice/model";
 import { KeyKind } from "@lattice/systemstore";
 import { teamName } from "../../../stores/store-name.ts";
+import { namesFormerMember } from "../joining/refusals.ts";
 import { includesBytes } from "../members/key-checks.ts";
 import { assertKeepsNewerPhrase } from "../members/newer-phrase.ts";
 import { assertNoEviction } from "../members/preview/cut-warnings.ts";
@@ -200,7 +201,7 @@ async function prepareTeams({ plan }: In<"out-of-account">, { own, joiner }: Par
 
   // If the person is out of a team, only an admin can let them back in. Repeating the removal would not help, so such a
   // team is a warning and not a failure.
-  const isPersonOut = ({ error }: TeamFailure): boolean => codeIn(reasonOf(error))?.code === "awaiting-admin";
+  const isPersonOut = ({ error }: TeamFailure): boolean => namesFormerMember(error);
   const warnings = [
     ...plan.warnings,
     ...notEntered.filter(isPersonOut).map(onlyAdminsCanRemove),

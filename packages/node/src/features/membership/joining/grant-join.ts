@@ -12,6 +12,7 @@ import { equalBytes, LatticeError, type PubKey } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import type { JoinGrant } from "@lattice/sync";
 import { inviteId, verifyInviteProof, type InviteState } from "@lattice/systemstore";
+import { isSamePerson } from "../members/key-checks.ts";
 import { claimedBoxes } from "../passkeys/stored-boxes.ts";
 import { recoveryKeysWith, type Recovery } from "../people/boxes.ts";
 import { formerPhraseWith } from "../people/readmissions.ts";
@@ -125,7 +126,7 @@ function assertMayServeRecovery({ store, isShutOutByOthers }: JoinAttempt, recov
   // A removed node lacks its revocation, which may have ended the phrase too. The peer that refuses it knows, and can
   // serve the recovery. Without such a peer, this node answers, because a thief may have removed it.
   const mayRemovePhrase = (key: PubKey): boolean =>
-    !equalBytes(system.personOf(key), system.personOf(recoveryKey)) && roster.mayRevoke(key, recoveryKey);
+    !isSamePerson(system, key, recoveryKey) && roster.mayRevoke(key, recoveryKey);
   if (isShutOutByOthers?.(store) === true && system.memberKeys().some(mayRemovePhrase))
     throw new LatticeError("unavailable", "this node was removed, so another member must check the phrase");
 }

@@ -12,6 +12,7 @@ import type { RemovalSource } from "../../../stores/inventory.ts";
 import type { Stores } from "../../../stores/stores.ts";
 import type { MemberPorts } from "../../copies/receipts/member-ports.ts";
 import { grantCountOf } from "../people/readmissions.ts";
+import { isSamePerson } from "./key-checks.ts";
 
 interface RemovalClaimsOptions extends Pick<MemberPorts, "catalog" | "connector" | "membership"> {
   readonly stores: Stores;
@@ -50,7 +51,7 @@ export class RemovalClaims {
   /** Like `isShutOut`, but the refusal must come from a keeper or another person. */
   isShutOutByOthers(root: Store): boolean {
     const { system, author } = root;
-    const isOther = (peer: PubKey): boolean => !equalBytes(system.personOf(peer), system.personOf(author));
+    const isOther = (peer: PubKey): boolean => !isSamePerson(system, peer, author);
     return this.#present(root).some((claim) => isOther(claim.source.peer) && !this.isDisputed(root, claim));
   }
 
@@ -60,9 +61,8 @@ export class RemovalClaims {
    */
   mayContest(root: Store, target: PubKey): boolean {
     const { system, roster, author } = root;
-    const person = system.personOf(target);
-    if (!roster.can(author, "own") || equalBytes(person, system.personOf(author))) return false;
-    return this.#all(root).some(({ source }) => source && equalBytes(system.personOf(source.peer), person));
+    if (!roster.can(author, "own") || isSamePerson(system, target, author)) return false;
+    return this.#all(root).some(({ source }) => source && isSamePerson(system, source.peer, target));
   }
 
   isDisputed(root: Store, { source }: RemovalClaim): boolean {

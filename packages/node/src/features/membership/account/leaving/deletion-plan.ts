@@ -16,6 +16,7 @@ import {
   type Reason,
 } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
+import { isSamePerson } from "../../members/key-checks.ts";
 import { FOLLOW_PHRASE } from "../../members/newer-phrase.ts";
 import type { AccountParts } from "../account-parts.ts";
 import { newerPhraseMaker } from "../move/move-findings.ts";
@@ -122,6 +123,5 @@ async function syncBeforeEnding(own: OwnAccount, root: Store, request: LeaveRequ
 function hasOtherPeople({ system, author }: Store): boolean {
   const isPresent = (key: PubKey): boolean =>
     system.isMember(key) || system.recoveryKeys().some((each) => equalBytes(each, key));
-  const isOwn = (key: PubKey): boolean => equalBytes(system.personOf(key), system.personOf(author));
-  return system.allKeys().some((key) => isPresent(key) && !isOwn(key));
+  return system.allKeys().some((key) => isPresent(key) && !isSamePerson(system, key, author));
 }

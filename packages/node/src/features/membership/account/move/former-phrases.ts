@@ -11,6 +11,7 @@ import { open, seal, type KeyPair } from "@lattice/keyring/hpke";
 import { equalBytes, SEED_BYTES, utf8, type PubKey, type Random } from "@lattice/model";
 import type { account } from "@lattice/proto";
 import { FORMER_ACCOUNTS_MAX } from "../../../../limits.ts";
+import { includesBytes } from "../../members/key-checks.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { recoveryKeysFor } from "../../people/phrases.ts";
 import type { Notes } from "../account-notes.ts";
@@ -71,7 +72,9 @@ export function seniorPhrase(notes: Notes, root: Store, phrase: string): string 
     keys: recoveryKeysFor(root, keysOfPhrase(words).publicKey),
   }));
   const oldestFirst = root.system.recoveryKeysOf(root.author);
-  const [senior] = oldestFirst.flatMap((key) => candidates.find(({ keys }) => includesKey(keys, key)) ?? []);
+  const [senior] = oldestFirst.flatMap(
+    (key) => candidates.find(({ keys }) => includesBytes(keys, key)) ?? [],
+  );
   return senior?.words ?? phrase;
 }
 
@@ -81,7 +84,7 @@ export function usableRecoveryKeys({ phraseKey, formerPhrases }: Notes, root: St
   const phraseKeys = phraseKey ? [phraseKey, ...formerKeys] : formerKeys;
   const usable = phraseKeys.flatMap((each) => recoveryKeysFor(root, each));
   // `recoveryKeysFor` also finds keys that have been removed.
-  return root.system.recoveryKeysOf(root.author).filter((key) => includesKey(usable, key));
+  return root.system.recoveryKeysOf(root.author).filter((key) => includesBytes(usable, key));
 }
 
 /**
@@ -89,7 +92,7 @@ export function usableRecoveryKeys({ phraseKey, formerPhrases }: Notes, root: St
  */
 export function lostRecoveryKeys(notes: Notes, root: Store): PubKey[] {
   const usable = usableRecoveryKeys(notes, root);
-  return formerRecoveryKeys(notes, root).filter((key) => !includesKey(usable, key));
+  return formerRecoveryKeys(notes, root).filter((key) => !includesBytes(usable, key));
 }
 
 /**
@@ -104,16 +107,12 @@ export function newerRecoveryKeys(notes: Notes, root: Store): PubKey[] {
 
   // Former phrases count, because two devices may each have replaced the same lost phrase.
   const known = [...recoveryKeysFor(root, notes.phraseKey), ...formerRecoveryKeys(notes, root)];
-  const start = oldestFirst.findIndex((key) => includesKey(known, key));
+  const start = oldestFirst.findIndex((key) => includesBytes(known, key));
   // No phrase of the account is in this root, so no key is newer. Another finding reports that.
   if (start < 0) return [];
-  return oldestFirst.slice(start).filter((key) => !includesKey(known, key));
+  return oldestFirst.slice(start).filter((key) => !includesBytes(known, key));
 }
 
 export function formerRecoveryKeys({ formerPhrases }: Notes, root: Store): PubKey[] {
   return formerPhrases.flatMap(({ phraseKey }) => recoveryKeysFor(root, phraseKey));
-}
-
-function includesKey(keys: readonly PubKey[], key: PubKey): boolean {
-  return keys.some((each) => equalBytes(each, key));
 }
