@@ -18,8 +18,6 @@ import { assertConfirmed } from "./team-steps.ts";
 import { confirmMove, EARLIER_BACKUPS, withMove } from "./with-move.ts";
 import { withPhrase } from "./with-phrase.ts";
 
-/** A backup has the account of the phrase that its device had at that time. */
-
 const PRINTED_UNCHECKED =
   'the phrase is printed, and no longer on this device: "account phrase --phrase" checks your copy, and "account new-phrase" replaces a lost one';
 

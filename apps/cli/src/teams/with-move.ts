@@ -5,6 +5,7 @@ import type { Context } from "../line/context.ts";
 import { readText } from "../people/read-phrase.ts";
 import { assertConfirmed } from "./team-steps.ts";
 
+/** A backup has the account of the phrase that its device had at that time. */
 export const EARLIER_BACKUPS =
   'earlier backups of this device open only with its old phrase: make a new one with "account backup"';
 

@@ -359,8 +359,8 @@ export class OwnAccount {
     const move = reason`if both are yours, ${advice("bring-teams", "bring its teams along")}, which gives them to all devices of the account that it enters`;
     // Deleting an account that has ended only takes it off this device. An archived one would be deleted everywhere.
     const { whyEnded } = this;
-    const isLeftOver = whyEnded !== undefined && codeIn(whyEnded)?.code !== "account-ended";
-    if (!isLeftOver) return reason`this device has another account: ${move}`;
+    const isArchived = whyEnded !== undefined && codeIn(whyEnded)?.code === "account-ended";
+    if (whyEnded === undefined || isArchived) return reason`this device has another account: ${move}`;
     return reason`this device has another account, which has ended here: first ${advice("delete-account", "delete it")}; or, ${move}`;
   }
 

@@ -46,7 +46,8 @@ export async function planDeletion(parts: AccountParts, request: LeaveRequest): 
   const phrase = phraseFor(own, request, "deleting an account");
   // Another device may have listed further teams. With `force`, the deletion goes on even if this sync fails.
   await syncBeforeEnding(own, own.rootOrThrow(), request);
-  // The sync may have shown that the account has removed this device.
+  // The sync may have shown that the account has removed this device, and `activeRootOrThrow` then throws that. It would
+  // also refuse an archived account, which `isActive` accepts.
   if (!own.isActive(own.rootOrThrow())) own.activeRootOrThrow();
   own.rootOrThrow().gate.assert("system-write");
 

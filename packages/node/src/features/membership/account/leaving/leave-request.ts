@@ -41,8 +41,8 @@ export function assertNotOnlyOwner(root: Store): void {
   // With `isPerson`, the person's other devices do not count as further owners, because they leave too.
   if (!root.roster.isLastOwner(root.author, { isPerson: true })) return;
   const team = teamName(root);
-  const hasOtherPeople = root.system.memberKeys().length > root.system.devicesOf(root.author).length;
-  const nameOwner = hasOtherPeople
+  const hasOtherMembers = root.system.memberKeys().length > root.system.devicesOf(root.author).length;
+  const nameOwner = hasOtherMembers
     ? reason`${advice("name-owner", "make another member an owner")}, or `
     : "";
   const text = reason`you are the only owner of "${team}": ${nameOwner}${advice("destroy", "destroy it")}`;

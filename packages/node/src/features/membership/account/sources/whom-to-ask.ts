@@ -104,8 +104,8 @@ function otherDevicesIn({ system, author }: Store): PubKey[] {
 }
 
 /**
- * The devices that have a known address, by default the account's other ones. Those that were heard last come first, because they are the
- * most likely to still exist.
+ * The devices that have a known address, by default the account's other ones. Those that were heard last come first,
+ * because they are the most likely to still exist.
  */
 function knownDevices(own: OwnAccount, devices: PubKey[] = otherDevices(own)): Sources {
   const { reach, lastSeen } = own.ports;
