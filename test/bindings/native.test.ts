@@ -28,12 +28,14 @@ const FILE_BYTES = 2_500_000;
 
 const folder = suiteDirectory();
 const keeper = new KeeperForPages();
+/** All tests create their teams in one account of the keeper, and together need more than the default of 10. */
+const token = (): string => keeper.token({ teamCountMax: 20 });
 const programs = {} as Record<(typeof LANGUAGES)[number], Programs>;
 const members: NativeMember[] = [];
 
 function member(language: (typeof LANGUAGES)[number]): NativeMember {
   const own = join(folder, `member-${members.length}`);
-  members.push(new NativeMember(own, () => [...programs[language].Member, own, keeper.token()]));
+  members.push(new NativeMember(own, () => [...programs[language].Member, own, token()]));
   return members.at(-1)!;
 }
 
@@ -65,7 +67,7 @@ describe("one team of Swift, Kotlin and a page", () => {
   afterAll(killAll);
 
   it("is created by Swift, and joined by the others", async () => {
-    await swift.run("create", "secret-team", keeper.token());
+    await swift.run("create", "secret-team", token());
     await swift.run("name", "Ann");
     await kotlin.run("join", await swift.run("invite"), "Ben");
     page = await browser.open(site.url());
@@ -173,7 +175,7 @@ describe.each(LANGUAGES)("%s", (language) => {
     const tablet = member(other);
     const secrets = (): string[] =>
       readdirSync(phone.folder).filter((name) => /^lattice\.[\da-f]{64}$/.test(name));
-    await phone.run("create", "home", keeper.token());
+    await phone.run("create", "home", token());
     await phone.run("add", "milk");
     await phone.run("note", "private");
     expect(await phone.ask("sign-out")).toMatch(/^error failed-precondition: /);
@@ -208,13 +210,13 @@ describe.each(LANGUAGES)("%s", (language) => {
   it("copies a team, moves to another account, and does without a lost phrase", async () => {
     const phone = member(language);
     const tablet = member(language);
-    await phone.run("create", "home", keeper.token());
+    await phone.run("create", "home", token());
     await phone.run("add", "milk");
     await tablet.run("join", await phone.run("invite"), "tablet");
     const oldPhrase = await tablet.run("phrase");
     expect(await tablet.run("leave")).toBe("keys-remain");
-    await tablet.run("create", "club", keeper.token());
-    await phone.run("copy", "next", keeper.token());
+    await tablet.run("create", "club", token());
+    await phone.run("copy", "next", token());
     expect(await phone.run("await", 1)).toBe("milk");
     const phrase = await phone.run("phrase");
     await tablet.run("move", await phone.run("link"), phrase, oldPhrase);
@@ -228,7 +230,7 @@ describe.each(LANGUAGES)("%s", (language) => {
 
   it("loses no acknowledged write in a kill", async () => {
     const phone = member(language);
-    await phone.run("create", "kills", keeper.token());
+    await phone.run("create", "kills", token());
     const ids: string[] = [];
     for (let round = 1; round <= 4; round++) {
       for (let count = 0; count < 2 * round; count++) ids.push(await phone.run("add", "row"));
@@ -250,7 +252,7 @@ describe("a team of 10,000 rows", () => {
   beforeAll(async () => {
     team = await todos.create({
       name: "large",
-      token: keeper.token(),
+      token: token(),
       keeper: keeper.running.addresses[0],
       device,
     });
@@ -288,7 +290,7 @@ describe("a team of 10,000 rows", () => {
   it.each(LANGUAGES)("is shown by the example in %s", async (language) => {
     const small = await todos.create({
       name: language,
-      token: keeper.token(),
+      token: token(),
       keeper: keeper.running.addresses[0],
       device,
     });

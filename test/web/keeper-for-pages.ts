@@ -47,7 +47,7 @@ export class KeeperForPages {
     await this.#running?.close();
   }
 
-  token(options: { readonly expiresInMs?: number } = {}): string {
+  token(options: { readonly expiresInMs?: number; readonly teamCountMax?: number } = {}): string {
     return keeperToken({ dataDirectory: this.dataDirectory, account: "site", ...options });
   }
 }
