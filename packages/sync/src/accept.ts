@@ -16,7 +16,7 @@ export interface AcceptOptions {
    * The peer gets the same answer in both cases, so that strangers cannot probe for stores.
    */
   readonly admit: (hello: sync.Hello, rest: { frames: AsyncIterator<Uint8Array>; first: Frame }) => boolean;
-  /** If the peer was a member once, it may learn why it is refused. Returns undefined for others. */
+  /** A former member may learn why it is refused, and so may a peer that one has admitted. Returns undefined for others. */
   readonly whyRemoved?: (hello: sync.Hello) => string | undefined;
 }
 

@@ -5,6 +5,7 @@
  * appeal therefore holds the latest such op of each author.
  */
 import {
+  bytesKey,
   compareBytes,
   decodeIntention,
   equalBytes,
@@ -45,10 +46,35 @@ export function verifyAppeal(
   return false;
 }
 
+/**
+ * The *sponsor* of an unknown peer: the key in this node's log that has admitted it, directly or through other unknown
+ * keys. The admission must name the peer, so a stranger gains nothing from somebody else's appeal.
+ */
+export function sponsorIn(
+  { roster, id: storeId }: SharedStore,
+  appeal: sync.Batch,
+  peer: PubKey,
+): PubKey | undefined {
+  const admitterByKey = new Map<string, PubKey>();
+  for (const intention of changesIn(appeal, storeId)) {
+    const op = changeOfMembersIn(intention);
+    if (op?.oneofKind === "admit") admitterByKey.set(bytesKey(op.admit.member), intention.author);
+  }
+
+  let key: PubKey | undefined = peer;
+  while (key !== undefined && !roster.wasAdmitted(key)) {
+    const admitted = bytesKey(key);
+    key = admitterByKey.get(admitted);
+    // Each admission is followed once, because keys can admit each other in a circle.
+    admitterByKey.delete(admitted);
+  }
+  return key;
+}
+
 /** The changes of one store's members that an appeal holds with valid signatures. */
 export function* changesIn(appeal: sync.Batch, storeId: StoreId): Iterable<Intention> {
   for (const intention of authentic(fromBatchFrame(appeal)))
-    if (equalBytes(intention.storeId, storeId) && isChangeOfMembers(intention)) yield intention;
+    if (equalBytes(intention.storeId, storeId) && changeOfMembersIn(intention) !== undefined) yield intention;
 }
 
 /** Reads from the end, because a signature covers the unsigned intentions before it. Stops at the first forgery. */
@@ -69,12 +95,12 @@ function* authentic(items: readonly Offered[]): Iterable<Intention> {
   }
 }
 
-function isChangeOfMembers({ ops }: Intention): boolean {
+function changeOfMembersIn({ ops }: Intention): weaver.SystemOp["op"] | undefined {
   try {
     const { op } = decodeBounded(weaver.Ops, ops, FRAME_FIELD_COUNT_MAX);
-    return op.oneofKind === "system" && changesMembers(op.system);
+    return op.oneofKind === "system" && changesMembers(op.system) ? op.system.op : undefined;
   } catch {
     // An op that cannot be decoded changes nothing.
-    return false;
+    return undefined;
   }
 }

@@ -1,4 +1,4 @@
-export { changesIn, makeAppeal, verifyAppeal } from "./appeal.ts";
+export { changesIn, makeAppeal, sponsorIn, verifyAppeal } from "./appeal.ts";
 export { JOIN_PROTOCOL, SYNC_PROTOCOL, type SyncChannel } from "./channel.ts";
 export type { PeerSoftware, SessionExtension, SessionPort } from "./extension.ts";
 export { addresses } from "./extensions/addresses.ts";

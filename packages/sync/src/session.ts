@@ -32,7 +32,7 @@ import { Intake } from "./intake.ts";
 import { Opening } from "./opening.ts";
 import { Outbox, type Outgoing } from "./outbox.ts";
 import { PeerClock } from "./peer-clock.ts";
-import { readRefusal } from "./refusal.ts";
+import { readRefusal, REMOVED } from "./refusal.ts";
 
 const VERSION = /^\d[\w.+-]{0,31}$/;
 const OPENING: ReadonlySet<Frame["oneofKind"]> = new Set(["hello", "frontier", "batch", "drained"]);
@@ -47,6 +47,8 @@ export interface SessionOptions<Given extends SharedStore = Store> {
   readonly version?: string | undefined;
   /** The level of the store; see `OUTDATED`. */
   readonly level?: number;
+  /** Puts names in place of the keys in a refusal as removed. */
+  readonly withNames?: (text: string) => string;
   readonly onHello?: (software: PeerSoftware) => void;
   /** Both sides hold the same set. */
   readonly onSame?: () => void;
@@ -366,10 +368,17 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
       case "fetch":
         return this.#outbox.serve(frame.fetch.ids as IntentionId[]);
       case "refused":
-        return void this.#finish({ kind: "refused", ...readRefusal(frame.refused, this.#options.level) });
+        return this.#endAsRefused(frame.refused);
       default:
         return this.#pass(frame);
     }
+  }
+
+  #endAsRefused(refused: sync.Refused): void {
+    const { level, withNames } = this.#options;
+    const { code, message } = readRefusal(refused, level);
+    const named = code === REMOVED ? withNames?.(message) : undefined;
+    void this.#finish({ kind: "refused", code, message: named ?? message });
   }
 
   /** Ignores a frame that no active extension takes. */

@@ -169,16 +169,16 @@ describe("a role that a recovery has taken from another device", () => {
     expect((await accountOf(tablet)).teams).toMatchObject([{ role: "reader" }]);
   });
 
-  it("is never confirmed for a person who was removed", async () => {
+  it("ends when a member says that the person was removed", async () => {
     await using mesh = new Mesh();
     const tablet = await recovered(mesh, (ann) =>
       ann.client.store.revoke({ store: "flat", member: "ben", force: true }),
     );
-    mesh.keeper().start();
     await started(mesh, "laptop");
-    await mesh.pass(120_000);
-    const { teams } = await accountOf(tablet);
-    expect(teams).toMatchObject([{ saved: false, roleUnconfirmed: true }]);
+    await mesh.until(async () => (await accountOf(tablet)).teams[0]!.state === "ended", 120_000);
+    await expect(tablet.client.store.wait({ store: "flat", members: ["laptop"] })).rejects.toThrow(
+      "who is no longer a member",
+    );
   });
 
   it("needs no confirmation if nobody outranks the person", async () => {

@@ -17,7 +17,7 @@ import type { PeeringsOptions } from "./peerings.ts";
 export interface AcceptPolicy
   extends Pick<PeeringsOptions, "stores" | "peersOf">, Pick<AppealOptions, "keeping"> {
   /** See `AcceptOptions.whyRemoved`. */
-  readonly whyRemoved?: (store: Store, peer: PubKey) => string | undefined;
+  readonly whyRemoved?: (store: Store, peer: PubKey, appeal: sync.Batch | undefined) => string | undefined;
   /** Returns a promise if the peer's session should wait for a store that is opening, or whose files are being switched. */
   readonly whenOpen?: (genesisHash: Hash, peer: PubKey) => Promise<void> | undefined;
 }
@@ -46,7 +46,7 @@ export class Acceptor {
       whenReady: (hello) => whenOpen?.(hello.genesisHash as Hash, channel.peer),
       whyRemoved: (hello) => {
         const store = storeOf(hello);
-        return store && whyRemoved?.(store, channel.peer);
+        return store && whyRemoved?.(store, channel.peer, hello.appeal);
       },
       admit: (hello, rest) => {
         this.#silent.delete(channel);

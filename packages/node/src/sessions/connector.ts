@@ -43,6 +43,8 @@ import type { Features } from "../feature.ts";
 export interface SyncPolicy extends PeeringsOptions, AcceptPolicy {
   /** See `SessionOptions.mayRead`. */
   readonly mayRead?: (store: Store, peer: PubKey) => boolean;
+  /** See `SessionOptions.withNames`. */
+  readonly withNames?: (store: Store, text: string) => string;
 }
 
 export interface ConnectorOptions extends SyncPolicy {
@@ -306,6 +308,7 @@ export class Connector {
       version: this.#options.version,
       level: peering.store.system.levelNow(),
       mayRead: () => this.#options.mayRead?.(peering.store, peering.peer) ?? true,
+      withNames: (text) => this.#options.withNames?.(peering.store, text) ?? text,
       appeal: this.#appeals(peering) ? makeAppeal(peering.store) : undefined,
       extend: (port) => features.extend(port, channel.route),
       onHello: () => void features.emit("onHello", session),

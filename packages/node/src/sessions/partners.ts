@@ -51,7 +51,9 @@ export function partnersOf({
     below: (root) => catalog.below(root),
     mayRead: (store, peer) => membership.mayRead(store, peer),
     keeping,
-    whyRemoved: (store, peer) => membership.whyRemoved(store, peer),
+    whyRemoved: (store, peer, appeal) =>
+      membership.whyRemoved(store, peer) ?? (appeal && membership.whyAppealFails(store, peer, appeal)),
+    withNames: (store, text) => membership.withNames(store, text),
     whenOpen: (genesisHash, peer) => {
       // The members are not known yet, so everybody waits, whatever store they ask for.
       const opening = startup.whenRootsOpen();

@@ -7,7 +7,9 @@
  */
 import { bytesKey, type Clock, equalBytes, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { shortForm } from "@lattice/model/internal/short-form";
+import { SHORT_FORM_DIGITS, shortForm } from "@lattice/model/internal/short-form";
+import type { sync } from "@lattice/proto";
+import { sponsorIn } from "@lattice/sync";
 import { Role, type Member, KeyKind, type SystemState } from "@lattice/systemstore";
 import { REVOCATION_WAIT_MS } from "../limits.ts";
 import type { StoreRow } from "./inventory.ts";
@@ -30,6 +32,7 @@ export interface KeeperSource {
   isFormer(root: Store, key: PubKey): boolean;
 }
 
+const SHORT_KEY = new RegExp(`\\b[\\da-f]{${SHORT_FORM_DIGITS}}\\b`, "g");
 const Trust = { NONE: 0, MEMBER: 1, KEEPER_OR_ADMIN: 2 } as const;
 
 export class Membership {
@@ -164,6 +167,29 @@ export class Membership {
     return change.kind === "cut"
       ? `${by} admitted this node after its own role was revoked`
       : `${by} has removed this node from the store`;
+  }
+
+  /**
+   * Tells a peer that a former member has admitted why it gets nothing, as after a recovery from a backup that is older than
+   * the removal. That member could have told it too. Undefined for everybody else.
+   */
+  whyAppealFails(root: Store, peer: PubKey, appeal: sync.Batch): string | undefined {
+    const { system, parent } = root;
+    const sponsor = parent === undefined && system.hasPeople() ? sponsorIn(root, appeal, peer) : undefined;
+    // Anybody who has seen an invite can sign with its key, so that shows no membership.
+    if (sponsor === undefined || system.kindOf(sponsor) === KeyKind.INVITE) return undefined;
+    if (!system.isFormerMember(sponsor)) return undefined;
+    return `this node was admitted by ${this.labelOf(root, sponsor)}, who is no longer a member`;
+  }
+
+  /** Puts names in place of the short keys in a peer's text. A keeper cannot read names, so its refusals have only keys. */
+  withNames(store: Store, text: string): string {
+    const members = this.of(store);
+    return text.replaceAll(SHORT_KEY, (word) => {
+      const [key, ...others] = members.allKeys().filter((each) => shortForm(each) === word);
+      // A member can choose a key that starts like another one.
+      return (key !== undefined && others.length === 0 && members.memberName(key)) || word;
+    });
   }
 
   /**
