@@ -26,15 +26,6 @@ export const EXCEPTIONS: Readonly<Record<string, Exception>> = {
       (cell.device === "recovered" || cell.device === "behind" || cell.operation === "recover") &&
       row?.isByFormerWriter === true,
   },
-  "a backup that is older than its person's removal, beside a restored keeper": {
-    docs: "docs/use/recover.md",
-    example: "import,removed,secondRuns,restored,right,command",
-    matches: ({ cause }, cell) =>
-      cell?.operation === "import" &&
-      cell.person === "removed" &&
-      cell.keeper === "restored" &&
-      cause === "a device shows a team that its person is not in",
-  },
 };
 
 /** Returns the name of the exception. */

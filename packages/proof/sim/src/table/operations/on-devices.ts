@@ -97,7 +97,10 @@ export const ON_DEVICES: Operations = {
         isImpossible: () => cell.secret === "wrong",
       });
       scene.device = old;
-      if (done !== undefined) return otherSeesDevice(scene, { device, isMember: true });
+      // Neither the file nor a restored keeper knows of the removal. The outcome checks that the device hears of it.
+      const isRemovalUnknown =
+        cell.person === "removed" && cell.keeper === "restored" && !club.roles.has(person);
+      if (done !== undefined) return otherSeesDevice(scene, { device, isMember: !isRemovalUnknown });
       await town.destroy(device);
       return undefined;
     },
