@@ -44,6 +44,7 @@ import {
 } from "./removal/device-history.ts";
 import type { Removal, RemovalPlan, RemovalRequest, TeamRemoval } from "./removal/removal-plan.ts";
 import { removeFromTeam } from "./removal/remove-from-team.ts";
+import { returnAdvice } from "./removal/return-advice.ts";
 import { onlyEarlierPhraseRemoves, revokeDevice } from "./removal/revoke-device.ts";
 import { unmovedDeviceWarnings } from "./removal/unmoved-devices.ts";
 import { rootLabel } from "./selectors.ts";
@@ -114,7 +115,7 @@ async function removeFromAccount(state: In<"in-account">, parts: Parts): Promise
   const sinceMs = request.sinceMs ?? earliestCutMs(account, device);
   // A device from before the account is only in teams, so the account has nothing to revoke.
   const isDue = home === account && !isRemovedSince(account, device, sinceMs);
-  if (!isDue) assertNotTooLateToKeep(account, request, nameOf);
+  if (!isDue) assertNotTooLateToKeep(parts, request, nameOf);
   const outcome = isDue ? await revokeDevice(own, account, { ...request, sinceMs }) : undefined;
 
   // The teams keep every device that the account keeps. After a dry run, the account still has the devices that would
@@ -145,14 +146,14 @@ function withEarlierPhrase(request: RemovalRequest, { own, account }: Parts): Re
 
 /** A repeated removal cannot bring back a device that the first one has taken along. */
 function assertNotTooLateToKeep(
-  account: Store,
+  { own, account }: Parts,
   { device, keep = [] }: RemovalRequest,
   nameOf: RemovalPlan["nameOf"],
 ): void {
   const added = devicesAddedBy(account, device, []);
   const gone = keep.find((key) => includesBytes(added, key) && wasRemoved(account, key));
   if (gone === undefined) return;
-  const text = reason`it is too late to keep ${nameOf(gone)}, which is removed already: to bring it back, ${advice("recover-account", "recover with the phrase")} on that device`;
+  const text = reason`it is too late to keep ${nameOf(gone)}, which is removed already: to bring it back, go to that device, and ${returnAdvice(own.teams(), gone)}`;
   throw new LatticeError("failed-precondition", text);
 }
 

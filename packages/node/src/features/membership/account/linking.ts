@@ -16,6 +16,8 @@ import type { JoinChoices } from "../joining/joining.ts";
 import { consentIn } from "./account-notes.ts";
 import type { AccountTasks } from "./background/account-tasks.ts";
 import { enterAccount } from "./enter-account.ts";
+import type { OwnAccount } from "./own-account.ts";
+import { returnAdvice } from "./removal/return-advice.ts";
 import { awaitReceipts } from "./sources/holders.ts";
 import { missingTeams } from "./teams/team-copies.ts";
 
@@ -80,7 +82,9 @@ export async function joinByLink(
   const { genesisHash, person } = decodeInviteToken(ticket);
   // A ticket for a device names the person that the device joins.
   if (!person?.length) throw new LatticeError("invite-invalid", "the link is damaged: ask for a new one");
-  await enterAccount(tasks, { genesisHash, token: ticket }, { name, signal }).catch(explainForLink);
+  await enterAccount(tasks, { genesisHash, token: ticket }, { name, signal }).catch((error: unknown) =>
+    explainForLink(error, own),
+  );
 
   const hasAllTeams = async (): Promise<boolean> => {
     // The phrase key is the first note of every account. Without it, an empty list of teams only means unreadable
@@ -105,13 +109,13 @@ export async function joinByLink(
  * The other device words its refusal as if the link were an invite to a team. This rethrows it with advice that fits a
  * link.
  */
-function explainForLink(cause: unknown): never {
+function explainForLink(cause: unknown, { ports }: OwnAccount): never {
   const { code, details } = LatticeError.from(cause);
   if (code === "invite-used" || code === "invite-expired") {
     const text = reason`the link ${code === "invite-used" ? "was already used" : "has expired"}: on a device of the account, ${advice("link-device", "link this one")} again`;
     throw new LatticeError(code, text, { cause, details });
   }
   if (codeIn(reasonOf(cause))?.code !== "removed") throw cause;
-  const text = reason`this device was removed from the account, so a link does not bring it back: ${advice("recover-account", "recover with the phrase")}`;
+  const text = reason`this device was removed from the account, so a link does not bring it back: ${returnAdvice(ports.catalog.open(), ports.self)}`;
   throw new LatticeError(code, coded("removed", {}, text), { cause, details });
 }

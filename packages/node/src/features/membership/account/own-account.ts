@@ -43,6 +43,7 @@ import { dataChildName, hasNoData } from "./data-store.ts";
 import { pendingMove, setPendingMove } from "./move/pending-move.ts";
 import { OwnPhrase } from "./phrase/own-phrase.ts";
 import { needsExistingPhrase, OTHER_PHRASE, wrongPhrase } from "./phrase-errors.ts";
+import { returnAdvice } from "./removal/return-advice.ts";
 import { clearEntering } from "./teams/team-settings.ts";
 
 const STORE_NAME = "my-account";
@@ -139,7 +140,7 @@ export class OwnAccount {
     return coded(
       "device-removed",
       {},
-      reason`this device was removed from the account: if that was a mistake or a thief, ${advice("recover-account", "recover with the phrase")}; ${otherwise}`,
+      reason`this device was removed from the account: if that was a mistake or a thief, ${returnAdvice(ports.catalog.open(), ports.self)}; ${otherwise}`,
     );
   }
 

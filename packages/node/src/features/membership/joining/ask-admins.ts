@@ -111,7 +111,7 @@ export async function askAdmins(
         return { channel, grant };
       } catch (thrown) {
         // `explainRefusal` adds advice for the user. `error` is thrown as it is, so that an abort keeps its reason.
-        const error = explainRefusal(thrown, hasInvite(contacts) ? "invite" : "phrase");
+        const error = explainRefusal(thrown, hasInvite(contacts) ? "invite" : "phrase", options.self);
         const failure = LatticeError.from(error);
         if (signal.aborted) throw error;
         if (isFinal(failure, { isInviter: peer === contacts.inviter })) {

@@ -14,8 +14,10 @@ import {
   reason,
   reasonOf,
   type Advice,
+  type PubKey,
   type Reason,
 } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import { INVITE_WITHDRAWN, KEEPER_LACKS_STORE } from "@lattice/sync";
 
 const INVALID = "invite-invalid";
@@ -116,9 +118,9 @@ export function refusal(name: RefusalName): LatticeError {
 
 /**
  * Adds the problem and the advice to a refusal that a newcomer has received. Other errors stay as they are. `shown` is
- * what the newcomer has shown to the member.
+ * what the newcomer has shown to the member, and `self` is its key.
  */
-export function explainRefusal(error: unknown, shown: "invite" | "phrase"): unknown {
+export function explainRefusal(error: unknown, shown: "invite" | "phrase", self: PubKey): unknown {
   const { code, message: text, details } = LatticeError.from(error);
   // A member passes on only errors with these codes. An error that has a problem already needs no other.
   const isRefusal = code.startsWith("invite-") || code === DENIED || code === "resource-exhausted";
@@ -128,6 +130,9 @@ export function explainRefusal(error: unknown, shown: "invite" | "phrase"): unkn
   const said = { text, advice: adviceIn(text) };
   // These two error codes are specific enough, so they get no problem.
   if (code === "invite-used" || code === "invite-expired") return new LatticeError(code, said, { details });
+
+  if (shown === "phrase" && text === REFUSALS.removed.text)
+    return new LatticeError(code, phraseLiftsNoRemoval(self), { details });
 
   const known = Object.values(REFUSALS).find((each) => each.text === text)?.problem;
   if (known !== undefined && BETTER_ADVICE[known] !== undefined) {
@@ -144,6 +149,13 @@ export function explainRefusal(error: unknown, shown: "invite" | "phrase"): unkn
   const why =
     problem === INVALID && cause === "unknown-phrase" ? reason`${said}; ${IF_PHRASE_IS_RIGHT}` : said;
   return new LatticeError(code, coded(problem, problem === INVALID ? { cause } : {}, why), { details });
+}
+
+/** The phrase is valid, so its user must not think that they have to become a new person. */
+function phraseLiftsNoRemoval(self: PubKey): Reason {
+  const key = shortForm(self);
+  const text = reason`this node was removed from this store, which only an admin can undo: ${advice("ask-readmission", "ask an admin to readmit it", key)} by its key ${key}, or recover with the phrase in an empty data directory`;
+  return coded("removed", {}, text);
 }
 
 /** Whether a keeper has refused because it does not have the store, or may have lost a part. That says nothing about a phrase. */
