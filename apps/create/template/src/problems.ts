@@ -93,7 +93,7 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "team-ended":
       return `This device is out of ${data.team}, and its copy may be your last. If another device is still in, leave there.`;
     case "not-in-team":
-      return `You are no longer in ${data.team}. Ask an admin to let you back in, or take it off your list.`;
+      return `You were not in ${data.team} when you last signed in. Once an admin has let you back in, choose “Sign in again” in your account. Or take it off your list.`;
     case "team-not-kept":
       return advises("add-keeper")
         ? `The server does not have ${data.team}, or does not know this device. Ask a member for a new link, or tell the app's support.`

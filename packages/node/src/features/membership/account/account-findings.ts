@@ -76,7 +76,8 @@ export function teamMissing({ own, joiner }: AccountParts, listed: ListedTeam): 
   if (joiner.isLeftBehind(listed)) return leftBehind(own, listed);
   const team = listed.name;
   if (isPersonOut(own.ports.inventory, listed.genesisHash)) {
-    const text = reason`you are no longer in "${team}": ${advice("leave-team", "leave it", team)}, or ${advice("ask-readmission", "ask an admin to readmit you")} and then ${advice("recover-account", "enter with the phrase")}`;
+    // Only a recovery gets that answer, so this device does not hear of a later readmission.
+    const text = reason`this device was last told that you are not in "${team}": if an admin has readmitted you, ${advice("recover-account", "enter with the phrase")}; if not, ${advice("leave-team", "leave it", team)}, or ${advice("ask-readmission", "ask an admin to readmit you")} first`;
     return coded("not-in-team", { team }, text);
   }
   const why = joiner.whyMissing(listed) || "it has not been fetched";
