@@ -34,6 +34,7 @@ import { arriveAsPerson } from "./arrive.ts";
 import { LACKS_HEADS } from "./credentials.ts";
 import { boxTag, recoveryKeysWith } from "../people/boxes.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
+import { formerPhraseWith } from "../people/readmissions.ts";
 import { recoverFromCopy } from "../people/recover-from-copy.ts";
 import type { Retirements } from "../retirements/retirements.ts";
 import type { Departures } from "../members/departures.ts";
@@ -215,6 +216,10 @@ async function enrolInCopy(state: In<"alone">, join: Join): Promise<In<"arriving
   }
 
   const isRecovered = await recoverFromCopy(store, recovery.phrase, { ...join.newcomer, clock: join.clock });
+  if (!isRecovered && isOfFormerMember(store, recovery)) {
+    const text = reason`this node's copy of the store shows that you have left or were removed: ${advice("ask-readmission", "ask an admin to readmit you")}, and then ${advice("join-team", "join")} with the phrase and the link of a member that is online`;
+    throw new LatticeError("permission-denied", coded("awaiting-admin", {}, text), { cause: error });
+  }
   if (!isRecovered && isPhraseAtFault(state, join)) {
     const text = reason`no member has this recovery phrase in this node's copy of the store: give the one that you had when the copy was made; with a newer one, ${advice("recover-account", "recover")} from a keeper, or ${advice("join-team", "join")} with the link of a member that is online`;
     throw new LatticeError("permission-denied", coded("phrase-wrong", {}, text), { cause: error });
@@ -226,6 +231,10 @@ async function enrolInCopy(state: In<"alone">, join: Join): Promise<In<"arriving
   await takeKeys?.();
   const warning = reason`no member has let this node in, so it has enrolled in its own copy; the others hear of that when it reaches one: if it knows no address, ${advice("make-link", "make a link")} on a member, and recover again with it`;
   return { kind: "arriving", copy, warnings: [warning] };
+}
+
+function isOfFormerMember({ system, genesisHash }: Store, { phrase }: Recovering): boolean {
+  return formerPhraseWith(system, boxTag(keysOfPhrase(phrase).publicKey, genesisHash)) !== undefined;
 }
 
 /**
