@@ -51,6 +51,13 @@ test("node doctor reports the node's warnings and every store with a problem", a
   );
 });
 
+test("node doctor warns of a store that has removed the node", async () => {
+  const node = new FakeNode();
+  node.create({ name: "old", status: "removed", statusText: "ann has removed this node" });
+  const [, found] = await findings(node);
+  expect(of(found, "store old")).toBe("warning: ann has removed this node");
+});
+
 test("node doctor finds a readable key, a key of the wrong size and an open directory", async () => {
   const directory = temporaryDirectory();
   chmodSync(directory, 0o755);

@@ -94,6 +94,7 @@ async function summaryOf(
   store: daemon.Store,
   signal: AbortSignal,
 ): Promise<Finding<string>> {
+  if (store.status === "removed") return warning(nameOf(store), oneLine(store.statusText));
   if (store.status !== "") return ok(nameOf(store), oneLine(store.statusText));
   const request = { store: storeKey(store) };
   const status = await client.store.status(request, { signal });
