@@ -1,6 +1,7 @@
 /** What a removed person or device is told, and that the advice works. */
 import { adviceIn, codeIn, reasonOf, say, toHex } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
+import { makeAppeal, sponsorIn } from "@lattice/sync";
 import { describe, expect, it } from "vitest";
 import { exportOf, importInto } from "../../../../test/harness/nodes/client-steps.ts";
 import type { Device } from "../../../../test/harness/nodes/device.ts";
@@ -63,6 +64,12 @@ describe("a device that has recovered from a backup older than its person's remo
     expect(findingsOf(next)).not.toContain("unconfirmed");
 
     await ann.start();
+    // A stranger that sends the same appeal has no sponsor, and so learns nothing.
+    const appeal = makeAppeal(next.node.open("flat"));
+    const sponsorOf = ({ node }: Device) => sponsorIn(ann.node.open("flat"), appeal, node.self);
+    expect(sponsorOf(next)).toBeDefined();
+    expect(sponsorOf(await started(mesh, "stranger"))).toBeUndefined();
+
     await readmitBen(ann);
     expect(await recoverOn(next)).toEqual([]);
     await write(next, "flat", "back");
