@@ -1,7 +1,7 @@
 /** Your words for what can go wrong. `docs/reference/problems.md` of Lattice lists all codes. */
 import type { Problem } from "@lattice/app";
 
-const ONLY_HERE = "Some changes are only on this device. Go online, and try again.";
+const UNCONFIRMED = "The server has not confirmed that it has all your changes. Try again when it answers.";
 
 export function wordsForAll(problems: readonly Problem[]): string {
   return [...new Set(problems.map(wordsFor))].join(" ");
@@ -95,12 +95,18 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "not-in-team":
       return `You were not in ${data.team} when you last signed in. Once an admin has let you back in, choose “Sign in again” in your account. Or take it off your list.`;
     case "team-not-kept":
-      return advises("add-keeper")
-        ? `The server does not have ${data.team}, or does not know this device. Ask a member for a new link, or tell the app's support.`
-        : ONLY_HERE;
+      if (advises("make-link"))
+        return `The server does not have ${data.team}, or does not know this device. Ask a member for a new link, or tell the app's support.`;
+      if (advises("add-keeper") || advises("copy-encrypted"))
+        return `No server keeps ${data.team}. Tell the app's support.`;
+      // The text names any other cause, such as a full server.
+      return advises("retry") ? UNCONFIRMED : text;
     case "account-not-kept":
+      if (advises("keep-account"))
+        return "The server does not have your account, or does not know this device. Tell the app's support.";
+      return advises("retry") ? UNCONFIRMED : text;
     case "only-here":
-      return ONLY_HERE;
+      return "Some changes are only on this device. Go online, and try again.";
     case "device-still-in-team":
       return `${data.device} is still in ${data.team}. Remove it again.`;
     case "only-admin":

@@ -1,0 +1,19 @@
+/** One code can have several causes, and the starter's words name the true one. */
+import type { Problem } from "@lattice/app";
+import { expect, it } from "vitest";
+import { wordsFor } from "../template/src/problems.ts";
+
+it.each([
+  ["team-not-kept", ["add-keeper", "make-link"], "The server does not have flat"],
+  ["team-not-kept", ["add-keeper"], "No server keeps flat"],
+  ["team-not-kept", ["copy-encrypted"], "No server keeps flat"],
+  ["team-not-kept", ["retry", "force"], "has not confirmed"],
+  ["team-not-kept", ["force"], "its quota is full"],
+  ["account-not-kept", ["keep-account"], "The server does not have your account"],
+  ["account-not-kept", ["retry"], "has not confirmed"],
+  ["account-not-kept", [], "its quota is full"],
+])("words %s with the advice %j", (code, kinds, words) => {
+  const advice = kinds.map((kind) => ({ kind, text: kind }));
+  const problem = { code, data: { team: "flat" }, text: "its quota is full", advice } as Problem;
+  expect(wordsFor(problem)).toContain(words);
+});
