@@ -87,6 +87,23 @@ it("does not call an account saved that lacks a store of the device", async () =
   expect(await accountOf(laptop)).toMatchObject({ saved: false, teams: [{ name: "flat", saved: true }] });
 });
 
+it("answers a request to save once the keeper has confirmed the latest writes, unless it is down", async () => {
+  await using mesh = new Mesh();
+  const { laptop } = await founder(mesh);
+  const writeAndSave = async (device: Device, value: string | Uint8Array) => {
+    await put(dataOf(device, "flat"), "rent", value);
+    return await device.client.node.saveAccount({});
+  };
+  expect(await writeAndSave(laptop, "900")).toMatchObject({ saved: true });
+  // A single command starts a node, which has no session yet.
+  await laptop.stop();
+  const restarted = await started(mesh, "laptop");
+  expect(await writeAndSave(restarted, mesh.random.bytes(500_000))).toMatchObject({ saved: true });
+
+  await mesh.keeper().stop();
+  expect((await writeAndSave(restarted, "950")).whyUnsaved).toContain('no keeper of "flat" answers now');
+});
+
 describe("a keeper that was down while another one was added", () => {
   async function withSecondKeeper(mesh: Mesh) {
     const { laptop, recover } = await founder(mesh);

@@ -8,6 +8,7 @@
  */
 import type { Store } from "@lattice/kernel";
 import { coded, equalBytes, type Reason } from "@lattice/model";
+import { KEEPER_WAIT_MS } from "../../../limits.ts";
 import { teamName } from "../../../stores/store-name.ts";
 import { addressOf, type KeeperChoice } from "../../secrecy/keepers/ask-keeper.ts";
 import { mayBeNewer, SYNC_AND_RETRY } from "../people/actor.ts";
@@ -19,6 +20,7 @@ import { ensureAccount, prepareForNewTeam, rootsWithPhrase } from "./ensure-acco
 import type { Move } from "./move/move.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { needsPhrase, wrongPhrase } from "./phrase-errors.ts";
+import { recoveryGaps } from "./recovery-gaps.ts";
 import { recover } from "./recovery.ts";
 import { listTeam } from "./teams/team-listing.ts";
 
@@ -53,7 +55,22 @@ export async function saveAccount(tasks: AccountTasks, move: Move, request: Save
   const listingWarnings = await listAllRoots(own);
   if (keeper !== undefined) await keepers.add(keeper);
   await tasks.settle(...own.teams());
+  await awaitConfirmation(tasks);
   return [...moveWarnings, ...listingWarnings];
+}
+
+/**
+ * Gives a connected keeper a moment to confirm the data, because `settle` sends only the roots. The caller would
+ * otherwise report an account as unsaved just before it is saved.
+ */
+async function awaitConfirmation(tasks: AccountTasks): Promise<void> {
+  const { own } = tasks.parts;
+  const isDecided = async (): Promise<boolean> =>
+    !(await recoveryGaps(tasks.parts)).some(({ isClosing }) => isClosing === true);
+  if (await isDecided()) return;
+  // A keeper sends its receipts without the usual delay when it is asked.
+  await Promise.all([own.rootOrThrow(), ...own.teams()].map((root) => own.ports.custody.refresh(root)));
+  await tasks.until(isDecided, { timeoutMs: KEEPER_WAIT_MS, signal: undefined });
 }
 
 async function finishMove(own: OwnAccount, move: Move, phrase: string | undefined): Promise<Reason[]> {
