@@ -10,7 +10,7 @@ import { keeperText } from "../members/standing-text.ts";
 import type { Operations } from "./operation.ts";
 
 const NOT_TOLD =
-  "the keeper was not told, so its encrypted copy stays and uses the quota: ask its operator to delete it";
+  "the keeper was not told, so any copy that it has stays and uses the quota, and a recovery there may silently bring back old data: ask its operator to delete that copy, and tell all members to recover elsewhere";
 
 export const keepers: Operations<"keepers"> = {
   addKeeper: {
