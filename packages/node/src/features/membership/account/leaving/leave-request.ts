@@ -1,10 +1,11 @@
 /** What leaving a team and deleting an account have in common: the user's choices, the refusals and the warnings. */
 import type { Store } from "@lattice/kernel";
-import { advice, coded, codeIn, LatticeError, reason, reasonOf, type Reason } from "@lattice/model";
+import { advice, coded, codeIn, LatticeError, reason, type Reason } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
 import type { ListedTeam } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { rootLabel } from "../selectors.ts";
+import { whyNotEntered } from "../teams/team-joiner.ts";
 
 const FORCE = advice("force", "force it");
 
@@ -60,9 +61,10 @@ export function notSynced(own: OwnAccount, root: Store): LatticeError {
 
 /** The error for a team that this device could not enter. */
 export function notEntered(team: string, cause: LatticeError): LatticeError {
-  const why = reasonOf(cause);
+  const why = whyNotEntered(cause);
   if (codeIn(why)?.code === "nobody-reachable") return unreachable(`"${team}"`, reason` (${why})`);
-  const text = reason`this device must enter "${team}" to leave it, but ${why}; or ${FORCE}`;
+  const remedy = codeIn(why)?.code === "member-behind" ? ": start a device that has them," : ";";
+  const text = reason`this device must enter "${team}" to leave it, but ${why}${remedy} or ${FORCE}`;
   return new LatticeError("unavailable", coded("team-missing", { team }, text));
 }
 

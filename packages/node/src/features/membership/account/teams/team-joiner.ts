@@ -7,7 +7,7 @@
  *   enterAll   runs when the user has given the recovery phrase, with which this device admits itself.
  */
 import type { Store } from "@lattice/kernel";
-import { bytesKey, codeIn, LatticeError, reasonOf, storeIdOf, type Reason } from "@lattice/model";
+import { bytesKey, coded, codeIn, LatticeError, reasonOf, storeIdOf, type Reason } from "@lattice/model";
 import { encodeStoreLink } from "@lattice/systemstore";
 import { RETIRED_NOTICE_MS } from "../../../../limits.ts";
 import { Turns } from "../../../../turns.ts";
@@ -258,10 +258,17 @@ export class TeamJoiner {
     // A join's own error would tell the user to ask for an invite, while this device only has to wait.
     const isNotAdmitted =
       choices.phrase === undefined && LatticeError.from(error).code === "permission-denied";
-    const why = isNotAdmitted ? NOT_ADMITTED : reasonOf(error);
+    const why = isNotAdmitted ? NOT_ADMITTED : whyNotEntered(error);
     this.#failures.set(bytesKey(team.genesisHash), why);
     throw error;
   }
+}
+
+/** Says why a team was not entered, for all calls except a recovery. Only a recovery can be forced to accept an older state. */
+export function whyNotEntered(error: unknown): Reason {
+  const why = reasonOf(error);
+  if (codeIn(why)?.code !== "member-behind") return why;
+  return coded("member-behind", {}, "no reachable copy has the latest changes of its members");
 }
 
 /**
