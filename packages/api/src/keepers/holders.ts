@@ -33,7 +33,7 @@ export function holderName(node: NodeCore, store: Store, key: PubKey): string {
   return node.isKeeper(store, key) ? node.labelOf(store, key) : node.membersOf(store).memberName(key);
 }
 
-/** Warns that a write has not reached the keeper with this name. */
+/** Warns that a write has not reached the keeper with this name. It is only for a keeper without a known `obstacle`. */
 export function keeperLacks(keeper: string, what: string): Reason {
   const remedy = advice("stay-online", "keep this device online until it has", keeper);
   return coded("keeper-unreachable", {}, reason`${keeper} ${what}: ${remedy}`);

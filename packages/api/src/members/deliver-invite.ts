@@ -48,9 +48,10 @@ export async function deliverInvite(
   const obstacleOf = (keeper: PubKey): Reason[] => {
     const text = "cannot let the newcomer in, because it has not confirmed the invite";
     const outdated = keepers.outdated(store, keeper);
-    return outdated.length > 0 || has(holders, keeper)
-      ? outdated
-      : [keeperLacks(node.labelOf(store, keeper), text)];
+    if (outdated.length > 0 || has(holders, keeper)) return outdated;
+    const obstacle = keepers.obstacle(store, keeper);
+    if (obstacle !== undefined) return [reason`no keeper can let the newcomer in, because ${obstacle}`];
+    return [keeperLacks(node.labelOf(store, keeper), text)];
   };
   const obstacles = node.keepersOf(store).map(obstacleOf);
   const throughKeeper = obstacles.some(({ length }) => length === 0);

@@ -1,6 +1,6 @@
 /** The table of operations, and what is done around each of them. */
 import type { Store } from "@lattice/kernel";
-import { advice, codeIn, LatticeError, reason, reasonOf, type Reason } from "@lattice/model";
+import { advice, codeIn, LatticeError, reason, reasonOf, say, type Reason } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
 import type { CallContext, WithReasons } from "@lattice/rpc";
 import { keeperLacks } from "../keepers/holders.ts";
@@ -53,9 +53,10 @@ export async function runOperation<Name extends OperationName>(
   const roots = store === undefined ? node.people.roots() : [node.rootOf(node.open(store))];
   const reply = await run();
   // The caller may stop the node next, and other members learn of a change only from a keeper. This waits a few seconds at most.
-  const untold = await Promise.all(roots.map((root) => untoldKeepers(node, root)));
-  for (const keeper of new Set(untold.flat()))
-    (reply as { warnings: Reason[] }).warnings.push(keeperLacks(keeper, "has not heard of this change yet"));
+  const untold = await Promise.all(roots.map((root) => warnOfUntoldKeepers(node, root)));
+  // Several roots may have the same keeper.
+  const byText = new Map(untold.flat().map((warning) => [say(warning), warning]));
+  for (const warning of byText.values()) (reply as { warnings: Reason[] }).warnings.push(warning);
   return reply;
 }
 
@@ -68,6 +69,12 @@ async function sayWherePhraseIs(node: NodeCore, cause: unknown): Promise<never> 
   throw new LatticeError(LatticeError.from(cause).code, text, { cause });
 }
 
-async function untoldKeepers(node: NodeCore, root: Store): Promise<string[]> {
-  return root.isOpen ? (await (await node.keepers()).untold(root)).map((key) => node.labelOf(root, key)) : [];
+async function warnOfUntoldKeepers(node: NodeCore, root: Store): Promise<Reason[]> {
+  if (!root.isOpen) return [];
+  const keepers = await node.keepers();
+  return (await keepers.untold(root)).map((keeper) => {
+    const obstacle = keepers.obstacle(root, keeper);
+    if (obstacle !== undefined) return reason`a keeper has not taken this change, because ${obstacle}`;
+    return keeperLacks(node.labelOf(root, keeper), "has not heard of this change yet");
+  });
 }

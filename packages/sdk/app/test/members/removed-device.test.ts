@@ -37,8 +37,18 @@ describe("a device that has heard of its removal before a restart", () => {
     const { phrase, removeLaptopFrom, restartWithout } = await twoTeams(world);
     await removeLaptopFrom("club");
     const { account } = await restartWithout();
-    expect(await refusalOf(account.delete({ phrase }))).toMatch(/^team-missing: .*force/);
+    expect(await refusalOf(account.delete({ phrase }))).toBe("team-missing: force");
     expect(codesOf(await account.delete({ phrase, force: true }))).toEqual(["keys-remain"]);
+  });
+
+  it("is not advised to force its way into that team by the removal of another device", async () => {
+    await using world = scene();
+    const { phrase, removeLaptopFrom, restartWithout } = await twoTeams(world);
+    await removeLaptopFrom("club");
+    await restartWithout();
+    const { node } = world.mesh.device("laptop").client;
+    const { failures } = await node.removeFromAccount({ device: "phone", phrase, force: true });
+    expect(failures).toContainEqual(expect.stringMatching(/^club: no reachable copy .*: start a device/));
   });
 
   it("destroys no team, and keeps it on the list", async () => {

@@ -49,7 +49,7 @@ import { onlyEarlierPhraseRemoves, revokeDevice } from "./removal/revoke-device.
 import { unmovedDeviceWarnings } from "./removal/unmoved-devices.ts";
 import { rootLabel } from "./selectors.ts";
 import { missingTeams } from "./teams/team-copies.ts";
-import type { TeamFailure } from "./teams/team-joiner.ts";
+import { whyNotEntered, type TeamFailure } from "./teams/team-joiner.ts";
 
 type RemovalState =
   | { kind: "in-account"; request: RemovalRequest }
@@ -208,7 +208,10 @@ async function prepareTeams({ plan }: In<"out-of-account">, { own, joiner }: Par
     ...notEntered.filter(isPersonOut).map(onlyAdminsCanRemove),
     ...unmovedDeviceWarnings(own, plan),
   ];
-  const failures = notEntered.filter((each) => !isPersonOut(each)).map(withAdviceToLeave);
+  const failures = notEntered
+    .filter((each) => !isPersonOut(each))
+    .map(withAdviceToLeave)
+    .map(withoutForce);
   return { kind: "in-teams", plan: { ...plan, warnings }, failures };
 }
 
@@ -279,8 +282,7 @@ function warnOnceOfNewerPhrase(removal: Removal): Removal {
 async function tellKeepers({ removal }: In<"untold">, { own, account }: Parts): Promise<RemovalState> {
   // The removal may have written to roots that `own.teams()` leaves out, such as those that the account does not list.
   const roots = [...new Set([account, ...own.teams(), ...removal.teams.map(({ root }) => root)])];
-  const areTold = await Promise.all(roots.map((root) => own.encryption.keepers.tell(root)));
-  const untold = roots.filter((_, index) => !areTold[index]).map(keeperNotTold);
+  const untold = (await Promise.all(roots.map((root) => tellKeepersOf(own, root)))).flat();
   return { kind: "done", removal: { ...removal, warnings: [...removal.warnings, ...untold] } };
 }
 
@@ -310,9 +312,26 @@ function withAdviceToLeave({ team, error }: TeamFailure): TeamFailure {
   return { team, error: new LatticeError(error.code, text, { cause: error }) };
 }
 
+/** A join advises force if every copy is behind, but a removal never accepts an older state. */
+function withoutForce({ team, error }: TeamFailure): TeamFailure {
+  if (codeIn(reasonOf(error))?.code !== "member-behind") return { team, error };
+  const text = reason`${whyNotEntered(error)}: start a device that has them, and repeat the removal`;
+  return { team, error: new LatticeError(error.code, text, { cause: error }) };
+}
+
 function notPreviewed(team: string): Reason {
   const text = reason`"${team}" is not on this device, and may lose people and writes too: to see which, first ${advice("recover-account", "enter with the phrase")}`;
   return coded("team-missing", { team }, text);
+}
+
+/** Returns a warning for each keeper that refuses the removal, and one for all that do not answer. */
+async function tellKeepersOf({ encryption: { keepers } }: OwnAccount, root: Store): Promise<Reason[]> {
+  const obstacles = (await keepers.untold(root)).map((keeper) => keepers.obstacle(root, keeper));
+  return [...new Set(obstacles)].map((obstacle) =>
+    obstacle === undefined
+      ? keeperNotTold(root)
+      : reason`a keeper of ${rootLabel(root)} has not taken the removal, because ${obstacle}`,
+  );
 }
 
 function keeperNotTold(root: Store): Reason {

@@ -9,6 +9,7 @@ import { assertAdmin, cipherOf } from "@lattice/kernel/internal";
 import {
   advice,
   coded,
+  codeIn,
   equalBytes,
   joinReasons,
   LatticeError,
@@ -302,26 +303,29 @@ export class Keepers implements NodeFeature {
 
   /** A warning for each keeper that refuses the root, as after a restore from an older backup. */
   losses(store: Store): Reason[] {
-    const { receipts, membership } = this.#options;
-    return (this.#kept.get(store)?.list.present() ?? [])
-      .filter(
-        ({ identity }) =>
-          receipts.isAbsent(store, identity) &&
-          this.#options.connector.refusalCode(store, identity) !== OUTDATED,
-      )
-      .map(({ identity }) =>
-        this.#options.account.isGuest(store, identity)
-          ? coded(
-              "account-not-kept",
-              {},
-              reason`${membership.labelOf(store, identity)} does not have the account, or does not know this node: wait until it has one of your teams again, or ${advice("keep-account", "give the account a token of its own")}`,
-            )
-          : coded(
-              "team-not-kept",
-              { team: teamName(store) },
-              reason`${membership.labelOf(store, identity)} does not have the store, or does not know this node: ${RESTORED_KEEPER_ADVICE}`,
-            ),
-      );
+    return (this.#kept.get(store)?.list.present() ?? []).flatMap(({ identity }) =>
+      this.#loss(store, identity),
+    );
+  }
+
+  #loss(root: Store, keeper: PubKey): Reason[] {
+    const { account, connector, receipts, membership } = this.#options;
+    if (!receipts.isAbsent(root, keeper) || connector.refusalCode(root, keeper) === OUTDATED) return [];
+    const name = membership.labelOf(root, keeper);
+    if (account.isGuest(root, keeper)) {
+      const text = reason`${name} does not have the account, or does not know this node: wait until it has one of your teams again, or ${advice("keep-account", "give the account a token of its own")}`;
+      return [coded("account-not-kept", {}, text)];
+    }
+    const text = reason`${name} does not have the store, or does not know this node: ${RESTORED_KEEPER_ADVICE}`;
+    return [coded("team-not-kept", { team: teamName(root) }, text)];
+  }
+
+  /** Why one keeper does not take the writes of a root, although it has answered. Staying online does not help then. */
+  obstacle(root: Store, keeper: PubKey): Reason | undefined {
+    const refusals = this.quotas
+      .warnings(root, keeper)
+      .filter((each) => codeIn(each)?.code !== "file-too-large");
+    return [...this.#loss(root, keeper), ...this.outdated(root, keeper), ...refusals][0];
   }
 
   /** Why a keeper that answers does not take all of a root and its children: it refuses the root, or has no room. */

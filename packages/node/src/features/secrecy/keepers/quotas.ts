@@ -113,8 +113,9 @@ export class Quotas implements NodeFeature {
     for (const session of this.#heard.keys()) if (session.store === store) this.#announceRemoval(session);
   }
 
-  warnings(store: Store): Reason[] {
+  warnings(store: Store, onlyKeeper?: PubKey): Reason[] {
     return [...this.#heard].flatMap(([session, { quota, refused }]) => {
+      if (onlyKeeper !== undefined && !equalBytes(session.peer, onlyKeeper)) return [];
       if (session.store !== store || quota === undefined || (!quota.isRefusing && refused.length === 0))
         return [];
       const name = this.#options.membership.labelOf(store, session.peer);

@@ -3,8 +3,34 @@
  * *ending*, it exists only in this device's copy, and deleting the copy would undo it.
  */
 import type { Store } from "@lattice/kernel";
-import { equalBytes } from "@lattice/model";
+import { coded, equalBytes, type PubKey, type Reason } from "@lattice/model";
+import { teamName } from "../../../../stores/store-name.ts";
 import type { OwnAccount } from "../own-account.ts";
+
+/** Sends the destruction of a team to its keepers, or else to its members. Returns warnings about those that lack it. */
+export async function announceDestruction(
+  own: OwnAccount,
+  root: Store,
+  signal: AbortSignal,
+): Promise<Reason[]> {
+  const untold = await own.encryption.keepers.untold(root);
+  const refusing = untold.filter((keeper) => isRefusing(own, root, keeper));
+  const warnings = refusing.map((keeper) => copyMayStay(own.ports.membership.labelOf(root, keeper)));
+  if (untold.length > refusing.length) {
+    const text = "a keeper has not heard of that yet: keep this device online until it has";
+    return [...warnings, coded("keeper-unreachable", {}, text)];
+  }
+  const isAlone = own.ports.membership.peersOf(root).length === refusing.length;
+  if (isAlone || (await deliverEnding(own, root, signal))) return warnings;
+  const text = "no other member has heard of that yet: keep this device online until one has";
+  return [...warnings, coded("members-offline", { team: teamName(root) }, text)];
+}
+
+/** The usual advice, to add the keeper again, does not work for a team that is destroyed. */
+function copyMayStay(keeper: string): Reason {
+  const text = `${keeper} refuses to sync the team, and has not heard of that: if it has an old copy, ask its operator to delete it`;
+  return coded("keeper-not-told", { keeper }, text);
+}
 
 /** Resolves with whether another node has the ending. It is also true if there is no ending, or nobody to hear it. */
 export async function deliverEnding(own: OwnAccount, root: Store, signal: AbortSignal): Promise<boolean> {
@@ -19,9 +45,15 @@ export async function deliverEnding(own: OwnAccount, root: Store, signal: AbortS
   // A root that this device is out of no longer takes its writes.
   const hasListeners = membership.peersOf(root).length > 0 && !departures.isOutsideAfresh(root);
   if (!hasListeners || !isDestroyedHere(own, root)) return true;
-  if (membership.keepersOf(root).length > 0) await own.encryption.keepers.tell(root);
+  const hasWillingKeeper = membership.keepersOf(root).some((keeper) => !isRefusing(own, root, keeper));
+  if (hasWillingKeeper) await own.encryption.keepers.tell(root);
   else await custody.catchUp(root, signal);
   return !holdings.hasUnsentWrites(root);
+}
+
+/** Whether a keeper answers, but does not take the root's writes. Waiting for it is of no use. */
+function isRefusing({ encryption }: OwnAccount, root: Store, keeper: PubKey): boolean {
+  return encryption.keepers.obstacle(root, keeper) !== undefined;
 }
 
 function isDestroyedHere({ ports: { catalog, lifecycle } }: OwnAccount, root: Store): boolean {

@@ -31,7 +31,7 @@ import type { OwnAccount } from "../own-account.ts";
 import { otherDevices } from "../sources/holders.ts";
 import { usableCopyOf } from "../teams/team-copies.ts";
 import { isPersonOut, setAbsence, setEntering } from "../teams/team-settings.ts";
-import { deliverEnding } from "./deliver-ending.ts";
+import { announceDestruction } from "./deliver-ending.ts";
 import {
   allKeysRemain,
   assertNotOnlyOwner,
@@ -217,13 +217,7 @@ export async function destroyTeam(own: OwnAccount, team: Hash, signal: AbortSign
   // An account that has ended takes no more notes.
   if (own.whyEnded === undefined) await noteTeamGone(own, team);
 
-  if (!(await keepers.tell(root))) {
-    const text = "a keeper has not heard of that yet: keep this device online until it has";
-    return [coded("keeper-unreachable", {}, text)];
-  }
-  if (await deliverEnding(own, root, signal)) return [];
-  const text = "no other member has heard of that yet: keep this device online until one has";
-  return [coded("members-offline", { team: name }, text)];
+  return await announceDestruction(own, root, signal);
 }
 
 /** Stops this device's attempts to enter a team, and takes the team off the account's list. */
