@@ -1,5 +1,14 @@
 /** Deletes the copies of a device, unless something may exist only in them. */
-import { advice, coded, idText, LatticeError, reason, type Reason } from "@lattice/model";
+import {
+  advice,
+  coded,
+  idText,
+  LatticeError,
+  reason,
+  reasonOf,
+  withOutcome,
+  type Reason,
+} from "@lattice/model";
 import { risksText, type Entry, type NodeCore } from "@lattice/node";
 import type { Host } from "./host.ts";
 
@@ -25,19 +34,29 @@ export async function forgetAll(host: Host, request: SignOutRequest, signal: Abo
   await node.departures.whileWritesPause(async () => {
     if (!force) await assertMaySignOut(host, request, signal);
 
+    let hasBegun = false;
     // Each team is released inside the release of the one before. So all are confirmed before the first is deleted.
     const releaseAll = async ([root, ...others]: readonly Entry[]): Promise<void> => {
       signal.throwIfAborted();
-      if (root === undefined) return force ? undefined : await account.stepDown();
+      if (root === undefined) {
+        hasBegun = true;
+        return force ? undefined : await account.stepDown();
+      }
       // Nobody confirms a copy for a former member, and the person has given this one up already.
       const isGivenUp = root.store !== undefined && account.hasLeft(root.store);
       await release(host, root, { force: force || isGivenUp, beforeRemoval: () => releaseAll(others) });
     };
-    await account.whileSigningOut(async () => {
-      await releaseAll(teamsOf(node));
-      // The account goes last, because it lists the teams that are left.
-      await account.discard();
-    });
+    try {
+      await account.whileSigningOut(async () => {
+        await releaseAll(teamsOf(node));
+        // The account goes last, because it lists the teams that are left.
+        await account.discard();
+      });
+    } catch (cause) {
+      if (!hasBegun) throw cause;
+      const text = reason`the sign-out has begun, and ${host.words.self} may be out of its teams; repeat it to finish: ${reasonOf(cause)}`;
+      throw withOutcome(cause, "written", text);
+    }
   });
 }
 

@@ -27,6 +27,8 @@ import { missingTeams } from "./teams/team-copies.ts";
 import { isRoleUnconfirmed } from "./teams/unconfirmed-role.ts";
 import { isPersonOut } from "./teams/team-settings.ts";
 
+const KEYS_MISSING = reason`this device lacks keys of its account, and so may lack teams: start another device of yours, or ${advice("recover-account", "recover with the phrase")}`;
+
 export function accountFindings(parts: AccountParts): Reason[] {
   const { own } = parts;
   const { root, whyEnded } = own;
@@ -51,6 +53,8 @@ export function keeperFindings({ own, keepers }: AccountParts, root: Store): Rea
   const present = own.ports.membership.keepersOf(root);
   const withToken = advice("keep-account", "give the account a token of its own");
   if (present.some((each) => keepers.isWanted(each))) return [];
+  // The teams are listed in encrypted notes, so a device that cannot read those knows of none.
+  if (present.length > 0 && root.gate.find("locked")) return [KEYS_MISSING];
   if (present.length > 0) {
     const text = reason`no team of the account is on its keeper, which deletes it 30 days after the last has gone: join a team, or ${withToken}`;
     return [coded("account-without-team", {}, text)];

@@ -130,6 +130,11 @@ export class OwnAccount {
       const text = reason`the account was archived: ${advice("unarchive", "unarchive it", STORE_NAME)}`;
       return coded("account-ended", {}, text);
     }
+    // A deletion ends by removing the copy, so one of this device's own has broken off.
+    if (closure !== undefined && equalBytes(closure.by, root.author)) {
+      const text = reason`this device has not finished deleting the account: ${advice("delete-account", "delete it")} again`;
+      return coded("account-deleted", {}, text);
+    }
     if (closure !== undefined)
       return coded(
         "account-deleted",

@@ -5,7 +5,15 @@
  * any of them could remove it. A hand-over therefore also lowers every other owner key to admin. The *actor*, which
  * signs the ops, must outrank them all. It is this node or the recovery key of its person, and it steps down last.
  */
-import { equalBytes, LatticeError, type PubKey, type Random } from "@lattice/model";
+import {
+  equalBytes,
+  LatticeError,
+  reason,
+  reasonOf,
+  withOutcome,
+  type PubKey,
+  type Random,
+} from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { Role } from "@lattice/systemstore";
 import type { Actor } from "../people/actor.ts";
@@ -68,9 +76,15 @@ export async function handOver(
 
   if (isDryRun !== true) {
     await grantRole(root, promoted, granting);
-    await revoker.revoke(root, lowering);
-    await closeOwnerInvites(root, actor, random);
-    await stepDownAs(root, actor, { role: Role.ADMIN, random });
+    try {
+      await revoker.revoke(root, lowering);
+      await closeOwnerInvites(root, actor, random);
+      await stepDownAs(root, actor, { role: Role.ADMIN, random });
+    } catch (cause) {
+      const heir = system.memberName(member) || "the member";
+      const text = reason`${heir} is an owner now, but not yet the only one; repeat the hand-over to finish: ${reasonOf(cause)}`;
+      throw withOutcome(cause, "written", text);
+    }
   }
   return { ...revoked, from, to: Role.OWNER, devices, warnings };
 }

@@ -16,10 +16,10 @@ import { MOVE_UNFINISHED } from "../move/move-findings.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { enteringTeams, setAbsence } from "../teams/team-settings.ts";
 import { planDeletion, type DeletionPlan } from "./deletion-plan.ts";
-import { deliverEnding } from "./deliver-ending.ts";
+import { deliverEnding, isDestroyedHere } from "./deliver-ending.ts";
 import { formerAccountCopies } from "./former-accounts.ts";
 import { notSynced, type LeaveRequest } from "./leave-request.ts";
-import { leaveAsPerson, noteTeamGone } from "./leave-team.ts";
+import { leaveAsPerson, noteTeamGone, remainingKeyWarnings } from "./leave-team.ts";
 import { assertPrivateRowsSent } from "./sign-out.ts";
 
 const DEVICE_REMOVED =
@@ -45,11 +45,16 @@ export async function deleteAccount(parts: AccountParts, request: LeaveRequest):
   if (own.isMoving) throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
   const plan = await planDeletion(parts, request);
   try {
-    const ofLeftTeams = await endAll(own, plan, request);
-    return [...plan.warnings, ...ofLeftTeams, ...(await deleteCopies(own, request))];
+    await endAll(own, plan, request);
+    return [...plan.warnings, ...(await deleteCopies(own, request))];
   } catch (cause) {
     const text = reason`the deletion has begun, and you may be out of your teams; repeat it to finish: ${reasonOf(cause)}`;
-    throw withOutcome(cause, "written", text);
+    // A repetition makes no plan once the account is destroyed, so this may be the last chance to give its warnings.
+    throw withOutcome(
+      cause,
+      "written",
+      plan.warnings.reduce((all, each) => reason`${all}; also, ${each}`, text),
+    );
   }
 }
 
@@ -66,13 +71,12 @@ async function assertStillRemoved(own: OwnAccount, { signal, force }: LeaveReque
   if (force !== true) assertPrivateRowsSent(own, account);
 }
 
-/** The account goes last, because a repeated deletion needs its lists. Returns warnings. */
-async function endAll(own: OwnAccount, plan: DeletionPlan, request: LeaveRequest): Promise<Reason[]> {
+/** The account goes last, because a repeated deletion needs its lists. */
+async function endAll(own: OwnAccount, plan: DeletionPlan, request: LeaveRequest): Promise<void> {
   const { catalog, lifecycle } = own.ports;
-  const warnings: Reason[] = [];
   for (const team of plan.toLeave) {
     // The checks of the plan run again, because the person's other devices may have written since.
-    warnings.push(...(await leaveAsPerson(own, own.storeOf(team)!, request)));
+    await leaveAsPerson(own, own.storeOf(team)!, request);
     await noteTeamGone(own, team);
   }
   for (const root of plan.toDestroy) {
@@ -80,7 +84,6 @@ async function endAll(own: OwnAccount, plan: DeletionPlan, request: LeaveRequest
     await noteTeamGone(own, root);
   }
   await lifecycle.setStatus(own.entry!, "destroyed");
-  return warnings;
 }
 
 /** Without `force`, throws if a departure or a destruction would be lost with the copies. Returns warnings. */
@@ -92,7 +95,7 @@ async function deleteCopies(own: OwnAccount, request: LeaveRequest): Promise<Rea
   const keptTeams = teams.filter((root) => own.isActive(root));
   const ended = [...teams, ...formerAccountCopies(own)].filter((root) => !own.isActive(root));
 
-  const warnings = keptTeams.map(teamNotLeft);
+  const warnings = [...keysLeftBehind(own, teams), ...keptTeams.map(teamNotLeft)];
   for (const root of [...ended, own.rootOrThrow()]) {
     if (await deliverEnding(own, root, request.signal)) continue;
     if (request.force !== true) throw notSynced(own, root);
@@ -102,8 +105,24 @@ async function deleteCopies(own: OwnAccount, request: LeaveRequest): Promise<Rea
   for (const root of ended) await own.removeCopy(root);
   // This also drops the invites with which the device has asked to come back.
   for (const team of [...listed, ...enteringTeams(inventory)]) await setAbsence(inventory, team, undefined);
+  // A phrase that outlasts the copy in a crash would be used for the next account, which would be the deleted one.
+  await own.phrase.deleteUnsaved();
   await own.discard();
   return warnings;
+}
+
+/**
+ * Names the person's keys that stay in the teams which this device has left. The copies show them, so a repeated
+ * deletion names them too. Those of the person's other devices may be outdated, and are not asked.
+ */
+function keysLeftBehind(own: OwnAccount, teams: readonly Store[]): Reason[] {
+  if (!isDestroyedHere(own, own.rootOrThrow())) return [];
+  return teams.filter((root) => isLeftByItself(own, root)).flatMap((root) => remainingKeyWarnings(own, root));
+}
+
+function isLeftByItself({ ports }: OwnAccount, root: Store): boolean {
+  const kind = ports.departures.stateOf(root)?.kind;
+  return kind === "leaving" || kind === "left";
 }
 
 function teamNotLeft(root: Store): Reason {

@@ -56,7 +56,7 @@ function isRefusing({ encryption }: OwnAccount, root: Store, keeper: PubKey): bo
   return encryption.keepers.obstacle(root, keeper) !== undefined;
 }
 
-function isDestroyedHere({ ports: { catalog, lifecycle } }: OwnAccount, root: Store): boolean {
+export function isDestroyedHere({ ports: { catalog, lifecycle } }: OwnAccount, root: Store): boolean {
   const entry = catalog.entryOf(root);
   const closure = entry && lifecycle.closureOf(entry);
   return closure?.kind === "destroyed" && equalBytes(closure.by, root.author);

@@ -4,7 +4,7 @@
  *
  *   missing  --enterToLeave-----> any of the others; it stays missing without the phrase, or by force
  *   member   --leaveAsPerson----> out
- *   shut-out --only with force--> out
+ *   shut-out --only with force--> out; an earlier attempt that has left only lost phrases needs no force
  *
  * Then `noteTeamGone` takes the team off the account's list, so that other devices and recoveries no longer expect it.
  */
@@ -21,6 +21,7 @@ import {
 } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
 import { namesFormerMember } from "../../joining/refusals.ts";
+import { includesBytes } from "../../members/key-checks.ts";
 import { RoleChanges, stayedWithoutOwnKeys } from "../../members/role-changes.ts";
 import { presentKeys } from "../../people/grants.ts";
 import { turnToSeniors } from "../../people/rank/seniors.ts";
@@ -65,7 +66,10 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
     remaining = await enterToLeave(parts, state.listed, { ...request, phrase });
     state = stateOf(own, team);
   }
-  if (state.kind === "shut-out" && request.force !== true) throw shutOut(state.root);
+  if (state.kind === "shut-out") {
+    if (hasLeftAsFarAsPossible(own, state.root, request)) remaining = remainingKeyWarnings(own, state.root);
+    else if (request.force !== true) throw shutOut(state.root);
+  }
   if (state.kind === "member") remaining = await leaveAsPerson(own, state.root, request);
 
   const root = own.storeOf(team);
@@ -78,6 +82,13 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
   // This device's own departure goes on in the background until a member has confirmed it.
   const departure = root && own.ports.departures.stateOf(root);
   return departure?.kind === "leaving" ? [coded("leaving", {}, departure.text), ...remaining] : remaining;
+}
+
+/** Whether this device has stepped down by itself, and its person has only lost phrases left in the team. */
+function hasLeftAsFarAsPossible(own: OwnAccount, root: Store, { withoutPhrase }: LeaveRequest): boolean {
+  const usable = withoutPhrase === true ? [] : usableRecoveryKeys(own.notes, root);
+  const isLostPhrase = (key: PubKey): boolean => !root.system.isMember(key) && !includesBytes(usable, key);
+  return own.ports.departures.isHandedOver(root) && otherKeysIn(root).every(isLostPhrase);
 }
 
 /** The keepers may know that the team has removed this device, or may dispute a member who claims that. */
@@ -110,11 +121,13 @@ function stateInCopy(own: OwnAccount, genesisHash: Hash): TeamState {
 export async function enterToLeave(
   { own, joiner }: AccountParts,
   listed: ListedTeam,
-  { phrase, force, signal }: LeaveRequest,
+  request: LeaveRequest,
 ): Promise<Reason[]> {
+  const { phrase, force, signal } = request;
   const [failure] = phrase === undefined ? [] : await joiner.enterAll({ phrase, signal }, [listed]);
-  const { kind } = stateOf(own, listed.genesisHash);
-  if (kind === "member" || kind === "out") return [];
+  const state = stateOf(own, listed.genesisHash);
+  if (state.kind === "member" || state.kind === "out") return [];
+  if (state.kind === "shut-out" && hasLeftAsFarAsPossible(own, state.root, request)) return [];
   // Without an attempt, the team's last answer counts. A former member has no keys left to take out.
   const isOut = failure
     ? namesFormerMember(failure.error)
@@ -138,16 +151,19 @@ export async function leaveAsPerson(own: OwnAccount, root: Store, request: Leave
   const hasRemovedKeys = await removeOtherKeys(own, root, { ...request, isDryRun: false });
 
   // The other keys have gone now, so any that is left is one that could not be removed.
-  const remaining = otherKeysIn(root);
-  const seniors = turnToSeniors(root, remaining);
-  const remainingNames = remaining.map((key) => describeKey(own, root, key));
-  const team = teamName(root);
+  const warnings = remainingKeyWarnings(own, root);
   await own.ports.departures.leave(root, { signal: request.signal }).catch((cause: unknown) => {
     throw hasRemovedKeys ? stayedWithoutOwnKeys(cause) : cause;
   });
-  return remainingNames.length === 0
-    ? []
-    : [keysRemain(team, [...new Set(remainingNames)].join(", "), seniors)];
+  return warnings;
+}
+
+/** Names the person's other keys that a team still has. */
+export function remainingKeyWarnings(own: OwnAccount, root: Store): Reason[] {
+  const remaining = otherKeysIn(root);
+  if (remaining.length === 0) return [];
+  const names = new Set(remaining.map((key) => describeKey(own, root, key)));
+  return [keysRemain(teamName(root), [...names].join(", "), turnToSeniors(root, remaining))];
 }
 
 function describeKey({ notes }: OwnAccount, root: Store, key: PubKey): string {

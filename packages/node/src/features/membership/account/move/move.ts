@@ -10,7 +10,7 @@
  * A `PendingMove` is saved in the three middle stages. The stage itself is not saved; `stageOf` derives it, also after
  * a crash.
  */
-import { LatticeError, reason, toHex, type Reason } from "@lattice/model";
+import { LatticeError, reason, reasonOf, toHex, withOutcome, type Reason } from "@lattice/model";
 import { Turns } from "../../../../turns.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { accountHexIn, setAccountHex, setUnsavedPhrase } from "../account-settings.ts";
@@ -58,9 +58,12 @@ export class Move {
         const result = await enter();
         const lateWarnings = await this.#finish(request);
         return { result, warnings: [...earlyWarnings, ...lateWarnings] };
-      } finally {
+      } catch (cause) {
         // This undoes a move that has failed before this device was admitted. Otherwise it does nothing.
         await this.goBack();
+        if (!own.isMoving) throw cause;
+        const text = reason`this device is in the new account, but its move is not finished; repeat it to finish: ${reasonOf(cause)}`;
+        throw withOutcome(cause, "written", text);
       }
     });
   }
