@@ -99,6 +99,8 @@ export const IMPORT_STEP_BYTES = 16 << 10;
 export const IMPORT_PART_WAIT_MS = MINUTE_MS;
 /** How long `store leave` waits for a member to confirm it. */
 export const LEAVE_WAIT_MS = 10_000;
+/** How often in a row it syncs with a member that answers, but does not confirm it. */
+export const LEAVE_SYNCS_MAX = 3;
 /** How long a node keeps its copy of a store that it has left. */
 export const LEFT_KEEP_MS = 30 * DAY_MS;
 /** How long a child store sends nothing to a member after a cut for it has arrived without its revocation. */

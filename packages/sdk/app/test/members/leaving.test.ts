@@ -9,6 +9,7 @@ import {
   omitFormerLinks,
   spyOnJoins,
 } from "../../../../../test/harness/nodes/former-links.ts";
+import { beforeHandOver } from "../../../../../test/harness/nodes/mishaps.ts";
 import { codesOf, refusalOf, scene } from "./account-scene.ts";
 
 type World = ReturnType<typeof scene>;
@@ -26,6 +27,22 @@ async function annAndBen(world: World, role: "reader" | "writer" = "writer") {
 }
 
 describe("a sign-out", () => {
+  it("delivers its step down although the keeper has answered one question too late", async () => {
+    await using world = scene();
+    const { mesh } = world;
+    const { ann, ben } = await annAndBen(world);
+    beforeHandOver("flat", async () => {
+      // The syncs that the departure starts with are over by then, so only the question is late.
+      await mesh.pass(1_000);
+      mesh.network.delay("keeper", "ben", 3_500);
+      mesh.clock.after(500, () => mesh.network.delay("keeper", "ben", 50));
+    });
+    mesh.network.delay("ben", "keeper", 50);
+    await ben.account.signOut();
+    mesh.cut(mesh.device("ben"), world.keeper);
+    await mesh.until(() => expect(ann.people("flat")).toEqual(["ann"]));
+  });
+
   it("leaves no team if the keeper is down, and works when it is back", async () => {
     await using world = scene();
     const { ann, ben, his } = await annAndBen(world);

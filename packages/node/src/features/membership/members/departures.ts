@@ -35,7 +35,7 @@ import type { CopyGuard } from "../../copies/custody/copy-guard.ts";
 import { risksText, type Risk } from "../../copies/custody/risk.ts";
 import { isRelease01 } from "../../../compat/old-releases.ts";
 import type { Leaving } from "../../../stores/inventory.ts";
-import { LEAVE_WAIT_MS, LEFT_KEEP_MS, STAY_WARNING_MS } from "../../../limits.ts";
+import { LEAVE_SYNCS_MAX, LEAVE_WAIT_MS, LEFT_KEEP_MS, STAY_WARNING_MS } from "../../../limits.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
 import type { Stores } from "../../../stores/stores.ts";
@@ -122,20 +122,27 @@ export class Departures implements NodeFeature {
     // Handing over files can take much longer than the caller waits. So the signal ends only the wait for `advance`,
     // which goes on in the background.
     const aborted = new Promise((resolve) => signal.addEventListener("abort", resolve));
+    const isDue = (): boolean => this.#leaving(root)?.leftMs === undefined && !signal.aborted;
+    // A hand-over may fail once, so any sync may be followed by the step down. Only a further sync delivers that, and
+    // the caller may delete this copy as soon as the wait ends. So a peer that answers is asked again until it confirms.
+    const syncWith = async (store: Store, peer: PubKey): Promise<void> => {
+      for (let count = 1; count <= LEAVE_SYNCS_MAX; count++) {
+        const { kind } = await syncWithPeer(store, peer, { clock, connector, signal });
+        await Promise.race([this.advance(root), aborted]);
+        if (store !== root || kind === "failed" || !isDue()) return;
+      }
+    };
     const syncAll = (stores: readonly Store[]): Promise<unknown> =>
       Promise.all(
         stores.flatMap((store) => {
           connector.retryNow(store);
-          return membership.peersOf(store).map(async (peer) => {
-            await syncWithPeer(store, peer, { clock, connector, signal });
-            await Promise.race([this.advance(root), aborted]);
-          });
+          return membership.peersOf(store).map((peer) => syncWith(store, peer));
         }),
       );
 
-    // The first round hands over and announces. The second one delivers the step down, and gets its confirmation.
+    // The second round is for a hand-over that had to wait for a child, or for a peer that the first one has missed.
     await syncAll([root, ...catalog.below(root)]);
-    if (this.#leaving(root)?.leftMs === undefined && !signal.aborted) await syncAll([root]);
+    if (isDue()) await syncAll([root]);
   }
 
   /**
