@@ -54,7 +54,7 @@ it.each(["team", "docs"])("is not in sync while a member lacks a write to %s", a
   expect(await isInSync(ann)).toBe(false);
   await mesh.until(async () =>
     expect(await needs(ann)).toEqual([
-      expect.stringMatching(/^ben lacks 1 write, offline for .*; 1 write may exist only on this node$/),
+      expect.stringMatching(/^ben lacks 1 write, last seen .* ago; 1 write may exist only on this node$/),
     ]),
   );
   const { concerns } = await ann.client.node.attention({});

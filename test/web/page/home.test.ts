@@ -119,7 +119,7 @@ describeOnScreens("the home page", (screen) => {
     await expectShown(heading("2 things need you"));
     await expectShown(
       main()
-        .getByText(/^ben lacks 1 write, offline for/)
+        .getByText(/^ben lacks 1 write, last seen/)
         .first(),
     );
     await screen.page.reload();

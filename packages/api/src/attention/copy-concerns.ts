@@ -3,7 +3,7 @@ import { advice, counted, reason, say } from "@lattice/model";
 import { hasAllWrites, type PartReport, type Standing } from "@lattice/node";
 import type { Finding } from "@lattice/model/internal/finding";
 import { memberLabel } from "../members/find-member.ts";
-import { offlineText } from "../members/standing-text.ts";
+import { lastSeenText } from "../members/standing-text.ts";
 
 /** Undefined if the holder has the same changes as this node, in all stores that both keep. */
 export function lagOf(standing: Standing, nowMs: number): Finding | undefined {
@@ -23,7 +23,7 @@ export function lagOf(standing: Standing, nowMs: number): Finding | undefined {
     verdict: "warning",
     peer,
     count,
-    text: `${memberLabel(standing)} ${what}${isOnline ? "" : `, ${offlineText(standing, nowMs)}`}`,
+    text: `${memberLabel(standing)} ${what}${isOnline ? "" : `, ${lastSeenText(standing, nowMs)}`}`,
     ...(isFull && {
       remedy: outage
         ? `${outage}: tell its operator`

@@ -8,13 +8,14 @@ const NAMED_STORE_COUNT_MAX = 3;
 export const REFUSES_DEVICE =
   "refuses this device (it has no copy of the store, has not heard of this device yet, or you were removed)";
 
-/** Such as "lacks 12 writes, offline for 3 days". */
+/** Such as "lacks 12 writes, last seen 3 days ago". */
 export function standingText(standing: Standing, nowMs: number): string {
-  return [copyText(standing), ...(standing.isOnline ? [] : [offlineText(standing, nowMs)])].join(", ");
+  return [copyText(standing), ...(standing.isOnline ? [] : [lastSeenText(standing, nowMs)])].join(", ");
 }
 
-export function offlineText({ activeMs }: Standing, nowMs: number): string {
-  return activeMs === 0 ? "never seen" : `offline for ${durationText(Math.max(0, nowMs - activeMs))}`;
+/** A member without a session may still be online for others, so this does not call it offline. */
+export function lastSeenText({ activeMs }: Standing, nowMs: number): string {
+  return activeMs === 0 ? "never seen" : `last seen ${durationText(Math.max(0, nowMs - activeMs))} ago`;
 }
 
 export function copyText(standing: Standing): string {

@@ -40,7 +40,10 @@ export function routeText(facts: ConnectionFacts): string {
   const next = nextTryInMs < 1_000 ? "trying now" : `next try in ${durationText(nextTryInMs)}`;
   if (!isConnected && failure?.kind === "closed" && failure.isDiskFull)
     return `waits for this node's disk, ${next}`;
-  if (!isConnected) return `${neighbours.length > 0 ? "online but unreachable" : "offline"}, ${next}`;
+  // A neighbour reports a member until it notices that the member has gone, so its word does not mean "online".
+  if (!isConnected && neighbours.length > 0)
+    return `unreachable, last seen by ${nameOf(neighbours[0]!.peer)}, ${next}`;
+  if (!isConnected) return `offline, ${next}`;
   if (route?.kind === "relayed") return `through ${nameOf(route.relay)}`;
   return route?.scope === "public" ? "direct" : "same network";
 }

@@ -3480,7 +3480,7 @@ export interface Peer {
      */
     live: boolean;
     /**
-     * How it is reached: "direct", "same network", "through NAME", or "offline" or "online but unreachable" with the next try. Empty for this node.
+     * How it is reached: "direct", "same network", "through NAME", or "offline" or "unreachable, last seen by NAME" with the next try. Empty for this node.
      *
      * @generated from protobuf field: string route = 11
      */
@@ -4446,7 +4446,7 @@ export interface MemberReceipt {
      */
     name: string;
     /**
-     * One line to show to people, such as "lacks 12 writes, offline for 3 days".
+     * One line to show to people, such as "lacks 12 writes, last seen 3 days ago".
      *
      * @generated from protobuf field: string summary = 3
      */
