@@ -232,10 +232,10 @@ async function handOver(context: Context, args: CommandArguments): Promise<void>
       `${member} will be the only owner, and can then remove you: --dry-run shows the details, --yes continues`,
     );
   const request = { store: storeKey(store), member, dryRun, ...(await phraseField(context, args)) };
-  const { roleLines } = await import("../print/role-change.ts");
+  const { handOverLines } = await import("../print/role-change.ts");
   const send = async (): Promise<void> => {
     const reply = await client.store.handOver(request, { signal }).catch(explainOldNode);
-    showReply(context, reply, roleLines(reply, output.paint));
+    showReply(context, reply, handOverLines(reply, { isDone: !dryRun, paint: output.paint }));
   };
   await (dryRun ? send() : writeToRoot(context, { store, args }, send));
   if (dryRun) output.note("nothing has changed yet");

@@ -35,6 +35,17 @@ export function roleChangeLines(reply: daemon.RoleReply, options: RoleChangeOpti
   });
 }
 
+/** The roles in the reply are only those of the new owner, so a further line says what the former ones become. */
+export function handOverLines(
+  reply: daemon.RoleReply,
+  { isDone, paint }: Pick<RoleChangeOptions, "isDone" | "paint">,
+): string[] {
+  const text = isDone
+    ? `${labelOf(reply)} is the only owner; you and all other former owners are now admins`
+    : `${labelOf(reply)} would be the only owner; you and all other owners would become admins`;
+  return roleLines(reply, paint, { owners: [text] });
+}
+
 /** Shows the roles, the devices that they apply to, and further sections by their labels. */
 export function roleLines(
   reply: daemon.RoleReply,

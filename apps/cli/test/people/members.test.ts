@@ -71,8 +71,12 @@ test("a hand-over needs --yes and the phrase, and lets the new owner remove the 
   const { laptop, ben } = await openTeam();
   expect(await laptop.refusal("peer hand-over ben --phrase")).toContain("--yes");
   expect(await laptop.refusal("peer hand-over ben --yes")).toContain('add "--phrase"');
-  expect(await laptop.answer("peer hand-over ben --phrase --dry-run")).toMatch(/^ben: writer -> owner/);
-  await laptop.answer("peer hand-over ben --phrase --yes --wait ben");
+  expect(await laptop.answer("peer hand-over ben --phrase --dry-run")).toMatch(
+    /^ben: writer -> owner\n[^]*you and all other owners would become admins/,
+  );
+  expect(await laptop.answer("peer hand-over ben --phrase --yes --wait ben")).toContain(
+    "ben is the only owner; you and all other former owners are now admins",
+  );
   expect(await ben.answer("peer revoke ann --yes --force")).toMatch(
     /^ann: admin -> not a member\ndevices +ann \(laptop\)\n +ann \(phone\)/,
   );

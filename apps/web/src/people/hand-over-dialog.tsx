@@ -35,7 +35,7 @@ export function HandOverDialog({ id, peer, onClose }: HandOverDialogProps): Reac
   const confirm = async (): Promise<void> => {
     const done = await lattice.store.handOver({ store: id, member, phrase });
     await reloadStores();
-    toastDone(`Handed the ${noun} over to ${name}.`, done);
+    toastDone(`Handed the ${noun} over to ${name}. You are now an admin.`, done);
   };
   return (
     <ConfirmDialog
