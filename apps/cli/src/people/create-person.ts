@@ -5,9 +5,12 @@ import { explainOldNode } from "../compat/old-node.ts";
 import { UsageError } from "../errors.ts";
 import type { Context } from "../line/context.ts";
 import { oneLine } from "../print/text.ts";
-import { deliveryOf } from "./phrase-delivery.ts";
+import { deliveryOf, noteIfPrinted } from "./phrase-delivery.ts";
 import { wantsPhrase } from "./phrase-flags.ts";
 import { readPhrase } from "./read-phrase.ts";
+
+const CHECK_PRINTED =
+  'and keeps no copy: "person create --phrase" checks yours, and "person replace-phrase" replaces a lost one';
 
 export async function createPerson(context: Context, args: CommandArguments): Promise<void> {
   const { output, signal } = context;
@@ -23,6 +26,7 @@ export async function createPerson(context: Context, args: CommandArguments): Pr
       output.note("the new phrase is not in use yet; to use it, try again with --phrase");
     return explainOldNode(error);
   });
+  noteIfPrinted(context, args, CHECK_PRINTED);
   output.show("Person", person, () => []);
   output.note(
     "the recovery phrase covers the stores that this node creates or joins from now on, and those here without one",
@@ -45,6 +49,7 @@ export async function replacePhrase(context: Context, args: CommandArguments): P
     output.note("the new phrase may not be in use: keep the old one");
     return explainOldNode(error);
   });
+  noteIfPrinted(context, args, CHECK_PRINTED);
   output.show("ReplacePhraseReply", reply, () => []);
   for (const text of reply.warnings) output.warn(text);
   output.note(

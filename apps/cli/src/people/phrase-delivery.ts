@@ -46,6 +46,14 @@ export function deliveryOf(
   return (phrase) => showUntilCopied(context, { phrase, notes }, ask);
 }
 
+/** Nothing shows whether printed words were kept, so the user must hear of the assumption. `rest` says how to check it. */
+export function noteIfPrinted({ output }: Context, args: CommandArguments, rest: string): void {
+  if (args.value(SAVE_PHRASE_FLAG.name) !== "-") return;
+  output.note(
+    `Lattice cannot see where the printed words went; it assumes that you have saved them, ${rest}`,
+  );
+}
+
 /** A pipe takes the words while its reader lives. What that program does with them, no writer can know. */
 async function print({ session }: Context, phrase: string): Promise<void> {
   if (await session.options.console.outAndWait(phrase)) return;

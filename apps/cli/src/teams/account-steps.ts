@@ -6,7 +6,7 @@ import type { CommandArguments } from "../commands/command.ts";
 import { explainOldNode } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
 import { offerName } from "../people/offer-name.ts";
-import { assertDeliverable, deliveryOf } from "../people/phrase-delivery.ts";
+import { assertDeliverable, deliveryOf, noteIfPrinted } from "../people/phrase-delivery.ts";
 import { wantsPhrase } from "../people/phrase-flags.ts";
 import { readPhrase } from "../people/read-phrase.ts";
 import { PAGE_FLAG, pageUrl, showToken } from "../people/show-invite.ts";
@@ -17,9 +17,6 @@ import { accountLines, hasNamesake, teamLines } from "./account-lines.ts";
 import { assertConfirmed } from "./team-steps.ts";
 import { confirmMove, EARLIER_BACKUPS, withMove } from "./with-move.ts";
 import { withPhrase } from "./with-phrase.ts";
-
-const PRINTED_UNCHECKED =
-  'the phrase is printed, and no longer on this device: "account phrase --phrase" checks your copy, and "account new-phrase" replaces a lost one';
 
 export async function showStatus(context: Context): Promise<void> {
   const { client, output, signal } = context;
@@ -55,7 +52,11 @@ async function takePhraseOff(context: Context, args: CommandArguments): Promise<
   const { keepers } = await node.getAccount({}, { signal });
   await deliveryOf(context, args, keepers)(phrase);
   await node.confirmPhrase({ phrase }, { signal });
-  if (args.value("save-phrase") === "-") context.output.note(PRINTED_UNCHECKED);
+  noteIfPrinted(
+    context,
+    args,
+    'and has deleted them from this device: "account phrase --phrase" checks your copy, and "account new-phrase" replaces a lost one',
+  );
   return true;
 }
 
