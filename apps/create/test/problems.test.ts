@@ -17,3 +17,14 @@ it.each([
   const problem = { code, data: { team: "flat" }, text: "its quota is full", advice } as Problem;
   expect(wordsFor(problem)).toContain(words);
 });
+
+it.each([
+  [["copy-store"], "You may not change laptop. Nobody may, but you can copy the team."],
+  [
+    ["give-earlier-phrase", "copy-store"],
+    "You need your earlier phrase to change laptop. If you cannot find it, copy the team.",
+  ],
+] as const)("says who outranks a device if the advice is %j", (kinds, words) => {
+  const advice = kinds.map((kind) => ({ kind, text: "" }));
+  expect(wordsFor({ code: "outranked", data: { member: "laptop" }, text: "", advice })).toBe(words);
+});

@@ -5,7 +5,9 @@ import { createRoot, share } from "../../../test/harness/nodes/steps.ts";
 
 it("calls a member neither online nor offline while only another member reports it", async () => {
   await using mesh = new Mesh();
-  const [ann, ben, cara] = [await mesh.node("ann"), await mesh.node("ben"), await mesh.node("cara")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
+  const cara = await mesh.node("cara");
   const root = await createRoot(ann);
   for (const [name, node] of Object.entries({ ben, cara })) {
     await share(ann, root, node);

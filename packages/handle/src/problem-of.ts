@@ -18,7 +18,12 @@ import type { Problem } from "./types.ts";
  */
 export function problemOf(error: unknown): Problem {
   const { code, details } = LatticeError.from(error);
-  return { ...problemIn(reasonOf(error), code), ...(details["detail"] && { detail: details["detail"] }) };
+  const { detail, warnings } = details;
+  return {
+    ...problemIn(reasonOf(error), code),
+    ...(detail && { detail }),
+    ...(warnings && { warnings: JSON.parse(warnings) as Problem[] }),
+  };
 }
 
 export function problemIn(said: Reason, code = "other"): Problem {

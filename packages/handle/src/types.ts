@@ -54,6 +54,8 @@ export type Problem = {
   readonly advice: readonly Advice[];
   /** The line for developers, if `text` leaves out addresses or advice for operators. */
   readonly detail?: string;
+  /** The warnings and further failures of a call that has failed halfway. */
+  readonly warnings?: readonly Problem[];
 } & (
   | { readonly [Code in ProblemCode]: { readonly code: Code; readonly data: ProblemData[Code] } }[ProblemCode]
   | { readonly code: Exclude<ErrorCode, ProblemCode> | "other"; readonly data: Record<never, never> }

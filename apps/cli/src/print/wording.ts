@@ -93,6 +93,7 @@ export const COMMAND_WORDING: Required<Wording> = {
   "keep-account": 'run "account save --keeper TOKEN"',
   "bring-teams": (call) => (call === "" ? 'add "--bring-teams"' : 'run "account recover --bring-teams"'),
   "give-former-phrase": 'add "--old-phrase-file FILE"',
+  "give-earlier-phrase": 'your earlier phrase ("--phrase")',
   "new-phrase": 'run "account new-phrase"',
   "without-phrase": 'add "--without-phrase"',
   "list-teams": '"team list"',

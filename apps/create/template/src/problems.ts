@@ -65,6 +65,8 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "member-without-device":
       return `${data.member || "A member"} has no device here, but can return with their phrase. Remove them if they have left for good.`;
     case "outranked":
+      if (advises("give-earlier-phrase"))
+        return `You need your earlier phrase to change ${data.member}. If you cannot find it, ${advises("copy-store") ? "copy the team" : "use an older device, or ask a more senior admin"}.`;
       return `You may not change ${data.member}. ${advises("copy-store") ? "Nobody may, but you can copy the team." : "Use an older device, or ask a more senior admin."}`;
     case "account-deleted":
       return "Your account was deleted. To start again, or to use another one, choose “Sign out” in your account.";
@@ -152,6 +154,8 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
       return `This also removes ${data.members}, whom that device has invited, and their changes.`;
     case "would-remove":
       return `This also removes ${data.devices}.`;
+    case "removes-phrase":
+      return "A recovery phrase that was made on that device is removed with it.";
     case "would-undo":
       return data.members
         ? `This undoes changes to the access of ${data.members} to ${data.team}. Check its members afterwards.`

@@ -1,6 +1,6 @@
 /** The named calls about the account of a device, and about its teams. Each gives an operation its released shape. */
 import { findTeam } from "@lattice/api/internal";
-import { equalBytes, LatticeError, reason, type ErrorCode } from "@lattice/model";
+import { equalBytes, LatticeError, type ErrorCode } from "@lattice/model";
 import type { Argument, Handlers, Opened } from "../calls.ts";
 import { reasonIn } from "../problem-of.ts";
 import type { Problem } from "../types.ts";
@@ -9,6 +9,7 @@ import { infoOf } from "./find-store.ts";
 import type { Host } from "./host.ts";
 import type { Operate } from "./operate.ts";
 import { passkeyHandlers } from "./passkey-calls.ts";
+import { unfinishedRemoval } from "./unfinished-removal.ts";
 import { watchAccount } from "./watch-account.ts";
 
 export function accountHandlers(host: Host, operate: Operate) {
@@ -73,14 +74,16 @@ async function removeDevice(
   const refusal = plan.failures.find(({ code }) => code === "phrase-needed");
   if (refusal !== undefined && request.phrase === undefined)
     throw new LatticeError("permission-denied", reasonIn(refusal));
-  const { failures, errorCode, warnings, teams } = await operate("removeFromAccount", request, signal);
-  const outcome = failures.every(({ code }) => code === "outranked")
-    ? "the device is out of the account, but stays listed in some teams, which is harmless if it is just dead"
-    : "some teams still have the device, so repeat this";
-  // An error replaces the warnings, but the user must not miss this one.
-  const unmoved = warnings.find(({ code }) => code === "devices-not-moved");
-  const also = unmoved === undefined ? "" : reason`. Also, ${reasonIn(unmoved)}`;
-  if (failures[0] !== undefined)
-    throw new LatticeError(errorCode as ErrorCode, reason`${outcome}; ${reasonIn(failures[0])}${also}`);
-  return [...warnings, ...teams.flatMap(({ removal }) => removal?.warnings ?? [])];
+  const done = await operate("removeFromAccount", request, signal);
+  const warnings = [...done.warnings, ...done.teams.flatMap(({ removal }) => removal?.warnings ?? [])];
+  const [failure, ...otherFailures] = done.failures;
+  if (failure === undefined) return warnings;
+  const teams = done.teams.map(({ team }) => team);
+  throw unfinishedRemoval({
+    teams,
+    failure,
+    errorCode: done.errorCode as ErrorCode,
+    otherFailures,
+    warnings,
+  });
 }

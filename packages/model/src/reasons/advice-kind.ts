@@ -104,6 +104,8 @@ export type AdviceKind =
   /** The subject is `recover` if there is no call to repeat, and the user must start a recovery. */
   | "bring-teams"
   | "give-former-phrase"
+  /** Give a phrase that a newer one has replaced. The subject, if any, is the device that it can remove. */
+  | "give-earlier-phrase"
   | "new-phrase"
   | "without-phrase"
   | "list-teams"

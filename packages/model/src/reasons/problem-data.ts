@@ -81,6 +81,8 @@ export interface ProblemData {
   "joined-meanwhile": { member: string };
   "would-evict": { members: string };
   "would-remove": { devices: string };
+  /** `ids` are those of its keys, one for the account and for each team, with commas between them. */
+  "removes-phrase": { ids: string };
   "would-undo": { team: string; members: string };
   "would-cut": { member: string; count: number };
   "writes-cut": { count: number };

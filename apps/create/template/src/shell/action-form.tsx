@@ -65,7 +65,7 @@ export function ActionForm({
       setInputs([...inputs, ...inputsFor(problem)]);
       // The action may have removed its own form.
       if (form.isConnected) setError(problem);
-      else showProblems([problem]);
+      showProblems([...(form.isConnected ? [] : [problem]), ...(problem.warnings ?? [])]);
     } finally {
       setBusy(false);
     }
@@ -75,7 +75,7 @@ export function ActionForm({
     const advises = (wanted: string) => advice.some(({ kind }) => kind === wanted);
     if (advises("without-phrase")) return ["phrase", "withoutPhrase"];
     if (canForce && advises("give-phrase") && advises("force")) return ["phrase", "force"];
-    if (code === "phrase-needed") return ["phrase"];
+    if (code === "phrase-needed" || advises("give-earlier-phrase")) return ["phrase"];
     if (code === "phrase-wrong" || code === "phrase-invalid") return [];
     if (code === "account-exists") return ["bringTeams"];
     if (code === "old-phrase-needed") return ["oldPhrase", "force"];

@@ -10,9 +10,12 @@ type Handler = (argument: unknown, signal: AbortSignal) => Promise<unknown> | As
 /** `wording` is that for the app's developer. */
 export function forUsers(handlers: Handlers, wording?: Wording): Handlers {
   const fail = (error: unknown): never => {
-    const { text, detail } = wordedProblem(problemOf(error), wording);
+    const { text, detail, warnings } = wordedProblem(problemOf(error), wording);
+    if (detail === undefined) throw error;
+    // The line quotes the warnings, so it has a `detail` if one of them needs other words.
+    const worded = warnings && { warnings: JSON.stringify(wordedReply(warnings)) };
     const { code, details } = LatticeError.from(error);
-    throw detail === undefined ? error : new LatticeError(code, text, { details: { ...details, detail } });
+    throw new LatticeError(code, text, { details: { ...details, ...worded, detail } });
   };
   async function* events(stream: AsyncIterable<unknown>): AsyncIterable<unknown> {
     try {

@@ -167,7 +167,7 @@ export interface Account<Schema extends AppSchema = AppSchema> {
   ) => Promise<{ readonly name: string; readonly isDone: boolean }>;
   /**
    * Removes a device, and the devices that it has added, from the account and all teams. If the call throws halfway,
-   * repeat it to finish.
+   * repeat it to finish. `problemOf(error).warnings` then has its warnings.
    */
   readonly removeDevice: (
     device: AccountDevice | string,

@@ -9,24 +9,25 @@ async function afterLostPhrase(world: ReturnType<typeof scene>) {
   const ann = await world.start("ann");
   const ben = await world.start("ben");
   const hers = await ann.found("flat");
-  await ann.savePhrase();
+  const earlier = await ann.savePhrase();
   const his = await ben.join(await hers.invite({ role: "admin" }));
   await ben.savePhrase();
   await ann.account.newPhrase();
-  return { ann, hers, his, phrase: await ann.savePhrase() };
+  return { ann, hers, his, earlier, phrase: await ann.savePhrase() };
 }
 
 it("tells a founder who has lost the phrase to add an owner, on any device and with any secret", async () => {
   await using world = scene();
-  const { hers, phrase } = await afterLostPhrase(world);
+  const { hers, earlier, phrase } = await afterLostPhrase(world);
   await (await world.start("tablet")).recover({ phrase });
   for (const name of ["ann", "tablet"])
     for (const choices of [{}, { phrase }]) {
       const { store } = world.mesh.device(name).client;
       const handOver = store.handOver({ store: "flat", member: "ben", ...choices });
-      expect(await refusalOf(handOver)).toBe("outranked: add-owner,copy-store");
+      expect(await refusalOf(handOver)).toBe("outranked: give-earlier-phrase,add-owner,copy-store");
     }
   await hers.setRole("ben", "owner");
+  await hers.handOver("ben", { phrase: earlier });
 });
 
 it("advises nobody to remove a founder's lost phrase", async () => {

@@ -3,7 +3,7 @@ import { toHex } from "@lattice/model";
 import { expect, it } from "vitest";
 import { failureOf } from "../../../../../test/harness/failure-of.ts";
 import { problemOf } from "../../src/index.ts";
-import { scene } from "./account-scene.ts";
+import { refusalOf, scene } from "./account-scene.ts";
 
 async function afterLoss(world: ReturnType<typeof scene>) {
   const laptop = await world.start("laptop");
@@ -34,7 +34,10 @@ it("leads to the earlier phrase, which finishes the removal from the account", a
   expect(await refusal(earlier)).toContain("give the present one");
   expect(await refusal(present)).toContain("run this again with your earlier phrase");
   expect((await next.status()).warnings).toEqual([expect.stringContaining("with your earlier phrase")]);
-  await remove(earlier);
+  const { problems } = await next.account.status.ready();
+  expect(await refusalOf(remove(present))).toBe("outranked: give-earlier-phrase,copy-store");
+  // The starter repeats the removal for the device that the advice names.
+  await next.account.removeDevice(problems[0]!.advice[0]!.subject!, { phrase: earlier, force: true });
   expect(await next.status()).toMatchObject({ saved: true, warnings: [] });
   await expectRecovery(world, present);
 });

@@ -103,7 +103,9 @@ it("replaces a lost paper, and tells the other device, which works on until it f
   expect(next.people("flat")).toEqual(["desk,laptop,next"]);
   await laptop.account.removeDevice("desk", { phrase });
   expect(laptop.people("flat")).toEqual(["laptop,next"]);
-  expect(await refusalOf(next.account.removeDevice("laptop", { phrase }))).toBe("outranked: copy-store");
+  expect(await refusalOf(next.account.removeDevice("laptop", { phrase }))).toBe(
+    "outranked: give-earlier-phrase,copy-store",
+  );
   await expect(next.account.removeDevice("laptop", { phrase })).rejects.toThrow(
     "harmless if it is just dead",
   );

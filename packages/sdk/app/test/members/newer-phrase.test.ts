@@ -108,7 +108,7 @@ it("does not ask again for a phrase when the newer one ranks too low", async () 
   const { laptop, phrase, calls } = await afterNewPhrase(world);
   await (await world.start("ben")).join(await (await laptop.resume())!.invite());
   const handOver = calls.store.handOver({ store: "flat", member: "ben", phrase });
-  expect(await refusalOf(handOver)).toBe("outranked: add-owner,copy-store");
+  expect(await refusalOf(handOver)).toBe("outranked: give-earlier-phrase,add-owner,copy-store");
 });
 
 it("advises a move for a newer phrase that it has not heard of, and the move works", async () => {

@@ -14,7 +14,11 @@ export function Devices() {
   const { devices, problems } = useSnapshot(account.status).value;
   // The account has lost these, but a team has not.
   const unfinished = new Map(
-    problems.flatMap(({ code, data }) => (code === "device-still-in-team" ? [[data.key, data.device]] : [])),
+    problems.flatMap(({ code, data, advice }) => {
+      if (code === "device-still-in-team") return [[data.key, data.device]];
+      const key = advice.find(({ kind }) => kind === "give-earlier-phrase")?.subject;
+      return code === "outranked" && key ? [[key, data.member]] : [];
+    }),
   );
   return (
     <section>

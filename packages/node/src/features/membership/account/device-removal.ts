@@ -45,6 +45,7 @@ import {
 import type { Removal, RemovalPlan, RemovalRequest, TeamRemoval } from "./removal/removal-plan.ts";
 import { removeFromTeam } from "./removal/remove-from-team.ts";
 import { returnAdvice } from "./removal/return-advice.ts";
+import { warnOnceOfPhrases } from "./removal/removed-phrases.ts";
 import { onlyEarlierPhraseRemoves, revokeDevice } from "./removal/revoke-device.ts";
 import { unmovedDeviceWarnings } from "./removal/unmoved-devices.ts";
 import { rootLabel } from "./selectors.ts";
@@ -78,7 +79,7 @@ export async function removeDevice(accountParts: AccountParts, request: RemovalR
 
   let state: RemovalState = { kind: "in-account", request };
   while (state.kind !== "done") state = await advance(state, parts);
-  return state.removal;
+  return warnOnceOfPhrases(state.removal, { isDryRun: request.isDryRun === true });
 }
 
 /**
@@ -91,7 +92,7 @@ function mayEvictUnasked(request: RemovalRequest): boolean {
 
 function advance(state: Exclude<RemovalState, In<"done">>, parts: Parts): Promise<RemovalState> {
   if (state.kind === "in-account") return removeFromAccount(state, parts);
-  if (state.kind === "out-of-account") return prepareTeams(state, parts);
+  if (state.kind === "out-of-account") return prepareTeams(state, parts).catch(throwHalfDone);
   if (state.kind === "in-teams") return removeFromTeams(state, parts);
   return tellKeepers(state, parts);
 }
@@ -213,6 +214,14 @@ async function prepareTeams({ plan }: In<"out-of-account">, { own, joiner }: Par
     .map(withAdviceToLeave)
     .map(withoutForce);
   return { kind: "in-teams", plan: { ...plan, warnings }, failures };
+}
+
+/** The account has changed by now, so a bare error would look like a refusal. */
+function throwHalfDone(cause: unknown): never {
+  // The caller expects its own reason back after it has cancelled.
+  if (LatticeError.from(cause).code === "cancelled") throw cause;
+  const text = reason`the device is out of the account, but some teams still have the device, so repeat this; ${reasonOf(cause)}`;
+  throw new LatticeError(LatticeError.from(cause).code, text, { cause });
 }
 
 /** Removes the members of other persons that a thief has admitted to the account, as far as this node may. */

@@ -11,6 +11,8 @@ import type { Membership } from "../../../stores/membership.ts";
 import { COPY_WITHOUT, mayRemove, needsLostPhrase, turnToSeniors } from "../people/rank/seniors.ts";
 import { includesBytes, isSamePerson } from "./key-checks.ts";
 
+const EARLIER_PHRASE = advice("give-earlier-phrase", "your earlier phrase");
+
 export interface RankPorts {
   readonly membership: Membership;
   /** `lostPhrases` returns the recovery keys of this node's person with which the user can no longer act. */
@@ -48,13 +50,13 @@ export function assertMayRevoke(
     const addOwner = reason`you can still ${advice("add-owner", "add an owner")}; `;
     const instead = seniors ?? reason`${roster.can(author, "own") ? addOwner : ""}${COPY_WITHOUT}`;
     throw outranked(
-      reason`only your earlier phrase can give up its role, which it keeps if it is lost: ${instead}`,
+      reason`only ${EARLIER_PHRASE} can give up its role, which it keeps if it is lost: ${instead}`,
     );
   }
   const isOlderOwnDevice = !equalBytes(target, author) && isSamePerson(system, target, author);
   if (isOlderOwnDevice && !isOwnPhrase && needsLostPhrase(root, { targets: [target], lostPhrases }))
     throw outranked(
-      reason`${name} is older than your present phrase: run this again with your earlier phrase if you find it; otherwise, ${seniors ?? COPY_WITHOUT}`,
+      reason`${name} is older than your present phrase: run this again with ${EARLIER_PHRASE} if you find it; otherwise, ${seniors ?? COPY_WITHOUT}`,
     );
   if (hasGivenPhrase) throw outranked(reason`the recovery phrase does not outrank ${name}: ${remedy}`);
   // A change of the user's own person also targets its recovery key, which only the phrase can act for.

@@ -9,7 +9,7 @@
  *   a lower role for another key        a revocation, which `Revoker` writes
  *   a lower role for the actor itself   a step down
  */
-import { advice, equalBytes, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
+import { advice, coded, equalBytes, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
 import { writeStepDown, type Store } from "@lattice/kernel";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { NONCE_BYTES, Role } from "@lattice/systemstore";
@@ -197,11 +197,11 @@ async function raise(
  * Says what else goes with `member`, which is a device or a recovery key. To be called before the `targets` are
  * revoked.
  */
-function deviceRemovalWarnings(root: Store, member: PubKey, targets: readonly PubKey[]): string[] {
+function deviceRemovalWarnings(root: Store, member: PubKey, targets: readonly PubKey[]): Reason[] {
   const { system } = root;
   const phrases = system.recoveryKeysOf(member);
   const deviceCount = devicesAmong(root, targets).length;
-  const warnings: string[] = [];
+  const warnings: Reason[] = [];
 
   const keepsPhrase = phrases.some((key) => !includesBytes(targets, key));
   // The first warning is only for other people, because this node's own person keeps this node as a device.
@@ -222,8 +222,9 @@ function deviceRemovalWarnings(root: Store, member: PubKey, targets: readonly Pu
 }
 
 /** The warning about a recovery key that goes with the device that has added it. */
-export function takesAddedPhrase(recoveryKey: PubKey): string {
-  return `the device has added the recovery phrase ${shortForm(recoveryKey)}, which goes with it: unless that is a thief's, keep it by this id, or let its person add it again`;
+function takesAddedPhrase(recoveryKey: PubKey): Reason {
+  const text = `the device has added the recovery phrase ${shortForm(recoveryKey)}, which goes with it: unless that is a thief's, keep it by this id, or let its person add it again`;
+  return coded("removes-phrase", { ids: shortForm(recoveryKey) }, text);
 }
 
 function cannotRemoveItself(): LatticeError {

@@ -121,7 +121,7 @@ export function outrankedFindings(own: OwnAccount, root: Store, device: PubKey):
   const remedy = turnToSeniors(root, [device]) ?? advice("copy-store", "copy the team");
   const removable = { targets: [device], lostPhrases: lostRecoveryKeys(own.notes, root) };
   const ifFound = needsLostPhrase(root, removable)
-    ? "remove it with your earlier phrase if you find that, or "
+    ? reason`remove it with ${advice("give-earlier-phrase", "your earlier phrase", shortForm(device))} if you find that, or `
     : "";
   const text = reason`${member} is older than your phrase, so it stays in this team: if it is stolen, ${ifFound}${remedy}`;
   return [coded("outranked", { member }, text)];

@@ -7,10 +7,11 @@
  */
 import type { Store } from "@lattice/kernel";
 import type { PubKey, Reason } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
 import type { RoleOutcome } from "../../members/role-steps.ts";
-import { takesAddedPhrase } from "../../members/role-writer.ts";
 import { isCovered, mayAddPhrase, recoveryKeysFor } from "../../people/phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { removedPhraseIn } from "./removed-phrases.ts";
 
 export class PhraseCover {
   readonly #own: OwnAccount;
@@ -41,7 +42,7 @@ export class PhraseCover {
   }
 
   #isAboutPhrase(warning: Reason): boolean {
-    return this.#recoveryKeys.some((key) => warning === takesAddedPhrase(key));
+    return this.#recoveryKeys.some((key) => removedPhraseIn(warning) === shortForm(key));
   }
 
   /** Adds the phrase again if the removal has taken it. */
