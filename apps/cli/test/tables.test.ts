@@ -230,9 +230,9 @@ describe("files of rows", () => {
   test("have no cell that a spreadsheet would run", async () => {
     await answer(`insert sums --new '{"id":"=1","=a":"=1+1","b":-2}'`);
     await answer("store export ~/sums.csv");
-    expect(readFileSync(join(folder, "sums.csv"), "utf8").replace(/\d{4}-.*Z/, "TIME")).toBe(
-      '\ufeffid,"$""=a""",b,$created,$kinds\r\n"""=1""","""=1+1""",-2,TIME,\r\n',
-    );
+    expect(
+      readFileSync(join(folder, "sums.csv"), "utf8").replace(/\d{4}-.*Z,,b1\.[\w.-]+/, "TIME,,BASE"),
+    ).toBe('\ufeffid,"$""=a""",b,$created,$kinds,$base\r\n"""=1""","""=1+1""",-2,TIME,,BASE\r\n');
   });
 
   test("are read as spreadsheets save them, and the column decides what is a number", async () => {

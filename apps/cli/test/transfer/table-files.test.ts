@@ -65,7 +65,7 @@ describe("an export", () => {
     expect((await exported()).replace(/,(\$created|\d{4}-).*/g, "")).toBe(content);
     expect(await node.answer("tables")).not.toContain("$columns");
     await node.answer(`update ${table} a added=1 --new`);
-    expect(await exported()).toMatch(/^id,title,unused,2b,author,added,\$created,\$kinds\n/);
+    expect(await exported()).toMatch(/^id,title,unused,2b,author,added,\$created,\$kinds,\$base\n/);
     await take("id,added,author,title,2b\na,1,TRUE,1902,1\n");
     expect(await exported()).toMatch(/^id,added,author,title,2b,\$created/);
   });

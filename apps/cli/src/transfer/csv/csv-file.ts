@@ -49,7 +49,7 @@ interface Choices {
 
 const DECIMALS = ["comma", "point", "keep"];
 /** The last columns of an export, which people leave out when they add rows by hand. */
-const OPTIONAL_COLUMN = /_base64$|^\$(created|kinds)$/;
+const OPTIONAL_COLUMN = /_base64$|^\$(created|kinds|base)$/;
 
 export class CsvFile {
   readonly notes: string[] = [];

@@ -18,6 +18,7 @@ import { nameOfCell } from "./cells.ts";
 import { findColumnTypes, type CellReader } from "./column-types.ts";
 import { idOfExported, kindsOfCell, LAST_COLUMNS, withoutHints } from "./export-cells.ts";
 import { ExportReader, type Reading } from "./export-reader.ts";
+import { BASE_COLUMN, decodeBase, shownRowOf } from "./merge/base.ts";
 import { fieldOf, isField, type StoredRow, type RowLine, type RowLines } from "./row-lines.ts";
 import type { Table } from "./table.ts";
 
@@ -28,7 +29,7 @@ const REMOVED_REMARK = "an empty cell removes the table's value";
 interface Plan {
   readonly isExport: boolean;
   readonly firstColumn: string;
-  /** The columns other than the id, `$created` and `$kinds`. */
+  /** The columns other than the id, `$created`, `$kinds` and `$base`. */
   readonly dataColumns: readonly string[];
   /** The columns that `--text` takes as written. Undefined is only in the type, as the result of `CsvFile.column`. */
   readonly textColumns: ReadonlySet<string | undefined>;
@@ -39,12 +40,13 @@ interface Plan {
 }
 
 /**
- * A line, with the table's row of the same id. `hints` is the content of its cell `$kinds`: the store's own kinds, and
+ * A line, with the values that its cells are compared with. `hints` is the content of its cell `$kinds`: the store's own kinds, and
  * the marks that only an export adds, which `withoutHints` removes.
  */
 interface LineInTable {
   readonly line: CsvLine;
-  readonly stored: StoredRow | undefined;
+  /** The values that the export showed in the line. For a line without a base, the table's row stands in. */
+  readonly shown: StoredRow | undefined;
   readonly hints: StoredRow | undefined;
 }
 
@@ -52,9 +54,9 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
   const { names } = file.layout;
   // A file need not have the column "id". Its lines then have no ids.
   const key = file.column(args.value("key")) ?? findName(names, "id") ?? "id";
-  const isExport = LAST_COLUMNS.every((name) => names.includes(name));
+  const isExport = names.includes(BASE_COLUMN) || LAST_COLUMNS.every((name) => names.includes(name));
   const textColumns = new Set(args.values("text").map((name) => file.column(name)));
-  const dataColumns = names.filter((name) => name !== key && !LAST_COLUMNS.includes(name));
+  const dataColumns = names.filter((name) => ![key, ...LAST_COLUMNS, BASE_COLUMN].includes(name));
   // These are the kinds of values that each field of the table has so far.
   const kinds = await table.kinds();
   const storedRows = await table.rows();
@@ -69,7 +71,12 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
     // A null fits any column, and says nothing about its kind.
     kindsOf: (name: string): string[] =>
       (kinds.get(nameOfCell(name)) ?? []).filter((kind) => kind !== "null"),
-    storedRowOf: (line: CsvLine): StoredRow | undefined => storedRows.get(idOf(line)),
+    // An edit shows against the values of the export, which the table may no longer have.
+    storedRowOf: (line: CsvLine): StoredRow | undefined => {
+      const base = decodeBase(line.written[BASE_COLUMN]);
+      const stored = storedRows.get(idOf(line));
+      return base === undefined ? stored : shownRowOf(base, stored);
+    },
   };
   const reader = await (isExport
     ? ExportReader.open(file, args, target)
@@ -106,7 +113,8 @@ function rowOf(line: CsvLine, plan: Plan): RowLine {
   const id = plan.idOf(line);
   const hints = kindsOfCell(cells["$kinds"]);
   const stored = plan.storedRows.get(id);
-  const inTable = { line, stored, hints };
+  const base = decodeBase(written[BASE_COLUMN]);
+  const inTable = { line, shown: base === undefined ? stored : shownRowOf(base, stored), hints };
 
   const readings = dataColumns.map((name) => ({ field: nameOfCell(name), ...readCell(inTable, name, plan) }));
   const emptied = readings
@@ -137,20 +145,16 @@ function rowOf(line: CsvLine, plan: Plan): RowLine {
   };
 }
 
-function readCell(
-  { line, stored, hints }: LineInTable,
-  name: string,
-  { textColumns, reader }: Plan,
-): Reading {
+function readCell({ line, shown, hints }: LineInTable, name: string, { textColumns, reader }: Plan): Reading {
   const field = nameOfCell(name);
   const cell = line.written[name]!;
-  const before = fieldOf(stored, field);
+  const before = fieldOf(shown, field);
   const kind = fieldOf(hints, field);
   // An exported text that is unchanged keeps the table's value, even with `--text`. The hint "string" is the exception:
   // it says that the cell is literal, so any quotes in it belong to the text.
   if (kind !== "string" && isExportedText(cell, before)) return { value: before };
   if (textColumns.has(name)) return { value: cell || undefined };
-  if (reader instanceof ExportReader) return reader.read(line, name, { stored, kind });
+  if (reader instanceof ExportReader) return reader.read(line, name, { stored: shown, kind });
   return { value: reader(line, name) };
 }
 

@@ -2,7 +2,7 @@
  * Defines the cells of a table's CSV export, for writing them and for reading them back exactly.
  *
  * A cell is JSON if it looks like JSON, and otherwise text. So a spreadsheet shows most texts as they are.
- * The last column, `$kinds`, is a JSON object that lists the exceptions by field. The store puts special
+ * The column `$kinds` is a JSON object that lists the exceptions by field. The store puts special
  * kinds of values there, such as "text" and "blocks" for rich texts. The export adds these hints, which an
  * import removes again:
  *
@@ -19,7 +19,7 @@ import { valueOfCell } from "./cells.ts";
 import { isRespelling, looksTyped } from "./respelling.ts";
 import { fieldOf, type StoredRow } from "./row-lines.ts";
 
-/** Every export ends with these columns, by which an import recognizes it. */
+/** Every export has these columns after its fields, by which an import recognizes it. */
 export const LAST_COLUMNS: readonly string[] = ["$created", "$kinds"];
 
 /** Spreadsheets save a whole number of up to 11 digits unchanged, so as an id it needs no hint. */

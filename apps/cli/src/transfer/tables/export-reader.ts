@@ -21,7 +21,7 @@ import { isRespelling } from "./respelling.ts";
 import { fieldOf, type StoredRow } from "./row-lines.ts";
 
 interface Target extends Columns {
-  /** Returns the table's row with the id of a line. */
+  /** Returns the values that the export showed in a line. Without `$base`, the table's row of that id stands in. */
   readonly storedRowOf: (line: CsvLine) => StoredRow | undefined;
 }
 

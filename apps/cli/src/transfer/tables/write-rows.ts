@@ -2,8 +2,8 @@
  * Produces the content of `store export` for one table, as JSON Lines or CSV. It yields one part for each
  * page of rows, with the number of rows so far. At the end, it warns about what these formats cannot hold.
  *
- * Rows may have different fields, but CSV starts with the names of all columns. So for CSV, the table is read
- * twice.
+ * Rows may have different fields, but CSV starts with the names of all columns, and each line has marks of other rows.
+ * So for CSV, the table is read twice.
  */
 import { counted, LatticeError, utf8 } from "@lattice/model";
 import type { CommandArguments } from "../../commands/command.ts";
@@ -14,32 +14,37 @@ import type { PlainFormat } from "../format.ts";
 import { cellOfName } from "./cells.ts";
 import { orderColumns } from "./column-order.ts";
 import { cellsOfRow, LAST_COLUMNS } from "./export-cells.ts";
+import { BASE_COLUMN, encodeBase, originOf } from "./merge/base.ts";
+import { markOf, spreadMarks } from "./merge/row-marks.ts";
 import type { StoredRow } from "./row-lines.ts";
 import type { Table, TablePage } from "./table.ts";
+
+interface LineWriter {
+  /** The start of the file. */
+  readonly header: string;
+  /** `index` counts the rows from 0. */
+  readonly lineOf: (row: StoredRow, index: number) => string;
+}
+
+const JSON_LINES: LineWriter = { header: "", lineOf: (row) => `${jsonText(row)}\n` };
 
 export async function* tableParts(
   context: Context,
   table: Table,
   { args, format }: { args: CommandArguments; format: PlainFormat },
 ): AsyncGenerator<{ data: Uint8Array; count: number }> {
-  const names = format === "jsonl" ? [] : await columnsOf(table);
-  const delimiter = format === "tsv" ? "\t" : ",";
-  // `--bare` leaves cells as they are, even if a spreadsheet would run them as formulas.
-  const guards = !args.has("bare");
-  const lineOf = (row: StoredRow): string =>
-    format === "jsonl" ? `${jsonText(row)}\n` : csvLine(cellsOf(row, names, guards), delimiter);
+  const { header, lineOf } = format === "jsonl" ? JSON_LINES : await csvWriter(table, args, format);
+  if (header !== "") yield { data: utf8(header), count: 0 };
 
   const total = { count: 0, fileCount: 0, conflictCount: 0, textCount: 0 };
-  // `csvStart` gives a file the byte order mark that Excel needs, and gives standard output none.
-  if (format !== "jsonl")
-    yield { data: utf8(csvStart(args.text("file")) + csvLine(names.map(cellOfName), delimiter)), count: 0 };
   for await (const { rows, fileCount, conflictCount, textCount } of table.pages()) {
+    const lines = rows.map((row, at) => lineOf(row, total.count + at));
     total.count += rows.length;
     total.fileCount += fileCount;
     total.conflictCount += conflictCount;
     total.textCount += textCount;
     context.progress(`store export: ${counted(total.count, "row")}`);
-    yield { data: utf8(rows.map(lineOf).join("")), count: total.count };
+    yield { data: utf8(lines.join("")), count: total.count };
   }
   warnOfLosses(context, total);
 }
@@ -59,11 +64,27 @@ function warnOfLosses(context: Context, total: Omit<TablePage, "rows">): void {
     );
 }
 
-async function columnsOf(table: Table): Promise<string[]> {
-  const names = new Set<string>();
-  for await (const { rows } of table.pages()) for (const row of rows) for (const name in row) names.add(name);
+async function csvWriter(table: Table, args: CommandArguments, format: PlainFormat): Promise<LineWriter> {
+  const fields = new Set<string>();
+  const marks: string[] = [];
+  for await (const { rows } of table.pages())
+    for (const row of rows) {
+      for (const name in row) fields.add(name);
+      marks.push(markOf(row));
+    }
   // `orderColumns` leaves out "id" and the names with `$`. An import recognizes an export by `LAST_COLUMNS`.
-  return ["id", ...(await orderColumns(table, names)), ...LAST_COLUMNS];
+  const names = ["id", ...(await orderColumns(table, fields)), ...LAST_COLUMNS];
+  const delimiter = format === "tsv" ? "\t" : ",";
+  // `--bare` leaves cells as they are, even if a spreadsheet would run them as formulas.
+  const guards = !args.has("bare");
+  const origin = originOf(table);
+  const marksOf = spreadMarks(marks);
+  return {
+    // `csvStart` gives a file the byte order mark that Excel needs, and gives standard output none.
+    header: csvStart(args.text("file")) + csvLine([...names.map(cellOfName), BASE_COLUMN], delimiter),
+    lineOf: (row, index) =>
+      csvLine([...cellsOf(row, names, guards), encodeBase(row, { origin, ...marksOf(index) })], delimiter),
+  };
 }
 
 function cellsOf(row: StoredRow, names: readonly string[], guards: boolean): string[] {
