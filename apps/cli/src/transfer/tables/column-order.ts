@@ -42,7 +42,7 @@ export async function rememberColumns(table: Table, columns: readonly string[]):
 /** Somebody may have edited the row, so its shape is checked. */
 async function savedColumns(table: Table): Promise<string[]> {
   if (!table.allowsSiblings) return [];
-  const orders = await table.sibling(ORDER_TABLE).rows();
+  const orders = await table.sibling(ORDER_TABLE).rows([table.name]);
   const saved = orders.get(table.name)?.["names"];
   return Array.isArray(saved) ? saved.filter((name) => typeof name === "string") : [];
 }

@@ -59,12 +59,12 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
   const dataColumns = names.filter((name) => ![key, ...LAST_COLUMNS, BASE_COLUMN].includes(name));
   // These are the kinds of values that each field of the table has so far.
   const kinds = await table.kinds();
-  const storedRows = await table.rows();
 
   const idOf = ({ cells }: CsvLine): string => {
     const cell = cells[key] ?? "";
     return isExport ? idOfExported(cell, kindsOfCell(cells["$kinds"])?.["id"]) : cell;
   };
+  const storedRows = await table.rows(names.includes(key) ? idsIn(file, idOf) : []);
   // The reader gets the columns that it must interpret, and what the table already has for them.
   const target = {
     names: dataColumns.filter((name) => !textColumns.has(name)),
@@ -104,6 +104,11 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
         yield lines.map((each) => ("problem" in each ? each : rowOf(each, plan)));
     },
   };
+}
+
+async function* idsIn(file: CsvFile, idOf: Plan["idOf"]): AsyncGenerator<string> {
+  for await (const lines of file.lines("reading"))
+    yield* lines.flatMap((line) => ("cells" in line && idOf(line)) || []);
 }
 
 function rowOf(line: CsvLine, plan: Plan): RowLine {

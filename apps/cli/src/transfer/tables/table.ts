@@ -19,6 +19,10 @@ import type { StoredRow } from "./row-lines.ts";
 
 /** Rows are deleted one per call. This many calls run at once, so that they share one sync of the disk. */
 const DELETION_COUNT_MAX = 50;
+/** The rows of this many ids usually fit into one page. */
+const ID_COUNT_PER_CALL = 200;
+/** No row has a longer id. Asking for such ids could make a request too large. */
+const ID_LENGTH_MAX = 4096;
 
 export interface TablePage {
   /** Each has its `id`, its fields, and what else an import needs under names that start with `$`. */
@@ -37,6 +41,11 @@ interface DumpReply extends Omit<TablePage, "rows"> {
   readonly next: Uint8Array;
 }
 
+/** The optional fields of a request for a dump, which choose some of the rows. */
+interface RowChoice {
+  readonly ids?: readonly string[];
+}
+
 interface Methods {
   readonly dump: StoreMethod;
   readonly load: StoreMethod;
@@ -52,7 +61,10 @@ export class Table {
   readonly name: string;
   readonly #calls: StoreCalls;
   readonly #methods: Methods;
-  #rows: Map<string, StoredRow> | undefined;
+  /** The rows that `rows` has read so far. */
+  readonly #rows = new Map<string, StoredRow>();
+  readonly #askedIds = new Set<string>();
+  #hasAllRows = false;
   /** What the writes so far have done. */
   readonly counts = { inserted: 0, updated: 0, unchanged: 0 };
 
@@ -98,19 +110,46 @@ export class Table {
   }
 
   /**
-   * Returns the rows by id, as they were at the first call, so that all passes of an import compare with the same rows.
-   * A table that does not exist yet has none.
+   * Returns a map by id that has at least the existing rows of `ids`, or all rows without that argument. An id also
+   * finds the row that has `ownPrefix` before it. A table that does not exist yet has no rows.
+   *
+   * Each row is read once, so that all passes of an import compare with the same rows.
    */
-  async rows(): Promise<ReadonlyMap<string, StoredRow>> {
-    if (this.#rows !== undefined) return this.#rows;
-    const found = new Map<string, StoredRow>();
+  async rows(ids?: Iterable<string> | AsyncIterable<string>): Promise<ReadonlyMap<string, StoredRow>> {
+    if (this.#hasAllRows) return this.#rows;
     try {
-      for await (const { rows } of this.pages()) for (const row of rows) found.set(row["id"] as string, row);
+      if (ids !== undefined && has(this.#methods.dump.request, "ids")) {
+        for await (const batch of this.#unaskedBatches(ids)) await this.#keepRows({ ids: batch });
+        return this.#rows;
+      }
+      await this.#keepRows({});
     } catch (error) {
       if (!isNewTable(error)) throw error;
     }
-    this.#rows = found;
-    return found;
+    this.#hasAllRows = true;
+    return this.#rows;
+  }
+
+  async *#unaskedBatches(ids: Iterable<string> | AsyncIterable<string>): AsyncGenerator<string[]> {
+    const ownPrefix = await this.ownPrefix();
+    let batch: string[] = [];
+    for await (const given of ids) {
+      for (const id of [given, ownPrefix + given]) {
+        if (this.#askedIds.has(id) || this.#rows.has(id) || id.length > ID_LENGTH_MAX) continue;
+        this.#askedIds.add(id);
+        batch.push(id);
+      }
+      if (batch.length < ID_COUNT_PER_CALL) continue;
+      yield batch;
+      batch = [];
+    }
+    if (batch.length > 0) yield batch;
+  }
+
+  async #keepRows(choice: RowChoice): Promise<void> {
+    for await (const { rows } of this.pages(choice))
+      for (const row of rows)
+        if (!this.#rows.has(row["id"] as string)) this.#rows.set(row["id"] as string, row);
   }
 
   /**
@@ -123,10 +162,11 @@ export class Table {
     return person === undefined ? "" : `${toHex(person).slice(0, 32)}-`;
   }
 
-  async *pages(): AsyncGenerator<TablePage> {
+  async *pages(choice: RowChoice = {}): AsyncGenerator<TablePage> {
     let cursor: Uint8Array | undefined;
     do {
-      const page = (await this.#calls.call(this.#methods.dump, { table: this.name, cursor })) as DumpReply;
+      const request = { table: this.name, cursor, ...choice };
+      const page = (await this.#calls.call(this.#methods.dump, request)) as DumpReply;
       yield { ...page, rows: page.rows.map((row) => JSON.parse(row) as StoredRow) };
       cursor = page.next;
     } while (cursor.length > 0);

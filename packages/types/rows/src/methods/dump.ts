@@ -39,11 +39,12 @@ interface PlainText {
 /** `next` is empty in the last page. That page may have no rows, because a full page always gets a cursor. */
 export async function dump(
   context: QueryContext<RowsOp>,
-  { table, cursor }: DumpRequest,
+  { table, cursor, ids }: DumpRequest,
 ): Promise<DumpReply> {
   const { read } = context;
   assertTable(read, table);
-  const selection = selectionOf({ table, limit: BATCH_ROW_COUNT_MAX });
+  const where = ids.length === 0 ? "" : JSON.stringify({ id: { in: ids } });
+  const selection = selectionOf({ table, where, limit: BATCH_ROW_COUNT_MAX });
   const after = cursor.length === 0 ? undefined : decodeCursor(read, selection, cursor);
 
   const reply: DumpReply = { rows: [], next: NO_BYTES, fileCount: 0, conflictCount: 0, textCount: 0 };

@@ -388,6 +388,12 @@ export interface DumpRequest {
      * @generated from protobuf field: bytes cursor = 2
      */
     cursor: Uint8Array;
+    /**
+     * At most 5000. Releases before 0.6 ignore this, and list all rows.
+     *
+     * @generated from protobuf field: repeated string ids = 3
+     */
+    ids: string[];
 }
 /**
  * @generated from protobuf message lattice.rows.v1.DumpReply
@@ -3176,13 +3182,15 @@ class DumpRequest$Type extends MessageType<DumpRequest> {
     constructor() {
         super("lattice.rows.v1.DumpRequest", [
             { no: 1, name: "table", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.values": "Tables prefix tables.name" } },
-            { no: 2, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true } }
+            { no: 2, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true } },
+            { no: 3, name: "ids", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "only the rows with these ids", "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<DumpRequest>): DumpRequest {
         const message = globalThis.Object.create((this.messagePrototype!));
         message.table = "";
         message.cursor = new Uint8Array(0);
+        message.ids = [];
         if (value !== undefined)
             reflectionMergePartial<DumpRequest>(this, message, value);
         return message;
@@ -3197,6 +3205,9 @@ class DumpRequest$Type extends MessageType<DumpRequest> {
                     break;
                 case /* bytes cursor */ 2:
                     message.cursor = reader.bytes();
+                    break;
+                case /* repeated string ids */ 3:
+                    message.ids.push(reader.string());
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -3216,6 +3227,9 @@ class DumpRequest$Type extends MessageType<DumpRequest> {
         /* bytes cursor = 2; */
         if (message.cursor.length)
             writer.tag(2, WireType.LengthDelimited).bytes(message.cursor);
+        /* repeated string ids = 3; */
+        for (let i = 0; i < message.ids.length; i++)
+            writer.tag(3, WireType.LengthDelimited).string(message.ids[i]);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
