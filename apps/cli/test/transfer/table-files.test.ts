@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { sha256, toHex, utf8 } from "@lattice/model";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { isRespelling } from "../../src/transfer/tables/respelling.ts";
+import { isRespelling } from "../../src/transfer/tables/spelling/respelling.ts";
 import { RealNode } from "../real-node.ts";
 
 let node: RealNode;

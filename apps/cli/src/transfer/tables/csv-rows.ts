@@ -17,7 +17,7 @@ import { findName, TOTALS_CAVEAT, TOTALS_LABEL } from "../entry-fields.ts";
 import { nameOfCell } from "./cells.ts";
 import { findColumnTypes, type CellReader } from "./column-types.ts";
 import { idOfExported, kindsOfCell, LAST_COLUMNS, withoutHints } from "./export-cells.ts";
-import { ExportReader, type Reading } from "./export-reader.ts";
+import { ExportReader, type Reading } from "./spelling/export-reader.ts";
 import { BASE_COLUMN, decodeBase, shownRowOf } from "./merge/base.ts";
 import { fieldOf, isField, type StoredRow, type RowLine, type RowLines } from "./row-lines.ts";
 import type { Table } from "./table.ts";

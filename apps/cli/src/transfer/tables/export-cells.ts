@@ -16,7 +16,7 @@ import { decodePrintable, jsonText } from "../../print/text.ts";
 import { isFormula } from "../csv/formulas.ts";
 import { amountOf } from "./amounts.ts";
 import { valueOfCell } from "./cells.ts";
-import { isRespelling, looksTyped } from "./respelling.ts";
+import { isRespelling, looksTyped } from "./spelling/respelling.ts";
 import { fieldOf, type StoredRow } from "./row-lines.ts";
 
 /** Every export has these columns after its fields, by which an import recognizes it. */

@@ -21,7 +21,7 @@ import { hash } from "node:crypto";
 import { withDecimalPoint } from "../csv/decimal-commas.ts";
 import type { Fields } from "../entry-fields.ts";
 import { digitsOf } from "../read-json-lines.ts";
-import { dateKeys, isMoment } from "./moments.ts";
+import { dateKeys, isMoment } from "./spelling/moments.ts";
 import { fieldOf, isField, type RowLine } from "./row-lines.ts";
 import type { Table } from "./table.ts";
 

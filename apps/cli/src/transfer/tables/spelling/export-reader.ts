@@ -10,15 +10,15 @@
  * exported line has a `$created` cell, and a line that a person has added does not. `kind` is always a
  * field's entry in `$kinds`.
  */
-import type { CommandArguments } from "../../commands/command.ts";
-import type { Json } from "../../fields/json.ts";
-import type { CsvFile, CsvLine } from "../csv/csv-file.ts";
-import { amountOf } from "./amounts.ts";
-import { booleanOf, nameOfCell, valueOfTypedCell } from "./cells.ts";
-import { holdsOnlyText, isTextKind, type Columns } from "./column-types.ts";
-import { kindsOfCell, valueOfExported } from "./export-cells.ts";
+import type { CommandArguments } from "../../../commands/command.ts";
+import type { Json } from "../../../fields/json.ts";
+import type { CsvFile, CsvLine } from "../../csv/csv-file.ts";
+import { amountOf } from "../amounts.ts";
+import { booleanOf, nameOfCell, valueOfTypedCell } from "../cells.ts";
+import { holdsOnlyText, isTextKind, type Columns } from "../column-types.ts";
+import { kindsOfCell, valueOfExported } from "../export-cells.ts";
 import { isRespelling } from "./respelling.ts";
-import { fieldOf, type StoredRow } from "./row-lines.ts";
+import { fieldOf, type StoredRow } from "../row-lines.ts";
 
 interface Target extends Columns {
   /** Returns the values that the export showed in a line. Without `$base`, the table's row of that id stands in. */

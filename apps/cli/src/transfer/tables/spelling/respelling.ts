@@ -5,9 +5,9 @@
  *
  * In this file, `cell` is what the spreadsheet has saved, and `value` or `text` is what the table has.
  */
-import type { Json } from "../../fields/json.ts";
-import { amountOf } from "./amounts.ts";
-import { booleanOf } from "./cells.ts";
+import type { Json } from "../../../fields/json.ts";
+import { amountOf } from "../amounts.ts";
+import { booleanOf } from "../cells.ts";
 import { isMoment, isSameMoment } from "./moments.ts";
 
 const NUMBER = /^[-+]?(\d+([.,]\d*)?|\.\d+)(e[-+]?\d+)?$/i;
