@@ -37,7 +37,7 @@ export const transferCommands: readonly Command[] = [
   {
     path: ["store", "import"],
     json: {
-      text: 'one per file: {"file", "format", "store", "total_count", "written_count", "invalid_count"}, and "deleted_count" with --delete-others',
+      text: 'one per file: {"file", "format", "store", "total_count", "written_count", "invalid_count"}, "deleted_count" with --delete-others, and "conflicts" if it leaves some',
     },
     group: "store",
     summary: "Import signed exports, or keys or rows from .jsonl or .csv files",
@@ -51,6 +51,14 @@ export const transferCommands: readonly Command[] = [
       { name: "new", help: "JSON Lines, CSV: allow a new table, new fields and new kinds of values" },
       { name: "add-all", help: "JSON Lines, CSV: add lines without an id even if the table has equal rows" },
       { name: "delete-others", help: "JSON Lines, CSV: delete the rows of the table that the file lacks" },
+      {
+        name: "prefer-file",
+        help: "CSV: write an edited cell even if the table has changed it since the export",
+      },
+      {
+        name: "overwrite",
+        help: "JSON Lines, CSV: set the table back to the file, even if it has newer values",
+      },
       { name: "key", value: "NAME", help: "JSON Lines, CSV: the field or column with the keys or ids" },
       { name: "value", value: "NAME", help: "JSON Lines, CSV: the field or column with the values" },
       { name: "prefix", value: "TEXT", help: "JSON Lines, CSV: put TEXT before each key" },

@@ -23,7 +23,7 @@ export async function checkRows(
         report.addValid(row);
       }
     }
-    await tableChecker?.add(rows.filter((row) => "entry" in row));
+    await tableChecker?.add(rows.filter((row) => "entry" in row).filter((row) => !row.changesNothing));
   }
   await tableChecker?.finish();
   // This throws if a line is invalid, unless the user has passed `--skip-invalid`.

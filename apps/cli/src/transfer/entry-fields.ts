@@ -21,6 +21,8 @@ export interface EntryRow {
   readonly entry: Entry;
   /** Why the entry may not be what the file's author meant. It is imported anyway, with a note. */
   readonly caveat: string | undefined;
+  /** Such a line is not sent to the store, where it would bring back a deleted row. */
+  readonly changesNothing?: boolean;
 }
 
 /** An invalid line, and what is wrong with it. */

@@ -7,6 +7,7 @@ import type { Context } from "../line/context.ts";
 import type { PlainFormat } from "./format.ts";
 import type { ImportReport } from "./import-report.ts";
 import type { InputFile } from "./input-file.ts";
+import type { Conflict } from "./tables/merge/conflicts.ts";
 
 export interface ImportJob {
   readonly context: Context;
@@ -22,4 +23,6 @@ export interface ImportOutcome {
   readonly writtenCount: number;
   /** The rows of a table that `--delete-others` has deleted, or would delete in a dry run. */
   readonly deletedCount?: number;
+  /** The changes of an edited export that were left out. */
+  readonly conflicts?: readonly Conflict[];
 }

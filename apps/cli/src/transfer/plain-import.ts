@@ -15,6 +15,7 @@ import type { InputFile } from "./input-file.ts";
 import { KeyValueStore } from "./key-value-store.ts";
 import { StoreCalls } from "./store-calls.ts";
 import { importRows } from "./tables/import-rows.ts";
+import { assertNoConflicts } from "./tables/merge/conflicts.ts";
 import { Table } from "./tables/table.ts";
 
 export async function importPlain(
@@ -33,20 +34,23 @@ export async function importPlain(
   const importing =
     table === undefined ? importEntries(job, new KeyValueStore(calls)) : importRows(job, table);
   // `named` puts the file's name before the message of an error. Only an import of rows returns a `deletedCount`.
-  const { writtenCount, deletedCount = 0 } = await file.named(importing);
+  const { writtenCount, deletedCount = 0, conflicts = [] } = await file.named(importing);
 
-  if (!output.json) return output.line(escapeText(summaryOf(job, table, deletedCount)));
-  output.document({
-    file: file.path,
-    format,
-    store: calls.id,
-    // The total leaves out the invalid lines. After a dry run, `written_count` is 0.
-    total_count: report.validCount,
-    written_count: writtenCount,
-    invalid_count: report.invalidCount,
-    ...(table && { table: table.name }),
-    ...(args.has("delete-others") && { deleted_count: deletedCount }),
-  });
+  if (!output.json) output.line(escapeText(summaryOf(job, table, deletedCount)));
+  else
+    output.document({
+      file: file.path,
+      format,
+      store: calls.id,
+      // The total leaves out the invalid lines. After a dry run, `written_count` is 0.
+      total_count: report.validCount,
+      written_count: writtenCount,
+      invalid_count: report.invalidCount,
+      ...(table && { table: table.name }),
+      ...(args.has("delete-others") && { deleted_count: deletedCount }),
+      ...(conflicts.length > 0 && { conflicts }),
+    });
+  assertNoConflicts(conflicts, args);
 }
 
 function summaryOf(

@@ -1,8 +1,8 @@
 /**
  * Reads the lines of a CSV file as rows for an import into a table. There are two kinds of files:
  *
- *   an export of Lattice   It ends with the columns `$created` and `$kinds`, which `ExportReader` uses to restore the
- *                          exact values. An emptied cell removes the field.
+ *   an export of Lattice   It ends with the columns `$created`, `$kinds` and `$base`, which `ExportReader` uses to
+ *                          restore the exact values. An emptied cell removes the field.
  *   any other file         `findColumnTypes` guesses what each column holds. An empty cell keeps the table's value.
  *
  * A column's name is its header cell, and a field's name is what `nameOfCell` makes of that. Besides fields,
@@ -13,7 +13,7 @@ import type { CommandArguments } from "../../commands/command.ts";
 import { jsonOfWord, valueOfWord } from "../../fields/json-words.ts";
 import type { Json } from "../../fields/json.ts";
 import type { CsvFile, CsvLine } from "../csv/csv-file.ts";
-import { findName, TOTALS_CAVEAT, TOTALS_LABEL } from "../entry-fields.ts";
+import { findName, TOTALS_CAVEAT, TOTALS_LABEL, type Problem } from "../entry-fields.ts";
 import { nameOfCell } from "./cells.ts";
 import { findColumnTypes, type CellReader } from "./column-types.ts";
 import { idOfExported, kindsOfCell, LAST_COLUMNS, withoutHints } from "./export-cells.ts";
@@ -24,6 +24,8 @@ import type { Table } from "./table.ts";
 
 const KEPT_REMARK = "an empty cell keeps the table's value; only in an export does it remove the field";
 const REMOVED_REMARK = "an empty cell removes the table's value";
+const DAMAGED_BASE =
+  'the cell "$base" was changed, perhaps by "replace all": restore it, or empty it to write all values of the line';
 
 /** What is known about a file before its lines become rows. */
 interface Plan {
@@ -54,7 +56,8 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
   const { names } = file.layout;
   // A file need not have the column "id". Its lines then have no ids.
   const key = file.column(args.value("key")) ?? findName(names, "id") ?? "id";
-  const isExport = names.includes(BASE_COLUMN) || LAST_COLUMNS.every((name) => names.includes(name));
+  const hasBaseColumn = names.includes(BASE_COLUMN);
+  const isExport = hasBaseColumn || LAST_COLUMNS.every((name) => names.includes(name));
   const textColumns = new Set(args.values("text").map((name) => file.column(name)));
   const dataColumns = names.filter((name) => ![key, ...LAST_COLUMNS, BASE_COLUMN].includes(name));
   // These are the kinds of values that each field of the table has so far.
@@ -96,6 +99,7 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
     columns,
     added: hasAllFields ? columns.filter((name) => !kinds.has(name)) : [],
     isExport,
+    hasBaseColumn,
     // A guess can be wrong, so in the `guessed` columns the text "12" does not replace the table's number 12. Nothing
     // is guessed in an export, which states its kinds, or with `--decimal keep`, which asks for the cells as written.
     guessed: isExport || args.value("decimal") === "keep" ? [] : target.names.map(nameOfCell),
@@ -111,7 +115,7 @@ async function* idsIn(file: CsvFile, idOf: Plan["idOf"]): AsyncGenerator<string>
     yield* lines.flatMap((line) => ("cells" in line && idOf(line)) || []);
 }
 
-function rowOf(line: CsvLine, plan: Plan): RowLine {
+function rowOf(line: CsvLine, plan: Plan): RowLine | Problem {
   // `written` has the cells as in the file, and `cells` has them after `--missing` and decimal signs are applied.
   const { cells, written } = line;
   const { isExport, dataColumns } = plan;
@@ -119,7 +123,9 @@ function rowOf(line: CsvLine, plan: Plan): RowLine {
   const hints = kindsOfCell(cells["$kinds"]);
   const stored = plan.storedRows.get(id);
   const base = decodeBase(written[BASE_COLUMN]);
-  const inTable = { line, shown: base === undefined ? stored : shownRowOf(base, stored), hints };
+  if (base === undefined && written[BASE_COLUMN]?.trim()) return { line: line.line, problem: DAMAGED_BASE };
+  const shown = base === undefined ? stored : shownRowOf(base, stored);
+  const inTable = { line, shown, hints };
 
   const readings = dataColumns.map((name) => ({ field: nameOfCell(name), ...readCell(inTable, name, plan) }));
   const emptied = readings
@@ -129,7 +135,9 @@ function rowOf(line: CsvLine, plan: Plan): RowLine {
     .map(({ field }) => field);
   // Both become notes for the user: a remark says how a cell was treated, and a caveat that the line may be misread.
   const remarks = readings.flatMap(({ remark }) => remark ?? []);
-  if (emptied.length > 0) remarks.push(isExport ? REMOVED_REMARK : KEPT_REMARK);
+  // A cell that the export has left empty removes nothing, even if the table has got a value since.
+  if (emptied.some((field) => fieldOf(shown, field) !== undefined))
+    remarks.push(isExport ? REMOVED_REMARK : KEPT_REMARK);
   const totalsCaveat = TOTALS_LABEL.test(cells[plan.firstColumn]!) ? TOTALS_CAVEAT : undefined;
 
   return {
@@ -147,6 +155,7 @@ function rowOf(line: CsvLine, plan: Plan): RowLine {
     written: Object.fromEntries(dataColumns.map((name) => [nameOfCell(name), written[name] || undefined])),
     caveat: line.caveat ?? totalsCaveat,
     remarks,
+    base,
   };
 }
 

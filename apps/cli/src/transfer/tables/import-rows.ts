@@ -14,6 +14,7 @@ import type { ImportJob, ImportOutcome } from "../import-job.ts";
 import type { RowSource } from "../row-source.ts";
 import { openText } from "../text-file.ts";
 import { rememberColumns } from "./column-order.ts";
+import { warnOfConflicts } from "./merge/conflicts.ts";
 import { readRows } from "./read-rows.ts";
 import type { Table } from "./table.ts";
 
@@ -28,13 +29,19 @@ export async function importRows(job: ImportJob, table: Table): Promise<ImportOu
 
   const refusedLines = await checkWithStore(job, table, source);
   const deletedCount = source.obsolete.length;
-  if (args.has("dry-run")) return { writtenCount: 0, deletedCount };
+  const { conflicts } = source;
+  warnOfConflicts(report, conflicts);
+  if (args.has("dry-run")) return { writtenCount: 0, deletedCount, conflicts };
 
   const writer = new BatchWriter(table, { refused: (line, error) => report.refusedInWrite(line, error) });
   // With `--skip-invalid`, this leaves out the lines that the check has reported: those without an entry, and those
   // that the store has refused.
-  for await (const rows of source.rows("importing"))
-    await writer.add(rows.filter((row) => "entry" in row).filter(({ line }) => !refusedLines.has(line)));
+  for await (const rows of source.rows("importing")) {
+    const valid = rows.filter((row) => "entry" in row).filter(({ line }) => !refusedLines.has(line));
+    const changing = valid.filter((row) => !row.changesNothing);
+    table.counts.unchanged += valid.length - changing.length;
+    await writer.add(changing);
+  }
   await writer.finish();
 
   // Only CSV has an order of columns. `rememberColumns` compares it with the table's fields, so the rows come first.
@@ -42,7 +49,7 @@ export async function importRows(job: ImportJob, table: Table): Promise<ImportOu
   // `obsolete` has the rows for `--delete-others`. They go last, so that a failed import deletes nothing.
   await table.delete(source.obsolete);
   // The writer's own count would include the unchanged rows.
-  return { writtenCount: table.counts.inserted + table.counts.updated, deletedCount };
+  return { writtenCount: table.counts.inserted + table.counts.updated, deletedCount, conflicts };
 }
 
 /** Throws if the import should not start. Returns the lines that the store refuses, for `--skip-invalid`. */

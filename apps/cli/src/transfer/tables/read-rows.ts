@@ -3,6 +3,7 @@
  * first:
  *
  *   - A line with an id updates the row with that id, or creates it.
+ *   - An exported line changes only what somebody has edited in it (merge/export-merge.ts).
  *   - A line without an id is matched with a row from an earlier import (match-lines.ts), or else gets a new id.
  *   - Rows that no line refers to stay, with a note. `--delete-others` deletes them.
  *
@@ -21,6 +22,8 @@ import { amountOf } from "./amounts.ts";
 import { valueOfTypedCell } from "./cells.ts";
 import { csvRows } from "./csv-rows.ts";
 import { matchLines, fingerprintOf, type LineFingerprint } from "./match-lines.ts";
+import type { Conflict } from "./merge/conflicts.ts";
+import { ExportMerge } from "./merge/export-merge.ts";
 import { fieldOf, type StoredRow, type RowLine, type RowLines } from "./row-lines.ts";
 import type { Table } from "./table.ts";
 
@@ -35,6 +38,7 @@ export interface TableSource extends RowSource {
   readonly columns: readonly string[] | undefined;
   /** The ids of the rows to delete. */
   readonly obsolete: readonly string[];
+  readonly conflicts: readonly Conflict[];
 }
 
 /** What a first pass over the file finds. */
@@ -61,18 +65,28 @@ interface Comparison {
 }
 
 export async function readRows(input: Input, format: PlainFormat): Promise<TableSource> {
-  const { args } = input;
+  const { args, table } = input;
   const file = await openRows(input, format);
   const scanned = await scan(file);
   const comparison = await compare(input, format, scanned);
+  const merge = new ExportMerge(table, args);
+  if (file.isExport || scanned.names.includes("$created")) await merge.review(file);
+  // Only an admin may delete the rows of other authors, and even an admin's file does not speak for them.
+  const ownOthers = args.has("delete-others")
+    ? comparison.others.filter((id) => id.startsWith(comparison.ownPrefix))
+    : [];
+  const obsolete = merge.deletable(ownOthers.map((id) => comparison.rows.get(id)!));
   return {
-    notes: [...file.notes, ...scanned.notes, ...notesOn(comparison, file, args)],
+    notes: [...file.notes, ...scanned.notes, ...merge.notes, ...notesOn(comparison, file, args)],
     uniqueKey: file.key,
     columns: file.columns,
-    obsolete: args.has("delete-others") ? comparison.others : [],
+    obsolete,
+    conflicts: merge.conflicts,
     async *rows(activity) {
       for await (const lines of file.lines(activity))
-        yield lines.map((each) => ("problem" in each ? each : importedRow(each, file, comparison)));
+        yield lines.map((each) =>
+          "problem" in each ? each : importedRow(each, { file, merge }, comparison),
+        );
     },
   };
 }
@@ -101,6 +115,7 @@ function jsonRows(text: TextFile, chosen: string | undefined): RowLines {
     key,
     added: [],
     isExport: false,
+    hasBaseColumn: false,
     guessed: [],
     async *lines(activity) {
       for await (const lines of jsonLines(text, activity))
@@ -158,12 +173,21 @@ async function compare(
  * Rows that the file lacks get a note only if the user may expect them to go: if they were deleted from an export, or
  * if they may be the old versions of edited lines without an id.
  */
-function notesOn({ ids, matched, others }: Comparison, file: RowLines, args: CommandArguments): string[] {
+function notesOn(
+  { ids, matched, others, ownPrefix }: Comparison,
+  file: RowLines,
+  args: CommandArguments,
+): string[] {
   const appends = args.has("add-all");
   const notes: string[] = [];
   if (matched.size > 0 && !appends)
     notes.push(
       `the table already has ${counted(matched.size, "line")} without an id, and keeps later edits of such rows; --add-all adds the lines of another file even if they are equal`,
+    );
+  const foreignCount = others.filter((id) => !id.startsWith(ownPrefix)).length;
+  if (foreignCount > 0 && args.has("delete-others"))
+    notes.push(
+      `the table keeps ${counted(foreignCount, "row")} of other authors; --delete-others deletes only yours`,
     );
   if (others.length === 0 || args.has("delete-others")) return notes;
 
@@ -175,15 +199,20 @@ function notesOn({ ids, matched, others }: Comparison, file: RowLines, args: Com
   return notes;
 }
 
-function importedRow(line: RowLine, file: RowLines, { rows, ownPrefix, ids, matched }: Comparison): Row {
+function importedRow(
+  line: RowLine,
+  { file, merge }: { file: RowLines; merge: ExportMerge },
+  { rows, ownPrefix, ids, matched }: Comparison,
+): Row {
   // A line has a field "id" only if `--key` has chosen another column for the ids. The store reserves that name, so
   // `entryOf` would overwrite the field.
   if (line.fields["id"] !== undefined)
     return { line: line.line, problem: `the ids come from "${file.key}", so "id" needs another name` };
   const id = line.id ?? ids.get(line.line)!;
   const stored = rows.get(id) ?? rows.get(ownPrefix + id);
-  // A line that states its id replaces the row's values. A matched line only repeats an earlier import.
-  const fields = matched.has(id) ? correctedFields(line, stored!, file.added) : line.fields;
+  // A matched line only repeats an earlier import.
+  const fields = matched.has(id) ? correctedFields(line, stored!, file.added) : merge.fieldsOf(line, stored);
+  if (fields === undefined) return { ...entryOf(line, id, {}), changesNothing: true };
   return entryOf(line, id, withStoredNumbers(fields, stored, file.guessed));
 }
 

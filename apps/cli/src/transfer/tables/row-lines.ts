@@ -18,6 +18,21 @@ export interface RowLine {
   readonly caveat?: string | undefined;
   /** How cells were treated. Each distinct remark becomes one note, which counts the lines that have it. */
   readonly remarks?: readonly string[];
+  readonly base?: Base | undefined;
+}
+
+/** What an export showed in a line; see merge/base.ts. */
+export interface Base {
+  /** A hash of the store's id and the table's name. */
+  readonly origin: string;
+  /** The marks of a few rows of the export; see merge/row-marks.ts. */
+  readonly marks: readonly string[];
+  /** The sum of the marks of all its rows. */
+  readonly sum: string;
+  readonly id: string;
+  readonly values: StoredRow;
+  /** The hashes of the values that are too long for `values`. A field that is in neither had no value. */
+  readonly hashes: Readonly<Record<string, string>>;
 }
 
 export interface RowLines {
@@ -34,6 +49,8 @@ export interface RowLines {
   readonly added: readonly string[];
   /** Whether the file is a CSV export of Lattice. */
   readonly isExport: boolean;
+  /** Exports have the column `$base` from release 0.6 on. */
+  readonly hasBaseColumn: boolean;
   /**
    * The columns whose kind neither the file nor a flag states. In these, a text does not replace the table's equal
    * number.

@@ -8,7 +8,7 @@
  */
 import { hash } from "node:crypto";
 import type { Json } from "../../../fields/json.ts";
-import { fieldOf, isField, type StoredRow } from "../row-lines.ts";
+import { fieldOf, isField, type Base, type StoredRow } from "../row-lines.ts";
 
 export const BASE_COLUMN = "$base";
 
@@ -24,21 +24,7 @@ const SET_LENGTH_MAX = 2000;
 const CELL_LENGTH_MAX = 32_767;
 
 /** What a line says about the export as a whole. */
-export interface Provenance {
-  /** Identifies the store and the table; see `originOf`. */
-  readonly origin: string;
-  /** The marks of a few rows of the export; see row-marks.ts. */
-  readonly marks: readonly string[];
-  /** The sum of the marks of all its rows. */
-  readonly sum: string;
-}
-
-export interface Base extends Provenance {
-  readonly id: string;
-  readonly values: StoredRow;
-  /** The hashes of the values that are too long for `values`. A field that is in neither had no value. */
-  readonly hashes: Readonly<Record<string, string>>;
-}
+export type Provenance = Pick<Base, "origin" | "marks" | "sum">;
 
 export function originOf(table: { readonly id: string; readonly name: string }): string {
   return hashOf([table.id, table.name]);

@@ -1,0 +1,52 @@
+/** The changes of an edited export that an import leaves out, because the table has changed the same cell or row. */
+import { counted, cutText, LatticeError } from "@lattice/model";
+import type { CommandArguments } from "../../../commands/command.ts";
+import type { Json } from "../../../fields/json.ts";
+import type { ImportReport } from "../../import-report.ts";
+import type { CellConflict } from "./merge-row.ts";
+
+/** `--json` lists all conflicts, with their whole values. */
+const LISTED_COUNT_MAX = 20;
+const VALUE_LENGTH_MAX = 60;
+
+/** `--json` prints these as they are. */
+export type Conflict =
+  | (CellConflict & {
+      readonly kind: "cell-changed" | "row-deleted";
+      readonly id: string;
+      readonly line: number;
+    })
+  | { readonly kind: "row-changed" | "row-uncertain"; readonly id: string };
+
+export function warnOfConflicts(report: ImportReport, conflicts: readonly Conflict[]): void {
+  for (const conflict of conflicts.slice(0, LISTED_COUNT_MAX)) report.warn(textOf(conflict));
+  const moreCount = conflicts.length - LISTED_COUNT_MAX;
+  if (moreCount > 0) report.warn(`${counted(moreCount, "more conflict")}; --dry-run --json lists all`);
+}
+
+/** The rest of the file is imported, but the command fails, so that a script notices. */
+export function assertNoConflicts(conflicts: readonly Conflict[], args: CommandArguments): void {
+  if (conflicts.length === 0) return;
+  const verb = args.has("dry-run") ? "would be" : "is";
+  // `--prefer-file` deletes no row that may be newer than the export.
+  const orFlag = conflicts.some(({ kind }) => kind !== "row-uncertain") ? ", or add --prefer-file" : "";
+  throw new LatticeError(
+    "conflict",
+    `the file ${verb} imported except for ${counted(conflicts.length, "conflict")}: make those changes in a new export${orFlag}`,
+  );
+}
+
+function textOf(conflict: Conflict): string {
+  if (!("line" in conflict)) {
+    const reason = conflict.kind === "row-changed" ? "has changed" : "may have been added or changed";
+    return `the file lacks the row "${conflict.id}", but it ${reason} since the export`;
+  }
+  const { kind, line, field, file, table } = conflict;
+  const change =
+    kind === "row-deleted" ? "the row was deleted" : `it became ${valueText(table)} in the table`;
+  return `line ${line}: "${field}" is ${valueText(file)} in the file, but ${change} after the export`;
+}
+
+function valueText(value: Json | undefined): string {
+  return value === undefined ? "empty" : cutText(JSON.stringify(value), VALUE_LENGTH_MAX, () => 1);
+}
