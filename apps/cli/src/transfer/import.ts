@@ -18,6 +18,7 @@ import { InputFile } from "./input-file.ts";
 import { importPlain } from "./plain-import.ts";
 import { describeSigned } from "./signed/dry-run.ts";
 import { importSigned } from "./signed/import-signed.ts";
+import { assertNoConflicts, type Conflict } from "./tables/merge/conflicts.ts";
 
 export async function importFiles(context: Context, args: CommandArguments): Promise<void> {
   const files: InputFile[] = [];
@@ -38,8 +39,12 @@ export async function importFiles(context: Context, args: CommandArguments): Pro
       await importSigned(context, signed, phrase);
     }
 
+    // A conflict fails the command only at its end, so that the later files are imported too.
+    let conflicts: readonly Conflict[] = [];
     for (const [at, format] of formats.entries())
-      if (format !== "lattice") await importPlain(context, args, { file: files[at]!, format });
+      if (format !== "lattice")
+        conflicts = conflicts.concat(await importPlain(context, args, { file: files[at]!, format }));
+    assertNoConflicts(conflicts, args);
   } finally {
     for (const file of files) await file[Symbol.asyncDispose]();
   }

@@ -15,14 +15,15 @@ import type { InputFile } from "./input-file.ts";
 import { KeyValueStore } from "./key-value-store.ts";
 import { StoreCalls } from "./store-calls.ts";
 import { importRows } from "./tables/import-rows.ts";
-import { assertNoConflicts } from "./tables/merge/conflicts.ts";
+import { jsonOfConflict, type Conflict } from "./tables/merge/conflicts.ts";
 import { Table } from "./tables/table.ts";
 
+/** Returns the changes of an edited export that it has left out. */
 export async function importPlain(
   context: Context,
   args: CommandArguments,
   { file, format }: { file: InputFile; format: PlainFormat },
-): Promise<void> {
+): Promise<readonly Conflict[]> {
   const { output } = context;
   const calls = await StoreCalls.open(context);
   // Without `--table`, the table is named like the file. This also refuses the flags of the other kind of store, so
@@ -48,9 +49,9 @@ export async function importPlain(
       invalid_count: report.invalidCount,
       ...(table && { table: table.name }),
       ...(args.has("delete-others") && { deleted_count: deletedCount }),
-      ...(conflicts.length > 0 && { conflicts }),
+      ...(conflicts.length > 0 && { conflicts: conflicts.map(jsonOfConflict) }),
     });
-  assertNoConflicts(conflicts, args);
+  return conflicts;
 }
 
 function summaryOf(

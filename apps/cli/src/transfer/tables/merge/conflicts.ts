@@ -9,7 +9,6 @@ import type { CellConflict } from "./merge-row.ts";
 const LISTED_COUNT_MAX = 20;
 const VALUE_LENGTH_MAX = 60;
 
-/** `--json` prints these as they are. */
 export type Conflict =
   | (CellConflict & {
       readonly kind: "cell-changed" | "row-deleted";
@@ -24,7 +23,12 @@ export function warnOfConflicts(report: ImportReport, conflicts: readonly Confli
   if (moreCount > 0) report.warn(`${counted(moreCount, "more conflict")}; --dry-run --json lists all`);
 }
 
-/** The rest of the file is imported, but the command fails, so that a script notices. */
+/** A side without a value has no entry, because null is a value. */
+export function jsonOfConflict(conflict: Conflict): Json {
+  return Object.fromEntries(Object.entries(conflict).filter(([, value]) => value !== undefined));
+}
+
+/** Everything else is imported, but the command fails, so that a script notices. */
 export function assertNoConflicts(conflicts: readonly Conflict[], args: CommandArguments): void {
   if (conflicts.length === 0) return;
   const verb = args.has("dry-run") ? "would be" : "is";
@@ -32,7 +36,7 @@ export function assertNoConflicts(conflicts: readonly Conflict[], args: CommandA
   const orFlag = conflicts.some(({ kind }) => kind !== "row-uncertain") ? ", or add --prefer-file" : "";
   throw new LatticeError(
     "conflict",
-    `the file ${verb} imported except for ${counted(conflicts.length, "conflict")}: make those changes in a new export${orFlag}`,
+    `everything ${verb} imported except for ${counted(conflicts.length, "conflict")}: make those changes in a new export${orFlag}`,
   );
 }
 
