@@ -16,33 +16,26 @@
  *
  * Lengths are in characters. `--add-all` makes ids by place, and releases 0.3 and 0.4 made no others. In a table where
  * only a row's author may change it, each id starts with that person's prefix.
+ *
+ * The rules run on *candidates*: the rows that one of them could give to a line. Other rows are not kept in memory, and
+ * for a short file the store does not even send them (likeness.ts).
  */
-import { hash } from "node:crypto";
-import { withDecimalPoint } from "../csv/decimal-commas.ts";
-import type { Fields } from "../entry-fields.ts";
-import { digitsOf } from "../read-json-lines.ts";
-import { dateKeys, isMoment } from "./spelling/moments.ts";
-import { fieldOf, isField, type RowLine } from "./row-lines.ts";
+import { likenessOf } from "./likeness.ts";
+import { keyOf, shortHash, valuesOf, type LineFingerprint, type Values } from "./line-fingerprint.ts";
+import type { RowLines, StoredRow } from "./row-lines.ts";
+import { dateKeys } from "./spelling/moments.ts";
 import type { Table } from "./table.ts";
 
 const NEW_ROW_ID = /^r(\d{8})([0-9a-f]{13})$/;
 
-/** The hashes of a line. Only they are kept, so that a large file fits into memory. */
-export interface LineFingerprint {
-  readonly line: number;
-  /** A hash of the cells as the file spells them, which no flag changes. */
-  readonly written: string;
-  /** The values that the import has read from those cells. */
-  readonly values: Values;
-}
+type DateKey = (text: string) => string;
 
-interface Values {
-  /** A hash of the fields without their dates, which a spreadsheet spells in its own way. */
-  readonly digest: string;
-  readonly dates: readonly string[];
-}
+const UNKNOWN_ORDER: DateKey = dateKeys([]);
+/** The ways to read a table's dates: in an unknown order, with the day first, and with the month first. */
+const DATE_ORDERS: readonly DateKey[] = [UNKNOWN_ORDER, dateKeys(["31/1/2000"]), dateKeys(["1/31/2000"])];
 
 interface FileFacts {
+  readonly file: RowLines;
   /** A hash of the whole file. */
   readonly digest: string;
   /** The ids that lines of the file state. Those rows are not free for lines without an id. */
@@ -61,67 +54,158 @@ interface Pairing {
   readonly ids: Map<number, string>;
 }
 
-/** The `added` columns are new to the table, so its rows cannot have their values, and they are not compared. */
-export function fingerprintOf({ line, written, fields }: RowLine, added: readonly string[]): LineFingerprint {
-  const names = Object.keys(fields).filter((name) => !added.includes(name));
-  return { line, written: hashOf(pairsOf(written, Object.keys(written))), values: valuesOf(fields, names) };
-}
-
 /** Returns the id for each line, by the line's number: that of a row of the table, or a new one. */
 export async function matchLines(
   fingerprints: readonly LineFingerprint[],
   table: Table,
-  { digest, named, names, appends }: FileFacts,
+  facts: FileFacts,
 ): Promise<Map<number, string>> {
-  // This saves loading the table.
+  // This saves searching the table.
   if (fingerprints.length === 0) return new Map();
-  const rows = await table.rows();
-  const ownPrefix = await table.ownPrefix();
-  const placePrefix = ownPrefix + shortHash(`${digest} ${table.name}`);
-  const idByPlace = ({ line }: LineFingerprint): string => placePrefix + String(line).padStart(9, "0");
-  if (appends) return new Map(fingerprints.map((fingerprint) => [fingerprint.line, idByPlace(fingerprint)]));
+  const matcher = new LineMatcher(fingerprints, { ...facts, table, ownPrefix: await table.ownPrefix() });
+  return facts.appends ? matcher.idsByPlace() : await matcher.match();
+}
 
-  // Each round pairs only the lines and rows that are left, from the surest sign to the weakest. The rows of other
-  // authors are never free, because two people's equal lines are separate rows.
-  const free = new Set(rows.keys().filter((id) => id.startsWith(ownPrefix) && !named.has(id)));
-  const pairing = { fingerprints, free, ids: new Map<number, string>() };
-  pairEqual(pairing, { ofLine: idByPlace, ofRow: (id) => id });
-  pairEqual(pairing, { ofLine: ({ written }) => written, ofRow: (id) => decodeId(id, ownPrefix)?.lineHash });
-  pairByValues(pairing, new Map(Array.from(free, (id) => [id, valuesOf(rows.get(id)!, names)])));
+interface Setting extends FileFacts {
+  readonly table: Table;
+  readonly ownPrefix: string;
+}
 
-  const { ids } = pairing;
-  // New rows are numbered after all others, including those that this file's lines with ids will create.
-  let lastNumber = [...rows.keys(), ...named].reduce(
-    (last, id) => Math.max(last, decodeId(id, ownPrefix)?.number ?? 0),
-    0,
-  );
-  for (const { line, written } of fingerprints) {
-    if (ids.has(line)) continue;
-    lastNumber++;
-    ids.set(line, `${ownPrefix}r${String(lastNumber).padStart(8, "0")}${written}`);
+class LineMatcher {
+  readonly #fingerprints: readonly LineFingerprint[];
+  readonly #setting: Setting;
+  readonly #placePrefix: string;
+  /** The file and the table each have their own order of day and month. */
+  readonly #dateInFile: DateKey;
+
+  constructor(fingerprints: readonly LineFingerprint[], setting: Setting) {
+    this.#fingerprints = fingerprints;
+    this.#setting = setting;
+    this.#placePrefix = setting.ownPrefix + shortHash(`${setting.digest} ${setting.table.name}`);
+    this.#dateInFile = dateKeys(fingerprints.flatMap(({ values }) => values.dates));
   }
-  return ids;
+
+  idsByPlace(): Map<number, string> {
+    return new Map(this.#fingerprints.map((fingerprint) => [fingerprint.line, this.#idByPlace(fingerprint)]));
+  }
+
+  async match(): Promise<Map<number, string>> {
+    const { named, names, ownPrefix } = this.#setting;
+    const fingerprints = this.#fingerprints;
+    const { candidates, lastNumber } = await this.#search();
+
+    // Each round pairs only the lines and rows that are left, from the surest sign to the weakest. Of equal rows, a line
+    // takes the one with the lowest id.
+    const free = new Set([...candidates.keys()].toSorted());
+    const ids = new Map<number, string>();
+    const pairing = { fingerprints, free, ids };
+    pairEqual(pairing, { ofLine: (fingerprint) => this.#idByPlace(fingerprint), ofRow: (id) => id });
+    pairEqual(pairing, {
+      ofLine: ({ written }) => written,
+      ofRow: (id) => decodeId(id, ownPrefix)?.lineHash,
+    });
+    const valuesById = new Map(Array.from(free, (id) => [id, valuesOf(candidates.get(id)!, names)]));
+    await this.#pairByValues(pairing, valuesById);
+
+    // New rows are numbered after all others, including those that this file's lines with ids will create.
+    let number = named.values().reduce((last, id) => Math.max(last, this.#numberOf(id)), lastNumber);
+    for (const { line, written } of fingerprints) {
+      if (ids.has(line)) continue;
+      number++;
+      ids.set(line, `${ownPrefix}r${String(number).padStart(8, "0")}${written}`);
+    }
+    return ids;
+  }
+
+  /** Returns the candidates by id, and the highest number in any id of the table. */
+  async #search(): Promise<{ candidates: Map<string, StoredRow>; lastNumber: number }> {
+    const { table, file, names, ownPrefix } = this.#setting;
+    const like = await likenessOf(file, {
+      fingerprints: this.#fingerprints,
+      names,
+      prefixLength: ownPrefix.length,
+      idEndingsOf: (fingerprint) => [this.#idByPlace(fingerprint), fingerprint.written],
+    });
+
+    const isCandidate = this.#candidateTest();
+    const candidates = new Map<string, StoredRow>();
+    let lastNumber = 0;
+    for await (const page of table.search(like)) {
+      lastNumber = Math.max(lastNumber, page.lastNumber ?? 0);
+      for (const row of page.rows) {
+        const id = row["id"] as string;
+        lastNumber = Math.max(lastNumber, this.#numberOf(id));
+        if (this.#isFree(id) && isCandidate(id, row)) candidates.set(id, table.keep(row));
+      }
+    }
+    return { candidates, lastNumber };
+  }
+
+  /** Returns a function that says whether any rule could give a row to a line, whichever order the table's dates have. */
+  #candidateTest(): (id: string, row: StoredRow) => boolean {
+    const { names, ownPrefix } = this.#setting;
+    const lineHashes = new Set<string | undefined>(this.#fingerprints.map(({ written }) => written));
+    const lineKeys = new Set(
+      this.#fingerprints.flatMap(({ values }) => [keyOf(values), keyOf(values, this.#dateInFile)]),
+    );
+    const digests = new Set(this.#fingerprints.map(({ values }) => values.digest));
+    return (id, row) => {
+      if (id.startsWith(this.#placePrefix) || lineHashes.has(decodeId(id, ownPrefix)?.lineHash)) return true;
+      const values = valuesOf(row, names);
+      // The digest rules out most rows, without the work of reading their dates.
+      if (!digests.has(values.digest)) return false;
+      return lineKeys.has(keyOf(values)) || DATE_ORDERS.some((order) => lineKeys.has(keyOf(values, order)));
+    };
+  }
+
+  /** Pairs lines and rows with equal values. The first round takes dates as they are spelled, and the second by meaning. */
+  async #pairByValues(pairing: Pairing, valuesById: ReadonlyMap<string, Values>): Promise<void> {
+    const pairedById = new Set(pairing.ids.values());
+    pairEqual(pairing, { ofLine: ({ values }) => keyOf(values), ofRow: (id) => keyOf(valuesById.get(id)!) });
+
+    const ofLine = ({ values }: LineFingerprint): string => keyOf(values, this.#dateInFile);
+    const lineKeys = new Set(pairing.fingerprints.filter(({ line }) => !pairing.ids.has(line)).map(ofLine));
+    // Only all of the table's dates show their order. So they are read only if that order decides about a row.
+    const orderDecides = pairing.free.values().some((id) => {
+      const keys = DATE_ORDERS.map((order) => keyOf(valuesById.get(id)!, order));
+      return new Set(keys).size > 1 && keys.some((key) => lineKeys.has(key));
+    });
+    const dateInTable = orderDecides ? await this.#dateOrderOfTable(pairedById) : UNKNOWN_ORDER;
+    pairEqual(pairing, { ofLine, ofRow: (id) => keyOf(valuesById.get(id)!, dateInTable) });
+  }
+
+  /** Goes by the rows that are compared by their values, which are the free ones except `pairedById`. */
+  async #dateOrderOfTable(pairedById: ReadonlySet<string>): Promise<DateKey> {
+    const { table, names } = this.#setting;
+    const dates = new Set<string>();
+    for await (const { rows } of table.search()) {
+      for (const row of rows) {
+        const id = row["id"] as string;
+        if (this.#isFree(id) && !pairedById.has(id))
+          for (const date of valuesOf(row, names).dates) dates.add(date);
+      }
+    }
+    return dateKeys([...dates]);
+  }
+
+  /** The rows of other authors are never free, because two people's equal lines are separate rows. */
+  #isFree(id: string): boolean {
+    return id.startsWith(this.#setting.ownPrefix) && !this.#setting.named.has(id);
+  }
+
+  #idByPlace({ line }: LineFingerprint): string {
+    return this.#placePrefix + String(line).padStart(9, "0");
+  }
+
+  #numberOf(id: string): number {
+    return decodeId(id, this.#setting.ownPrefix)?.number ?? 0;
+  }
 }
 
 /** Returns undefined for an id of another form. */
 function decodeId(id: string, prefix: string): { number: number; lineHash: string } | undefined {
   const match = NEW_ROW_ID.exec(id.slice(prefix.length));
   return match === null ? undefined : { number: Number(match[1]), lineHash: match[2]! };
-}
-
-/**
- * Pairs lines and rows with equal values. The first round takes dates as they are spelled, and the second by their
- * meaning. The file and the table each have their own order of day and month.
- */
-function pairByValues(pairing: Pairing, valuesById: ReadonlyMap<string, Values>): void {
-  pairEqual(pairing, { ofLine: ({ values }) => keyOf(values), ofRow: (id) => keyOf(valuesById.get(id)!) });
-
-  const dateInFile = dateKeys(pairing.fingerprints.flatMap(({ values }) => values.dates));
-  const dateInTable = dateKeys([...valuesById.values()].flatMap(({ dates }) => dates));
-  pairEqual(pairing, {
-    ofLine: ({ values }) => keyOf(values, dateInFile),
-    ofRow: (id) => keyOf(valuesById.get(id)!, dateInTable),
-  });
 }
 
 /** Gives each line without a row the first free row that has the same key. */
@@ -138,49 +222,4 @@ function pairEqual(
     free.delete(id);
     ids.set(fingerprint.line, id);
   }
-}
-
-function valuesOf(fields: Fields, names: readonly string[]): Values {
-  const isDate = (value: unknown): value is string => typeof value === "string" && isMoment(value);
-  const pairs = pairsOf(fields, names);
-  return {
-    // A date leaves only its field's name in the hash, so that `keyOf` can add it in either form.
-    digest: hashOf(pairs.map(([name, value]) => (isDate(value) ? [name] : [name, value]))),
-    dates: pairs.map(([, value]) => value).filter(isDate),
-  };
-}
-
-/** By default, the dates stay as they are spelled. */
-function keyOf({ digest, dates }: Values, keyOfDate: (text: string) => string = String): string {
-  return [digest, ...dates.map(keyOfDate)].join("\n");
-}
-
-/**
- * Returns the names and values of the fields that are set, sorted, so that the order of the columns does not
- * matter.
- */
-function pairsOf(fields: Fields, names: readonly string[]): [string, unknown][] {
-  return names
-    .filter((name) => isField(name) && fieldOf(fields, name) !== undefined)
-    .toSorted()
-    .map((name) => [name, fields[name]]);
-}
-
-/** Stored ids contain this hash, so neither it nor the shape of its input may change. */
-function hashOf(pairs: readonly unknown[]): string {
-  return shortHash(
-    JSON.stringify(pairs, (_name, value: unknown) => {
-      // The first import may turn decimal commas into points in a column that stays text, while later imports leave
-      // that column as written. So the hash always uses points. It also ignores spaces around a text, and how Unicode
-      // encodes its accents.
-      if (typeof value === "string")
-        return (value.includes(",") ? withDecimalPoint(value) : value).trim().normalize();
-      // JSON Lines keeps the digits of a number, and `3.50` there must match 3.5 in the table.
-      return digitsOf(value) === undefined ? value : Number(digitsOf(value));
-    }),
-  );
-}
-
-function shortHash(text: string): string {
-  return hash("sha256", text).slice(0, 13);
 }

@@ -21,7 +21,8 @@ import type { TextFile } from "../text-file.ts";
 import { amountOf } from "./amounts.ts";
 import { valueOfTypedCell } from "./cells.ts";
 import { csvRows } from "./csv-rows.ts";
-import { matchLines, fingerprintOf, type LineFingerprint } from "./match-lines.ts";
+import { fingerprintOf, type LineFingerprint } from "./line-fingerprint.ts";
+import { matchLines } from "./match-lines.ts";
 import type { Conflict } from "./merge/conflicts.ts";
 import { ExportMerge } from "./merge/export-merge.ts";
 import { fieldOf, type StoredRow, type RowLine, type RowLines } from "./row-lines.ts";
@@ -53,6 +54,7 @@ interface Scan {
 }
 
 interface Comparison {
+  /** Has at least the rows that lines refer to. */
   readonly rows: ReadonlyMap<string, StoredRow>;
   /** The start of this person's ids, in a table where only a row's author may change it. Otherwise it is empty. */
   readonly ownPrefix: string;
@@ -60,7 +62,9 @@ interface Comparison {
   readonly ids: ReadonlyMap<number, string>;
   /** Those of `ids` that the table already has. */
   readonly matched: ReadonlySet<string>;
-  /** The ids of the rows that no line refers to. */
+  /** The number of rows that no line refers to. */
+  readonly otherCount: number;
+  /** The ids of those rows with `--delete-others`. Otherwise it is empty. */
   readonly others: readonly string[];
 }
 
@@ -68,13 +72,11 @@ export async function readRows(input: Input, format: PlainFormat): Promise<Table
   const { args, table } = input;
   const file = await openRows(input, format);
   const scanned = await scan(file);
-  const comparison = await compare(input, format, scanned);
+  const comparison = await compare(input, file, scanned);
   const merge = new ExportMerge(table, args);
   if (file.isExport || scanned.names.includes("$created")) await merge.review(file);
   // Only an admin may delete the rows of other authors, and even an admin's file does not speak for them.
-  const ownOthers = args.has("delete-others")
-    ? comparison.others.filter((id) => id.startsWith(comparison.ownPrefix))
-    : [];
+  const ownOthers = comparison.others.filter((id) => id.startsWith(comparison.ownPrefix));
   const obsolete = merge.deletable(ownOthers.map((id) => comparison.rows.get(id)!));
   return {
     notes: [...file.notes, ...scanned.notes, ...merge.notes, ...notesOn(comparison, file, args)],
@@ -148,25 +150,30 @@ async function scan(file: RowLines): Promise<Scan> {
   return { named, fingerprints, names: [...names], notes };
 }
 
-async function compare(
-  { text, args, table }: Input,
-  format: PlainFormat,
-  scanned: Scan,
-): Promise<Comparison> {
+async function compare({ text, args, table }: Input, file: RowLines, scanned: Scan): Promise<Comparison> {
   const { named, fingerprints, names } = scanned;
-  // JSON Lines with an id in every line can be imported without loading the table into memory. CSV always needs the
-  // rows, for `withStoredNumbers` and the notes. That costs nothing more, because `csvRows` has loaded them already.
-  const needsRows = fingerprints.length > 0 || args.has("delete-others") || format !== "jsonl";
-  const rows = needsRows ? await table.rows() : new Map<string, StoredRow>();
   const ownPrefix = await table.ownPrefix();
-  // A line may state its id without the prefix, which the store then adds. So that row counts as named too.
-  for (const id of named) if (rows.has(ownPrefix + id)) named.add(ownPrefix + id);
+  // JSON Lines with an id in every line can be imported without reading any row. CSV, which alone has `columns`, always
+  // needs the rows, for `withStoredNumbers` and the notes. `csvRows` has read them already.
+  const needsRows = fingerprints.length > 0 || args.has("delete-others") || file.columns !== undefined;
+  if (!needsRows)
+    return { rows: new Map(), ownPrefix, ids: new Map(), matched: new Set(), otherCount: 0, others: [] };
 
-  const facts = { digest: text.digest, named, names, appends: args.has("add-all") };
+  // With `--delete-others`, each row is either in the file or about to be deleted, so all are needed.
+  const allRows = args.has("delete-others") ? await table.rows() : undefined;
+  // A line may state its id without the prefix, which the store then adds. So that row counts as named too.
+  const namedRows = await table.rows(named);
+  for (const id of named) if (namedRows.has(ownPrefix + id)) named.add(ownPrefix + id);
+
+  const facts = { file, digest: text.digest, named, names, appends: args.has("add-all") };
   const ids = await matchLines(fingerprints, table, facts);
+  const rows = await table.rows(ids.values());
   const matched = new Set(ids.values().filter((id) => rows.has(id)));
-  const others = [...rows.keys()].filter((id) => !named.has(id) && !matched.has(id));
-  return { rows, ownPrefix, ids, matched, others };
+
+  const used = new Set([...named.values().filter((id) => rows.has(id)), ...matched]);
+  const otherCount = Math.max(0, (await table.count()) - used.size);
+  const others = [...(allRows?.keys() ?? [])].filter((id) => !used.has(id));
+  return { rows, ownPrefix, ids, matched, otherCount, others };
 }
 
 /**
@@ -174,7 +181,7 @@ async function compare(
  * if they may be the old versions of edited lines without an id.
  */
 function notesOn(
-  { ids, matched, others, ownPrefix }: Comparison,
+  { ids, matched, others, otherCount, ownPrefix }: Comparison,
   file: RowLines,
   args: CommandArguments,
 ): string[] {
@@ -189,9 +196,9 @@ function notesOn(
     notes.push(
       `the table keeps ${counted(foreignCount, "row")} of other authors; --delete-others deletes only yours`,
     );
-  if (others.length === 0 || args.has("delete-others")) return notes;
+  if (otherCount === 0 || args.has("delete-others")) return notes;
 
-  const kept = `the table keeps ${counted(others.length, "row")} that the file lacks`;
+  const kept = `the table keeps ${counted(otherCount, "row")} that the file lacks`;
   const addsLinesWithoutId = ids.size > matched.size;
   if (file.isExport) notes.push(`${kept}; --delete-others deletes such rows`);
   else if (addsLinesWithoutId && !appends)

@@ -2,8 +2,11 @@
  * Reads and writes many rows of one table, for imports and exports of JSON Lines and CSV.
  *
  * The command knows no store type by name. So any type has tables if it has one query that dumps rows page by page, and
- * one command that loads rows and can do a dry run. The functions at the end recognize these methods, and two optional
- * ones for listing fields and deleting a row, by the fields of their messages. Rows travel as JSON texts.
+ * one command that loads rows and can do a dry run. The functions at the end recognize these methods, and optional ones
+ * for listing fields, counting rows and deleting a row, by the fields of their messages. Rows travel as JSON texts.
+ *
+ * If the dump also takes `ids` and `like`, an import reads only the rows that its file may refer to. Otherwise, as on a
+ * node before release 0.6, it reads the whole table once, and holds it in memory.
  */
 import { basename, extname } from "node:path";
 import { isRepeated, jsonFormOf } from "@lattice/rpc/reflecting";
@@ -33,6 +36,18 @@ export interface TablePage {
   readonly conflictCount: number;
   /** The rich texts, which the rows have as plain text. */
   readonly textCount: number;
+  /** After a search with a `Likeness`: the highest number in the id of a row that the page has passed. */
+  readonly lastNumber?: number | undefined;
+}
+
+/** Describes lines without ids. A row resembles them if its id has one of the endings, or it has the values of a line. */
+export interface Likeness {
+  readonly idEndings: readonly string[];
+  readonly fields: readonly string[];
+  /** For each line, a JSON array with a value for each of `fields`. */
+  readonly lines: readonly string[];
+  /** The characters of an id before the part that has its number. */
+  readonly prefixLength: number;
 }
 
 /** A page as the store sends it. An empty `next` marks the last one. */
@@ -44,6 +59,7 @@ interface DumpReply extends Omit<TablePage, "rows"> {
 /** The optional fields of a request for a dump, which choose some of the rows. */
 interface RowChoice {
   readonly ids?: readonly string[];
+  readonly like?: Likeness | undefined;
 }
 
 interface Methods {
@@ -150,9 +166,40 @@ export class Table {
   }
 
   async #keepRows(choice: RowChoice): Promise<void> {
-    for await (const { rows } of this.pages(choice))
-      for (const row of rows)
-        if (!this.#rows.has(row["id"] as string)) this.#rows.set(row["id"] as string, row);
+    for await (const { rows } of this.pages(choice)) for (const row of rows) this.keep(row);
+  }
+
+  /** Adds a row that `search` has found to those of `rows`. Returns the version that was read first. */
+  keep(row: StoredRow): StoredRow {
+    const id = row["id"] as string;
+    if (!this.#rows.has(id)) this.#rows.set(id, row);
+    return this.#rows.get(id)!;
+  }
+
+  /** Yields at least the rows that resemble `like`, or all rows without it. They need not stay in memory. */
+  async *search(like?: Likeness): AsyncGenerator<Pick<TablePage, "rows" | "lastNumber">> {
+    // A store that cannot search must send all rows for any question, so it is asked only once.
+    if (this.#hasAllRows || !has(this.#methods.dump.request, "like")) {
+      yield { rows: [...(await this.rows()).values()] };
+      return;
+    }
+    try {
+      yield* this.pages({ like });
+    } catch (error) {
+      if (!isNewTable(error)) throw error;
+    }
+  }
+
+  /** Returns the number of rows. */
+  async count(): Promise<number> {
+    const method = this.#calls.find(countsRows);
+    if (this.#hasAllRows || method === undefined) return (await this.rows()).size;
+    try {
+      return ((await this.#calls.call(method, { table: this.name })) as { count: number }).count;
+    } catch (error) {
+      if (isNewTable(error)) return 0;
+      throw error;
+    }
   }
 
   /**
@@ -254,6 +301,10 @@ function describesFields({ kind, request, reply }: StoreMethod): boolean {
 /** This goes by the name too, because other methods, such as a restore, take the same fields. */
 function deletesRow({ rpc, request }: StoreMethod): boolean {
   return /^delete$/i.test(rpc) && has(request, "table", "id");
+}
+
+function countsRows({ rpc, request, reply }: StoreMethod): boolean {
+  return /^count$/i.test(rpc) && has(request, "table") && has(reply, "count");
 }
 
 function has({ fields }: MessageType, ...names: readonly string[]): boolean {

@@ -6,6 +6,8 @@
  *
  * That form has no files, only the shown version of a field in conflict, and rich texts without their formatting. The
  * reply counts these, so that the export can say what it lacks.
+ *
+ * An import asks only for the rows that its file may refer to: by `ids`, or by `like` for lines without ids.
  */
 import { LatticeError } from "@lattice/model";
 import type { QueryContext, StateReader } from "@lattice/store";
@@ -13,7 +15,7 @@ import type { DumpReply, DumpRequest, RowsOp } from "../gen/lattice/rows/v1/rows
 import type { JsonObject } from "../json.ts";
 import { BATCH_ROW_COUNT_MAX, REPLY_BYTES_MAX, TEXTS_BYTES_MAX } from "../limits.ts";
 import { selectRows } from "../select/select.ts";
-import { selectionOf } from "../select/selection.ts";
+import { selectionOf, type Selection } from "../select/selection.ts";
 import { kindsOf } from "../state/catalog.ts";
 import { NO_BYTES } from "../state/keys.ts";
 import { rowMessage } from "../state/row-message.ts";
@@ -23,6 +25,7 @@ import { loadEditing } from "../text/load-editing.ts";
 import { byteCount } from "../utf8.ts";
 import { decodeCursor, encodeCursor } from "./cursor.ts";
 import { assertTable } from "./known-names.ts";
+import { LikenessScan } from "./likeness-scan.ts";
 import { shownTextsOf } from "./plain-row.ts";
 import type { Form } from "./table-editor.ts";
 
@@ -39,17 +42,31 @@ interface PlainText {
 /** `next` is empty in the last page. That page may have no rows, because a full page always gets a cursor. */
 export async function dump(
   context: QueryContext<RowsOp>,
-  { table, cursor, ids }: DumpRequest,
+  { table, cursor, ids, like }: DumpRequest,
 ): Promise<DumpReply> {
   const { read } = context;
   assertTable(read, table);
+  if (like !== undefined && ids.length > 0)
+    throw new LatticeError("invalid-argument", "give either ids or like, not both");
   const where = ids.length === 0 ? "" : JSON.stringify({ id: { in: ids } });
-  const selection = selectionOf({ table, where, limit: BATCH_ROW_COUNT_MAX });
+  // The node must parse `like` again for each page, so only its size ends such a page.
+  const selection = selectionOf({ table, where, limit: like === undefined ? BATCH_ROW_COUNT_MAX : 0 });
   const after = cursor.length === 0 ? undefined : decodeCursor(read, selection, cursor);
+  if (like === undefined) return await pageOf(read, selectRows(context, { ...selection, after }), selection);
 
+  const scan = new LikenessScan(context, table, like);
+  const page = await pageOf(read, scan.rowsAfter(after?.("id") as string | undefined), selection);
+  return { ...page, lastNumber: scan.lastNumber };
+}
+
+async function pageOf(
+  read: StateReader,
+  rows: AsyncIterable<StoredRow>,
+  selection: Selection,
+): Promise<DumpReply> {
   const reply: DumpReply = { rows: [], next: NO_BYTES, fileCount: 0, conflictCount: 0, textCount: 0 };
   let bytes = 0;
-  for await (const row of selectRows(context, { ...selection, after })) {
+  for await (const row of rows) {
     const { fields, files, conflicts } = rowMessage(read, row).message;
     const texts = await textsOf(read, row);
     const json = rowJson(read, row, { values: JSON.parse(fields) as JsonObject, texts });

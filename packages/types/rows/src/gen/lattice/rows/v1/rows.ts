@@ -394,6 +394,12 @@ export interface DumpRequest {
      * @generated from protobuf field: repeated string ids = 3
      */
     ids: string[];
+    /**
+     * Only the rows that may belong to these lines of a file. Not with `ids`. Releases before 0.6 ignore this too.
+     *
+     * @generated from protobuf field: lattice.rows.v1.Likeness like = 4
+     */
+    like?: Likeness;
 }
 /**
  * @generated from protobuf message lattice.rows.v1.DumpReply
@@ -423,6 +429,42 @@ export interface DumpReply {
      * @generated from protobuf field: uint32 text_count = 5
      */
     textCount: number;
+    /**
+     * Only with `like`: the highest number in the id of a row that this page has passed, even if it is not listed.
+     *
+     * @generated from protobuf field: optional uint32 last_number = 6
+     */
+    lastNumber?: number;
+}
+/**
+ * Describes lines without ids. A row resembles them if its id has one of the endings, or if it has the values of one line.
+ *
+ * @generated from protobuf message lattice.rows.v1.Likeness
+ */
+export interface Likeness {
+    /**
+     * @generated from protobuf field: repeated string id_endings = 1
+     */
+    idEndings: string[];
+    /**
+     * At most 64.
+     *
+     * @generated from protobuf field: repeated string fields = 2
+     */
+    fields: string[];
+    /**
+     * For each line, a JSON array with a value for each of `fields`. Null is also a missing value. Texts are compared without
+     * spaces, points, commas and apostrophes, and in one Unicode form. A field that holds rich texts is not compared.
+     *
+     * @generated from protobuf field: repeated string lines = 3
+     */
+    lines: string[];
+    /**
+     * For `last_number`. After this many characters, an id with a number has "r", the number in 8 digits, and 13 hex digits.
+     *
+     * @generated from protobuf field: uint32 prefix_length = 4
+     */
+    prefixLength: number;
 }
 /**
  * @generated from protobuf message lattice.rows.v1.LoadRequest
@@ -3183,7 +3225,8 @@ class DumpRequest$Type extends MessageType<DumpRequest> {
         super("lattice.rows.v1.DumpRequest", [
             { no: 1, name: "table", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.values": "Tables prefix tables.name" } },
             { no: 2, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true } },
-            { no: 3, name: "ids", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "only the rows with these ids", "lattice.options.v1.named": true } }
+            { no: 3, name: "ids", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "only the rows with these ids", "lattice.options.v1.named": true } },
+            { no: 4, name: "like", kind: "message", T: () => Likeness, options: { "lattice.options.v1.help": "for imports: only the rows that resemble these lines", "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<DumpRequest>): DumpRequest {
@@ -3209,6 +3252,9 @@ class DumpRequest$Type extends MessageType<DumpRequest> {
                 case /* repeated string ids */ 3:
                     message.ids.push(reader.string());
                     break;
+                case /* lattice.rows.v1.Likeness like */ 4:
+                    message.like = Likeness.internalBinaryRead(reader, reader.uint32(), options, message.like);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3230,6 +3276,9 @@ class DumpRequest$Type extends MessageType<DumpRequest> {
         /* repeated string ids = 3; */
         for (let i = 0; i < message.ids.length; i++)
             writer.tag(3, WireType.LengthDelimited).string(message.ids[i]);
+        /* lattice.rows.v1.Likeness like = 4; */
+        if (message.like)
+            Likeness.internalBinaryWrite(message.like, writer.tag(4, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -3248,7 +3297,8 @@ class DumpReply$Type extends MessageType<DumpReply> {
             { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 4, name: "conflict_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 5, name: "text_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+            { no: 5, name: "text_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 6, name: "last_number", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ }
         ]);
     }
     create(value?: PartialMessage<DumpReply>): DumpReply {
@@ -3282,6 +3332,9 @@ class DumpReply$Type extends MessageType<DumpReply> {
                 case /* uint32 text_count */ 5:
                     message.textCount = reader.uint32();
                     break;
+                case /* optional uint32 last_number */ 6:
+                    message.lastNumber = reader.uint32();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3309,6 +3362,9 @@ class DumpReply$Type extends MessageType<DumpReply> {
         /* uint32 text_count = 5; */
         if (message.textCount !== 0)
             writer.tag(5, WireType.Varint).uint32(message.textCount);
+        /* optional uint32 last_number = 6; */
+        if (message.lastNumber !== undefined)
+            writer.tag(6, WireType.Varint).uint32(message.lastNumber);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -3319,6 +3375,77 @@ class DumpReply$Type extends MessageType<DumpReply> {
  * @generated MessageType for protobuf message lattice.rows.v1.DumpReply
  */
 export const DumpReply = /* @__PURE__ */ new DumpReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Likeness$Type extends MessageType<Likeness> {
+    constructor() {
+        super("lattice.rows.v1.Likeness", [
+            { no: 1, name: "id_endings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "fields", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "lines", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "prefix_length", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Likeness>): Likeness {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.idEndings = [];
+        message.fields = [];
+        message.lines = [];
+        message.prefixLength = 0;
+        if (value !== undefined)
+            reflectionMergePartial<Likeness>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Likeness): Likeness {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated string id_endings */ 1:
+                    message.idEndings.push(reader.string());
+                    break;
+                case /* repeated string fields */ 2:
+                    message.fields.push(reader.string());
+                    break;
+                case /* repeated string lines */ 3:
+                    message.lines.push(reader.string());
+                    break;
+                case /* uint32 prefix_length */ 4:
+                    message.prefixLength = reader.uint32();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Likeness, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated string id_endings = 1; */
+        for (let i = 0; i < message.idEndings.length; i++)
+            writer.tag(1, WireType.LengthDelimited).string(message.idEndings[i]);
+        /* repeated string fields = 2; */
+        for (let i = 0; i < message.fields.length; i++)
+            writer.tag(2, WireType.LengthDelimited).string(message.fields[i]);
+        /* repeated string lines = 3; */
+        for (let i = 0; i < message.lines.length; i++)
+            writer.tag(3, WireType.LengthDelimited).string(message.lines[i]);
+        /* uint32 prefix_length = 4; */
+        if (message.prefixLength !== 0)
+            writer.tag(4, WireType.Varint).uint32(message.prefixLength);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.Likeness
+ */
+export const Likeness = /* @__PURE__ */ new Likeness$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class LoadRequest$Type extends MessageType<LoadRequest> {
     constructor() {
