@@ -332,6 +332,14 @@ describe("an interrupted import", () => {
     expect(await entriesOf(prefix)).toEqual(allWith("v"));
   });
 
+  it.each(["--skip-line=410", "--missing=x"])("is another import with %s", async (flag) => {
+    const { argv } = await interrupted([fileWith("v")], 1);
+    expect(await node.run([...argv, flag])).toMatchObject({
+      code: 0,
+      err: expect.not.stringContaining("resuming"),
+    });
+  });
+
   it("still lets the last file win", async () => {
     const { prefix, argv } = await interrupted([fileWith("old"), fileWith("new")], 3);
     await node.run(argv);

@@ -20,7 +20,17 @@ import { openText } from "./text-file.ts";
  * These flags decide how a file is read. With other values, it is another import, which does not resume. A flag that is
  * not listed does no harm, because `lastImportedLine` compares the rows with the store.
  */
-const READING_FLAGS = ["key", "value", "prefix", "encoding", "delimiter", "header", "decimal"];
+const READING_FLAGS = [
+  "key",
+  "value",
+  "prefix",
+  "encoding",
+  "delimiter",
+  "header",
+  "decimal",
+  "skip-line",
+  "missing",
+];
 
 interface Transfer {
   readonly source: RowSource;
@@ -38,7 +48,7 @@ export async function importEntries(job: ImportJob, store: KeyValueStore): Promi
   await checkRows(source, report);
   if (args.has("dry-run")) return { writtenCount: 0 };
 
-  const identity = [store.id, text.digest, format, ...READING_FLAGS.map((flag) => args.value(flag))];
+  const identity = [store.id, text.digest, format, ...READING_FLAGS.map((flag) => args.values(flag))];
   const resume = new ResumePoint(context.session.options.dataDirectory, identity);
   return writeEntries(job, { source, store, resume });
 }
