@@ -6,6 +6,7 @@
  * data, it throws and names the flag that decides. A wrong guess would silently import wrong data.
  */
 import { LatticeError } from "@lattice/model";
+import { withDecimalPoint } from "./decimal-commas.ts";
 import {
   assertClearHeader,
   findHeader,
@@ -57,18 +58,23 @@ export async function findLayout(sample: string, choice: LayoutChoice): Promise<
   const declared = DECLARED_DELIMITER.exec(sample)?.[1];
   const known = choice.delimiter ?? declared ?? (choice.format === "tsv" ? "\t" : undefined);
   const delimiters = known === undefined ? DELIMITERS : [known];
+  const recordsOf = async (delimiter: string): Promise<CsvRecord[]> =>
+    (await sampleRecords(sample, delimiter)).slice(declared === undefined ? 0 : 1);
   const readings: Reading[] = [];
   for (const delimiter of delimiters) {
-    const records = await sampleRecords(sample, delimiter);
-    const withoutDeclaration = declared === undefined ? records : records.slice(1);
-    const reading = readingOf(withoutDeclaration, delimiter, choice);
+    const reading = readingOf(await recordsOf(delimiter), delimiter, choice);
     if (reading !== undefined) readings.push(reading);
   }
 
   // Keys and values need two columns, but a table may have only one. Such a file shows no delimiter, so it gets CSV's
-  // usual comma.
-  const single = choice.isTable ? await singleColumn(sample, readings, known ?? ",") : undefined;
-  if (single !== undefined) return single;
+  // usual comma, unless its numbers need that for themselves.
+  if (choice.isTable) {
+    const hasNumbers = known === undefined && isColumnOfCommaNumbers(await recordsOf(";"), choice);
+    const delimiter = hasNumbers ? ";" : (known ?? ",");
+    const isSingle = hasNumbers || !readings.some(splitsLines);
+    const single = isSingle ? singleColumn(await recordsOf(delimiter), delimiter, choice) : undefined;
+    if (single !== undefined) return single;
+  }
   return layoutOf(bestReading(readings, choice), choice);
 }
 
@@ -92,23 +98,32 @@ function layoutOf({ delimiter, records, header }: Reading, choice: LayoutChoice)
   };
 }
 
-/** Returns the layout of a file with one column, if no delimiter splits its lines. */
-async function singleColumn(
-  sample: string,
-  readings: readonly Reading[],
+/** Returns the layout of a file with one column, or undefined if its header is missing or has several cells. */
+function singleColumn(
+  records: readonly CsvRecord[],
   delimiter: string,
-): Promise<Layout | undefined> {
-  if (readings.some(splitsLines)) return undefined;
-  const [header] = await sampleRecords(sample, delimiter);
-  if (header?.cells.length !== 1) return undefined;
-  return {
-    delimiter,
-    trim: false,
-    names: labelsOf(header),
-    firstLine: header.line + 1,
-    header,
-    hasTitle: false,
-  };
+  choice: LayoutChoice,
+): Layout | undefined {
+  const { headerLine } = choice;
+  // Neither a missing flag nor `NO_HEADER` names a line.
+  const first = headerLine ? records.find(({ line }) => line === headerLine) : records[0];
+  if (first?.cells.length !== 1) return undefined;
+  const dialect = { delimiter, trim: false };
+  if (headerLine === NO_HEADER)
+    return { ...dialect, names: ["1"], firstLine: first.line, header: undefined, hasTitle: false };
+
+  if (headerLine === undefined) assertClearHeader(first, records, choice);
+  const hasTitle = first !== records[0];
+  return { ...dialect, names: labelsOf(first), firstLine: first.line + 1, header: first, hasTitle };
+}
+
+/** Whether the records are one name above numbers such as `-8,78`, which a comma as the delimiter would cut in two. */
+function isColumnOfCommaNumbers(records: readonly CsvRecord[], { headerLine = 1 }: LayoutChoice): boolean {
+  const [name = "", ...cells] = records
+    .filter(({ line }) => line >= headerLine)
+    .map((each) => each.cells.join(";"));
+  const isSplit = (cell: string): boolean => DELIMITERS.some((delimiter) => cell.includes(delimiter));
+  return !isSplit(name) && cells.some(isSplit) && !cells.map(withDecimalPoint).some(isSplit);
 }
 
 /**
