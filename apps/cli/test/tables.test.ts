@@ -327,8 +327,6 @@ describe("a column of numbers with a few texts", () => {
   test.each([
     ["n/a", "--missing 'n/a'", undefined],
     ["#DIV/0!", "--missing '#DIV/0!'", undefined],
-    ["1,234.50", "--decimal point", 1234.5],
-    ["1'234", "--decimal point", 1234],
   ])("names the cell %s, and the flag that reads it", async (cell, flag, n) => {
     const name = `cell${cell.length}`;
     const content = `k,n\na,1.5\nb,"${cell}"\nc,3\n`;
@@ -346,7 +344,7 @@ describe("a column of numbers with a few texts", () => {
     const content = "n;lat\n3;52.5\n12.000;13.405\n";
     const { notes, values } = await imported("grouped", content);
     expect(notes).toContain(
-      '"12.000" in line 3 is ambiguous; --decimal comma reads it as 12000, and --decimal point as 12.000',
+      '"12.000" in line 3 is ambiguous; --decimal point reads it as 12, and --decimal comma as 12000',
     );
     expect(values[1]).toEqual({ n: "12.000", lat: 13.405 });
     expect((await imported("groupedB", "n;k\n12.000;a\n", "--decimal comma")).values[0]).toHaveProperty(

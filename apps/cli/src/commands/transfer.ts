@@ -72,6 +72,12 @@ export const transferCommands: readonly Command[] = [
         repeated: true,
         help: "CSV: keep this column of a table as text, even if it has numbers",
       },
+      {
+        name: "number",
+        value: "NAME",
+        repeated: true,
+        help: "CSV: read this column of a table as numbers, even if cells such as +1500 or (1) may be text",
+      },
       { name: "header", value: "LINE", help: "CSV: the line with the column names; 0 if there is none" },
       {
         name: "decimal",

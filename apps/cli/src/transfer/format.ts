@@ -43,7 +43,17 @@ const SPECIAL_FLAGS: readonly { flags: readonly string[]; formats: readonly Form
     text: "JSON Lines and CSV",
   },
   {
-    flags: ["delimiter", "header", "decimal", "bare", "text", "skip-line", "missing", "prefer-file"],
+    flags: [
+      "delimiter",
+      "header",
+      "decimal",
+      "bare",
+      "text",
+      "number",
+      "skip-line",
+      "missing",
+      "prefer-file",
+    ],
     formats: ["csv", "tsv"],
     text: "CSV",
   },

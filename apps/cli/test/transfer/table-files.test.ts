@@ -99,7 +99,10 @@ describe("an export", () => {
   });
 
   test("survives a spreadsheet with decimal commas", async () => {
-    await take("id,n,ok,day,zip\n007,1.125,true,2026-01-31,01234\n08,2,false,2026-01-02,x\n", "--new");
+    await take(
+      "id,n,ok,day,zip\n007,1.125,true,2026-01-31,01234\n08,2,false,2026-01-02,x\n",
+      "--new --decimal point",
+    );
     const sheet = [
       "id;n;ok;day;zip;$created;$kinds",
       '7;1,125;WAHR;31.01.2026;1234;2026/01/02 10:11:12.123;"{""id"":""007"",""zip"":""string""}"',
@@ -207,7 +210,7 @@ describe("a file without ids", () => {
   });
 
   test("is corrected by other flags", async () => {
-    await take("k,n\na,12.000\n", "--new");
+    await take("k,n\na,12.000\n", "--new --decimal point");
     await take("k,n\na,12.000\n", "--decimal comma");
     expect(await column("n")).toEqual([12_000]);
   });

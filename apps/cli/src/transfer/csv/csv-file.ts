@@ -2,9 +2,9 @@
  * Reads the lines of an imported CSV file as named cells, for both key-value stores and tables. It accepts CSV as
  * people and spreadsheets save it: with any common delimiter, title lines above the header, and decimal commas.
  *
- * Use it in three steps. `open` finds the layout from the start of the file. `findDecimalCommas` decides how the
- * numbers of each column are read. Then `lines` reads the file, as often as needed. A guess that the user should check
- * adds a line to `notes`.
+ * `open` finds the layout from the start of the file. Then `lines` reads the file, as often as needed. A caller that
+ * wants numbers rewritten in the cells calls `findDecimalCommas` in between. A guess that the user should check adds a
+ * line to `notes`.
  */
 import { counted, LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../../commands/command.ts";
@@ -56,8 +56,6 @@ export class CsvFile {
   readonly layout: Layout;
   readonly #file: TextFile;
   readonly #choices: Choices;
-  /** The columns that stay as written, because a comma or point in their numbers can be read in two ways. */
-  readonly ambiguous = new Set<string>();
   /** A line with fewer cells is invalid. */
   readonly #cellCountMin: number;
   /**
@@ -110,15 +108,35 @@ export class CsvFile {
     throw new LatticeError("invalid-argument", `no column "${wanted}"; the columns are: ${names.join(", ")}`);
   }
 
+  /** Whether `--missing` names the cell. */
+  isMissing(cell: string): boolean {
+    return this.#choices.missing.has(cell.trim());
+  }
+
+  get skipsLines(): boolean {
+    return this.#choices.skipped.size > 0;
+  }
+
+  /** Returns the file as it reads without `--decimal`, `--missing` and `--skip-line`. That may be this very object. */
+  withoutFlags(): CsvFile {
+    const { decimal, skipped, missing } = this.#choices;
+    if (decimal === undefined && skipped.size + missing.size === 0) return this;
+    return new CsvFile(this.#file, this.layout, {
+      decimal: undefined,
+      skipped: new Set(),
+      missing: new Set(),
+    });
+  }
+
   /**
    * Decides which columns get their numbers rewritten, from `--decimal` or else from a pass over the file. An
    * export of Lattice must come back as it was, so it is changed only on request.
    */
   async findDecimalCommas(
     mayHoldNumbers: (name: string) => boolean,
-    { isExport, isTable = false }: { isExport: boolean; isTable?: boolean },
+    { isExport }: { isExport: boolean },
   ): Promise<void> {
-    const { names, delimiter } = this.layout;
+    const { names } = this.layout;
     const columns = [...names.keys()].filter((at) => mayHoldNumbers(names[at]!));
     const { decimal } = this.#choices;
     this.#numberColumns = new Set(columns);
@@ -129,14 +147,8 @@ export class CsvFile {
     // With `--decimal keep`, no column gets a converter, and nothing is guessed either.
     if (decimal !== undefined || isExport) return;
 
-    const found = await findCommaColumns(this.#records("reading"), columns);
-    // Spreadsheets with decimal commas separate cells by semicolons, and the others by commas. With any other
-    // delimiter, only the cells can show which kind of file it is.
-    const suggestsCommas =
-      delimiter === ";" || (delimiter !== "," && found.some(({ hasCommas }) => hasCommas));
-    // In such a file, `12.000` may be twelve thousand. That matters only for a table, which turns cells into numbers.
-    const arePointsAmbiguous = isTable && suggestsCommas;
-    for (const column of found) if (column.hasCommas || arePointsAmbiguous) this.#convertOrKeep(column);
+    for (const column of await findCommaColumns(this.#records("reading"), columns))
+      this.#convertOrKeep(column);
   }
 
   #convertOrKeep(column: CommaColumn): void {
@@ -151,10 +163,7 @@ export class CsvFile {
       this.notes.push(
         `numbers like "${example}" in column "${name}", line ${line}, get a decimal point; --decimal keep leaves them as written`,
       );
-    } else {
-      this.ambiguous.add(name);
-      this.notes.push(ambiguityNote(name, column));
-    }
+    } else this.notes.push(ambiguityNote(name, column));
   }
 
   /** Yields the lines of each part of the file. `activity` names the pass in the progress line. */
@@ -187,7 +196,7 @@ export class CsvFile {
   }
 
   #converted(written: string, at: number): string {
-    const isMissing = this.#numberColumns.has(at) && this.#choices.missing.has(written.trim());
+    const isMissing = this.#numberColumns.has(at) && this.isMissing(written);
     const cell = isMissing ? "" : written;
     return this.#converters.get(at)?.(cell) ?? cell;
   }
@@ -206,11 +215,11 @@ export class CsvFile {
   }
 }
 
-function ambiguityNote(name: string, { example, line, hasCommas }: CommaColumn): string {
+function ambiguityNote(name: string, { example, line }: CommaColumn): string {
   const ungrouped = withoutThousands(example);
-  // The note offers `--decimal point` only if the column has no commas, as with `12.000`, or if the example shows that
-  // its commas can group thousands, as `1,234` does. That flag cannot read a number such as `1,5`.
-  const fitsPoint = !hasCommas || (example.includes(",") && ungrouped !== example);
+  // The note offers `--decimal point` only if the example shows that its commas can group thousands, as `1,234` does.
+  // That flag cannot read a number such as `1,5`.
+  const fitsPoint = example.includes(",") && ungrouped !== example;
   const orPoint = fitsPoint ? `, and --decimal point as ${ungrouped}` : "";
   return `column "${name}" stays as written, because "${example}" in line ${line} is ambiguous; --decimal comma reads it as ${withDecimalPoint(example)}${orPoint}`;
 }

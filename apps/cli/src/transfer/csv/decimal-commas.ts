@@ -10,11 +10,10 @@ import type { CsvRecord } from "./records.ts";
 /** A number that may have a decimal comma and groups of thousands: `1.234,50`. U+2212 is the typographic minus. */
 const COMMA_NUMBER = /^[-+\u2212]?(\d+|[1-9]\d{0,2}([.' \u00a0\u202f]\d{3})+)(,\d+)?(e[-+]?\d+)?$/i;
 /**
- * A number that has groups of thousands, and may have a decimal point: `1,234.50`. Unlike `COMMA_NUMBER`, it takes no
- * exponent and no plus sign. An import also uses it, through `withoutThousands`, to notice numbers among a column's
- * texts. A phone number such as `+49 170 123` does not count as one there.
+ * A number that has groups of thousands, and may have a decimal point: `1,234.50`, or India's `1,23,456.50`. Unlike
+ * `COMMA_NUMBER`, it takes no exponent and no plus sign, so it leaves a phone number such as `+49 170 123` alone.
  */
-const GROUPED_NUMBER = /^[-\u2212]?[1-9]\d{0,2}([,' \u00a0\u202f]\d{3})+(\.\d+)?$/;
+const GROUPED_NUMBER = /^[-\u2212]?([1-9]\d{0,2}([,' \u00a0\u202f]\d{3})+|[1-9]\d?(,\d\d)+,\d{3})(\.\d+)?$/;
 /**
  * The matches of `COMMA_NUMBER` that have another reading. `1,234` may be more than a thousand. Groups without a
  * decimal comma after them prove nothing, whatever separates them: `3.141` may be a fraction, `192.168.100.200` an
@@ -35,14 +34,13 @@ const PROVES_NO_DECIMAL_COMMA = /^[1-9]\d*,[1-9]\d*$|^[^,]*$/;
  * list need not be complete: a column that it misses stays as written, with a note.
  */
 const QUANTITY =
-  /(?<!\p{L})(price|cost|amount|total|sum|balance|rate|ratio|weight|length|width|height|temperature|percent|betrag|summe|menge|gewicht|prix|montant|poids|precio|importe|peso|prezzo|importo|preço|prijs|bedrag|cena|eur|usd|chf|kg|km|cm)(?!\p{L})|preis|[%€$£°]/iu;
+  /(?<!\p{L})(price|cost|amount|total|sum|balance|rate|ratio|weight|length|width|height|temperature|percent|debit|credit|saldo|solde|betrag|summe|menge|gewicht|prix|montant|poids|precio|importe|peso|prezzo|importo|preço|prijs|bedrag|cena|eur|usd|chf|kg|km|cm)(?!\p{L})|preis|[%€$£°]/iu;
 
 export interface CommaColumn {
   readonly index: number;
   /** The first ambiguous cell, or else the first one with a comma, and its line. */
   readonly example: string;
   readonly line: number;
-  readonly hasCommas: boolean;
   /** Whether none of its cells is ambiguous. */
   readonly isCertain: boolean;
   /** Whether each cell with a comma could also be a list of two whole numbers. */
@@ -54,13 +52,11 @@ interface Evidence {
   /** The example for the user. Its `isCertain` is that of the column. */
   sample: Pick<CommaColumn, "example" | "line" | "isCertain"> | undefined;
   hasCommas: boolean;
-  /** Whether any cell is like `12.000`. */
-  hasOnePoint: boolean;
   mayBeLists: boolean;
 }
 
 /**
- * Returns those of `columns` that have a comma or a cell such as `12.000`. A column drops out if one of its cells has
+ * Returns those of `columns` that have a comma. A column drops out if one of its cells has
  * digits but is not a `COMMA_NUMBER`. Cells without digits, such as `n/a`, are ignored.
  */
 export async function findCommaColumns(
@@ -68,10 +64,7 @@ export async function findCommaColumns(
   columns: readonly number[],
 ): Promise<CommaColumn[]> {
   const candidates = new Map<number, Evidence>(
-    columns.map((index) => [
-      index,
-      { sample: undefined, hasCommas: false, hasOnePoint: false, mayBeLists: true },
-    ]),
+    columns.map((index) => [index, { sample: undefined, hasCommas: false, mayBeLists: true }]),
   );
   for await (const part of records) {
     for (const { line, cells } of part) {
@@ -88,15 +81,13 @@ export async function findCommaColumns(
 
   return [...candidates].flatMap(([index, evidence]) => {
     const { sample, hasCommas, mayBeLists } = evidence;
-    const isAffected = sample !== undefined && (hasCommas || evidence.hasOnePoint);
-    return isAffected ? [{ index, ...sample, hasCommas, mayBeLists }] : [];
+    return sample !== undefined && hasCommas ? [{ index, ...sample, mayBeLists }] : [];
   });
 }
 
 function addEvidence(evidence: Evidence, cell: string, line: number): void {
   const hasComma = cell.includes(",");
   if (hasComma) evidence.hasCommas = true;
-  if (hasOnePoint(cell)) evidence.hasOnePoint = true;
   if (!PROVES_NO_DECIMAL_COMMA.test(cell)) evidence.mayBeLists = false;
 
   // The first certain cell with a comma is the example, until the first ambiguous cell replaces it. One ambiguous cell

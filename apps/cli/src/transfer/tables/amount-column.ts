@@ -1,109 +1,179 @@
 /**
- * Decides whether a CSV column of amounts, such as `$1,200.50` or `12%`, is imported into a table as numbers.
- * The unit is lost in that, so all amounts must have the same one, and one decimal sign (point or comma) must
- * fit all cells.
+ * Decides whether the numbers of a CSV column can be read, however they are spelled: `1.200,50`, `$1,200.50`, `(8.78)`
+ * or `12%`. A guess that could be wrong is never stored, so the column as a whole must answer three questions:
  *
- * Pass each cell that is not empty to `add`, and then ask for the `verdict`.
+ *   - Do all amounts have the same unit? The unit is not stored.
+ *   - Is the decimal sign a point or a comma? `1.234` alone does not show it.
+ *   - Are the cells numbers at all? `+1500` may be a phone number, and `(1)` a footnote.
+ *
+ * Pass each amount to `add`, and then ask for the `verdict`.
  */
-import { amountOf, NO_UNIT, type Amount, type DecimalSign } from "./amounts.ts";
-import { quoted, remedyFor, type Cell } from "./column-survey.ts";
+import { namesQuantity } from "../csv/decimal-commas.ts";
+import { NO_UNIT, valueWith, type Amount, type DecimalSign } from "./amounts.ts";
+import { flagFor, placeOf, type Cell } from "./cell-notes.ts";
+import { valueOfTypedCell } from "./cells.ts";
 
 type Example = Cell & Amount;
 
-export interface Verdict {
-  /** The decimal sign with which the amounts are read. It is undefined if they stay text. */
-  readonly sign?: DecimalSign;
-  /** Tells the user what happens to the column, and why. */
-  readonly note: string;
+/** What is known about a column, apart from its cells. */
+export interface Setting {
+  /** The sign that `--decimal` names. */
+  readonly decimal: DecimalSign | undefined;
+  /** Whether `--number` names the column. */
+  readonly isDeclared: boolean;
+  /** Whether the table has numbers in the column. */
+  readonly holdsNumbers: boolean;
+  /** Whether other numbers suggest that `1.234` is a fraction, as it is in JSON. */
+  readonly expectsPoints: boolean;
 }
+
+export interface Verdict {
+  /** The decimal sign of the column. It is undefined if that stays open, and then no cell may depend on it. */
+  readonly sign: DecimalSign | undefined;
+  /** Each says why the amounts cannot be read, and what helps. */
+  readonly obstacles: readonly string[];
+}
+
+/** A form of numbers that other things have too. */
+interface Lookalike {
+  readonly form: RegExp;
+  readonly mayBe: string;
+  /**
+   * Some of these things, such as footnotes, also occur among numbers. Then only a sure amount with this same mark
+   * shows what the mark means. For the other forms, it is enough that the column holds quantities.
+   */
+  readonly mark?: RegExp;
+  /** Whether `--decimal` explains the form. */
+  readonly hasSeparators?: true;
+}
+
+const LOOKALIKES: readonly Lookalike[] = [
+  { form: /^\(\d+([.,]\d)?\)$/, mayBe: "a footnote", mark: /\(/ },
+  { form: /^\d+([.,]\d)?\s*[-+\u2212\u2013]$/, mayBe: "a range", mark: /\d\s*[-+\u2212\u2013]/ },
+  {
+    form: /^\+(\s?\d){7,}$|^\+\d{1,3}(\.\d{6,}|(\.\d{3}){2,})$/,
+    mayBe: "a phone number",
+    mark: /^[-+\u2212]/,
+  },
+  { form: /^\+[\d\s]+$/, mayBe: "a phone number" },
+  { form: /^0\d[.,]\d\d$/, mayBe: "a date or a time", mark: /^[-+]0\d|^0\d\d/ },
+  { form: /^\d+( \d{3})+$|^\d+(\.\d{3}){2,}$|^\d+(,\d{2,3}){2,}$/, mayBe: "a code or a list", hasSeparators: true },
+  { form: /^[1-9]\d*,[1-9]\d*$/, mayBe: "a list", hasSeparators: true },
+];
+const SIGNS = ["point", "comma"] as const;
 
 export class AmountColumn {
   readonly #name: string;
-  /**
-   * Whether the table already has numbers in this column. The amounts then become numbers even if some cells are text.
-   */
-  readonly #holdsNumbers: boolean;
-  /** The possible decimal signs: that of `--decimal`, or else both. */
-  readonly #signs: readonly DecimalSign[];
+  /** The first amount that is not a plain number of JSON. */
+  spelled: Example | undefined;
+  /** Whether a cell can only be a quantity, because of its unit, its minus sign or its fraction. */
+  hasQuantity = false;
   /** The first amount with each unit. Plain numbers are under `NO_UNIT`. */
   readonly #firstByUnit = new Map<string, Example>();
-  /** The first cell that each sign cannot read, which rules that sign out. A cell of text rules out both. */
-  readonly #misfits = new Map<DecimalSign, Cell>();
-  /** The first cell that is not an amount, in a column that the table has as numbers. */
-  #stray: Cell | undefined;
-  /** The first amount whose value depends on the decimal sign. It matters only if no cell rules one of them out. */
+  /** The first amount that only this decimal sign can read. */
+  readonly #proofs = new Map<DecimalSign, Example>();
+  /** The first amount whose value depends on the decimal sign. */
   #ambiguous: Example | undefined;
-  /** The number of amounts minus the number of other texts. Below 0, the column is mostly text. */
-  #amountSurplus = 0;
+  /** The first cell of each form that may be something else. */
+  readonly #doubtful = new Map<Lookalike, Example>();
+  /** The forms whose mark a sure amount has too. */
+  readonly #explained = new Set<Lookalike>();
 
-  constructor(
-    name: string,
-    { decimal, holdsNumbers }: { decimal: string | undefined; holdsNumbers: boolean },
-  ) {
-    this.#holdsNumbers = holdsNumbers;
+  constructor(name: string) {
     this.#name = name;
-    this.#signs = decimal === "point" || decimal === "comma" ? [decimal] : ["point", "comma"];
   }
 
-  add(line: number, text: string): void {
-    const amount = amountOf(text);
-    if (amount === undefined && this.#holdsNumbers) {
-      this.#stray ??= { line, text };
+  add(cell: Cell, amount: Amount): void {
+    const { text } = cell;
+    const { unit, point, comma } = amount;
+    // A plain 0 fits every unit.
+    if (text === "0") return;
+    const example = { ...cell, ...amount };
+    if (!this.#firstByUnit.has(unit)) this.#firstByUnit.set(unit, example);
+    if (/^[1-9]\d*$/.test(text)) return;
+
+    if (this.spelled === undefined && typeof valueOfTypedCell(text) !== "number") this.spelled = example;
+    const isAmbiguous = point !== undefined && comma !== undefined && point !== comma;
+    if (isAmbiguous) this.#ambiguous ??= example;
+    const onlySign = point === undefined ? "comma" : comma === undefined ? "point" : undefined;
+    if (onlySign !== undefined && !this.#proofs.has(onlySign)) this.#proofs.set(onlySign, example);
+
+    const lookalike = LOOKALIKES.find(({ form }) => form.test(text));
+    if (lookalike !== undefined) {
+      if (!this.#doubtful.has(lookalike)) this.#doubtful.set(lookalike, example);
       return;
     }
-
-    this.#amountSurplus += amount === undefined ? -1 : 1;
-    // `amount.point` and `amount.comma` are the cell's value with each decimal sign, if that sign can read it.
-    for (const sign of this.#signs)
-      if (amount?.[sign] === undefined && !this.#misfits.has(sign)) this.#misfits.set(sign, { line, text });
-
-    // A plain 0 fits every unit.
-    if (amount === undefined || text === "0") return;
-    if (!this.#firstByUnit.has(amount.unit)) this.#firstByUnit.set(amount.unit, { line, text, ...amount });
-    if (amount.point !== amount.comma) this.#ambiguous ??= { line, text, ...amount };
+    this.hasQuantity ||= !/^\d+\.\d{3}$/.test(text) || !isAmbiguous;
+    for (const each of LOOKALIKES) if (each.mark?.test(text)) this.#explained.add(each);
   }
 
-  /** Returns undefined if this is not a column of amounts. `holdsText` says that the table has only text in it. */
-  verdict({ holdsText }: { holdsText: boolean }): Verdict | undefined {
-    const [first, second] = [...this.#firstByUnit.values()].filter(({ unit }) => unit !== NO_UNIT);
-    // A column without any unit has plain numbers, which the caller judges by other rules.
-    if (first === undefined || this.#amountSurplus < 0) return undefined;
-    const staysText = (why: string): Verdict => ({
-      note: `column "${this.#name}" stays text, which does not compare like numbers, because ${why}`,
-    });
-    if (holdsText) return staysText("the table has it as text; for numbers, import into another --table");
+  /** Whether a value depends on the decimal sign, and no cell shows which one it is. */
+  get lacksSign(): boolean {
+    return this.#ambiguous !== undefined && this.#proofs.size === 0;
+  }
 
-    // Plain numbers may be mixed with a currency, but not with percentages, beside which 5 may be 5% or 500%.
-    const otherUnit = second ?? (first.unit === "%" ? this.#firstByUnit.get(NO_UNIT) : undefined);
-    if (otherUnit !== undefined)
-      return staysText(
-        `${placeOf(first)} and ${placeOf(otherUnit)} have different units; move the units to a column of their own`,
-      );
+  /** Whether a cell is a number only with this decimal sign. */
+  shows(sign: DecimalSign): boolean {
+    return this.#proofs.has(sign);
+  }
 
-    const [sign, otherSign] = this.#signs.filter((each) => !this.#misfits.has(each));
-    if (sign === undefined) {
-      // The last misfit is the cell that has ruled out the last sign.
-      const misfit = [...this.#misfits.values()].at(-1)!;
-      return staysText(`${placeOf(misfit)} is not like its amounts; ${remedyFor(this.#name, misfit.text)}`);
-    }
+  verdict(setting: Setting): Verdict {
+    const sign = this.#signOf(setting);
+    const ofSign = sign === undefined ? this.#signObstacle(setting) : undefined;
+    const obstacles = [this.#unitObstacle(), ofSign, this.#doubt(setting, sign, ofSign !== undefined)];
+    return { sign, obstacles: obstacles.filter((each) => each !== undefined) };
+  }
+
+  #signOf({ decimal, expectsPoints }: Setting): DecimalSign | undefined {
+    const [sign, otherSign] = SIGNS.filter((each) => each === decimal || this.shows(each));
+    if (sign !== undefined) return otherSign === undefined ? sign : undefined;
+    return expectsPoints && this.spelled === undefined ? "point" : undefined;
+  }
+
+  /** Says what is wrong with a column whose decimal sign is open. It is undefined if no value depends on that. */
+  #signObstacle({ decimal }: Setting): string | undefined {
     const ambiguous = this.#ambiguous;
-    if (otherSign !== undefined && ambiguous !== undefined)
-      return staysText(
-        `${placeOf(ambiguous)} is ambiguous; --decimal point reads it as ${ambiguous.point}, and --decimal comma as ${ambiguous.comma}`,
+    if (decimal !== undefined) {
+      // One flag serves all columns, so it leaves alone the cells that have only one value.
+      const misfit = this.#proofs.get(decimal === "point" ? "comma" : "point")!;
+      return (
+        ambiguous &&
+        `${placeOf(misfit)} does not fit --decimal ${decimal}, so ${placeOf(ambiguous)} is ambiguous; correct one of them`
       );
-
-    if (this.#stray !== undefined)
-      return {
-        sign,
-        note: `column "${this.#name}" mixes numbers and text, because ${placeOf(this.#stray)} is not an amount; ${remedyFor(this.#name, this.#stray.text)}`,
-      };
-    return {
-      sign,
-      note: `column "${this.#name}" is taken as numbers, so ${quoted(first.text)} is ${first[sign]}; --text NAME keeps a column as text`,
-    };
+    }
+    const [first, second] = this.#proofs.values();
+    if (first !== undefined && second !== undefined)
+      return `${placeOf(first)} and ${placeOf(second)} have different decimal signs; correct one of them, or confirm the text with ${flagFor("text", this.#name)}`;
+    return (
+      ambiguous &&
+      `${placeOf(ambiguous)} is ambiguous; --decimal point reads it as ${ambiguous.point}, and --decimal comma as ${ambiguous.comma}`
+    );
   }
-}
 
-function placeOf({ line, text }: Cell): string {
-  return `${quoted(text)} in line ${line}`;
+  #unitObstacle(): string | undefined {
+    const [first, second] = [...this.#firstByUnit.values()].filter(({ unit }) => unit !== NO_UNIT);
+    // Plain numbers may be mixed with a currency, but not with percentages, beside which 5 may be 5% or 500%.
+    const other = second ?? (first?.unit === "%" ? this.#firstByUnit.get(NO_UNIT) : undefined);
+    return (
+      other &&
+      `${placeOf(first!)} and ${placeOf(other)} have different units; move the units to a column of their own`
+    );
+  }
+
+  /** Names a cell that may not be a number. `asksForSign` says that the user is told to pass `--decimal` anyway. */
+  #doubt(
+    { decimal, isDeclared, holdsNumbers }: Setting,
+    sign: DecimalSign | undefined,
+    asksForSign: boolean,
+  ): string | undefined {
+    if (isDeclared) return undefined;
+    const holdsQuantities = this.hasQuantity || holdsNumbers || namesQuantity(this.#name);
+    for (const [lookalike, example] of this.#doubtful) {
+      const isExplained = lookalike.mark === undefined ? holdsQuantities : this.#explained.has(lookalike);
+      const fitsFlag = decimal === undefined ? asksForSign : example[decimal] !== undefined;
+      if (isExplained || (lookalike.hasSeparators && fitsFlag)) continue;
+      return `${placeOf(example)} may be ${lookalike.mayBe}; ${flagFor("number", this.#name)} reads it as ${valueWith(example, sign)}`;
+    }
+    return undefined;
+  }
 }

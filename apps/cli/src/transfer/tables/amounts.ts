@@ -7,6 +7,7 @@
  */
 import { jsonOfWord } from "../../fields/json-words.ts";
 import { withDecimalPoint, withoutThousands } from "../csv/decimal-commas.ts";
+import { valueOfTypedCell } from "./cells.ts";
 
 /**
  * A symbol with up to two letters before it, as in `R$`, or a name. Only common codes are listed, because others are
@@ -18,13 +19,18 @@ const CURRENCY =
  * The currency may be before or after the digits, and a sign or parenthesis on either side of it: `-$3`, `$-3`, `3- €`.
  */
 const AMOUNT = new RegExp(
-  `^([-+(]?) *(${CURRENCY})? *([-+(]?)(\\d(?:[\\d.,' ]*\\d)?)([-)]?) *(${CURRENCY}|%)?([-)]?)$`,
+  `^([-+(]?) *(${CURRENCY})? *([-+(]?)([.,]?\\d(?:[\\d.,' ]*\\d)?) *([-+)]?) *(${CURRENCY}|%)?([-)]?)$`,
   "u",
 );
 /** A longer cell is not an amount, so the pattern never has to search a long text. */
 const LENGTH_MAX = 50;
 /** The signs of a cell, joined. Accountants put a negative amount in parentheses. */
 const VALID_SIGNS = ["", "+", "-", "()"];
+/** The zeros before an amount of fixed width, as in `-000012,50`. Without a fraction, such digits are a code. */
+const PADDING = /(?<=^[-+]?)0+(?=\d+[.,]\d\d$)/;
+/** Digits with cents or a dash for them, between signs and a few letters. */
+const RESEMBLING =
+  /^(\p{L}{1,4}\.?\s|[A-Z]{3})?[-+\u2212(\p{Sc}\s]*\d+([.,'\u2019\s]\d{3})*[.,](\d\d|[-\u2013]{1,2})[-+)*\p{Sc}\s]*(\p{L}{1,4}\.?)?$/u;
 
 export const NO_UNIT = "";
 
@@ -36,19 +42,44 @@ export interface Amount extends Readonly<Record<DecimalSign, number | undefined>
   readonly unit: string;
 }
 
+/** Reads a cell in a column of numbers. Besides amounts, it takes exponents, and zeros that pad a fraction. */
+export function numberOf(cell: string): Amount | undefined {
+  if (!/\d/.test(cell)) return undefined;
+  const amount = amountOf(cell.trim().replace(PADDING, ""));
+  if (amount !== undefined || !/\de/i.test(cell)) return amount;
+  const value = valueOfTypedCell(cell.replace(",", "."));
+  if (typeof value !== "number") return undefined;
+  return {
+    unit: NO_UNIT,
+    point: cell.includes(",") ? undefined : value,
+    comma: cell.includes(".") ? undefined : value,
+  };
+}
+
+/** Whether a person would take a text for an amount, although `amountOf` cannot read it: `8.78 CR`, `12,-`. */
+export function resemblesAmount(text: string): boolean {
+  return text.length <= LENGTH_MAX && RESEMBLING.test(text);
+}
+
 /** As in a spreadsheet, `12%` is 0.12, and `(5)` is negative. */
 export function amountOf(cell: string): Amount | undefined {
   if (cell.length > LENGTH_MAX) return undefined;
-  // Typeset text has its own spaces, minus sign (U+2212) and apostrophe (U+2019).
-  const plain = cell.trim().replace(/\s/g, " ").replace("\u2212", "-").replaceAll("\u2019", "'");
+  // Typeset text has its own spaces, minus signs (U+2212, U+2013) and apostrophe (U+2019).
+  const plain = cell
+    .trim()
+    .replace(/\s/g, " ")
+    .replace(/[\u2212\u2013]/, "-")
+    .replaceAll("\u2019", "'");
   const match = AMOUNT.exec(plain);
   if (match === null) return undefined;
 
-  const [, sign1, unitBefore = "", sign2, digits = "", sign3, unitAfter = "", sign4] = match;
+  const [, sign1, unitBefore = "", sign2, written = "", sign3, unitAfter = "", sign4] = match;
   const signs = [sign1, sign2, sign3, sign4].join("");
   const hasTwoUnits = unitBefore !== "" && unitAfter !== "";
   if (!VALID_SIGNS.includes(signs) || hasTwoUnits) return undefined;
 
+  // `$.23` lacks its first zero.
+  const digits = written.replace(/^[.,]/, "0$&");
   const minus = /[-(]/.test(signs) ? "-" : "";
   // An exponent moves the decimal point exactly. A division by 100 would add rounding errors.
   const exponent = unitAfter === "%" ? -2 : 0;
@@ -64,4 +95,9 @@ export function amountOf(cell: string): Amount | undefined {
   const comma = hasDecimalPoint ? undefined : valueOf(converted);
   if (point === undefined && comma === undefined) return undefined;
   return { unit: unitBefore + unitAfter, point, comma };
+}
+
+/** Returns the value with a decimal sign. An amount that has only one value needs none. */
+export function valueWith(amount: Amount, sign: DecimalSign | undefined): number {
+  return amount[sign ?? "point"] ?? amount.comma ?? amount.point!;
 }

@@ -14,12 +14,13 @@ import { jsonOfWord, valueOfWord } from "../../fields/json-words.ts";
 import type { Json } from "../../fields/json.ts";
 import type { CsvFile, CsvLine } from "../csv/csv-file.ts";
 import { findName, TOTALS_CAVEAT, TOTALS_LABEL, type Problem } from "../entry-fields.ts";
-import { nameOfCell } from "./cells.ts";
+import { cellOfName, nameOfCell } from "./cells.ts";
 import { findColumnTypes, type CellReader } from "./column-types.ts";
 import { idOfExported, kindsOfCell, LAST_COLUMNS, withoutHints } from "./export-cells.ts";
 import { ExportReader, type Reading } from "./spelling/export-reader.ts";
 import { BASE_COLUMN, decodeBase, shownRowOf } from "./merge/base.ts";
 import { fieldOf, isField, type StoredRow, type RowLine, type RowLines } from "./row-lines.ts";
+import { StoredColumns } from "./stored-columns.ts";
 import type { Table } from "./table.ts";
 
 const KEPT_REMARK = "an empty cell keeps the table's value; only in an export does it remove the field";
@@ -83,7 +84,7 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
   };
   const reader = await (isExport
     ? ExportReader.open(file, args, target)
-    : findColumnTypes(file, args, target));
+    : findColumnTypes(file, args, { ...target, stored: new StoredColumns(table, key) }));
   const plan = { isExport, firstColumn: names[0]!, dataColumns, textColumns, reader, idOf, storedRows };
 
   // `isField` is false for "id" and for names that start with `$`, which describe the row itself. Such cells stay in a
@@ -132,6 +133,8 @@ function rowOf(line: CsvLine, plan: Plan): RowLine | Problem {
     .filter(
       ({ field, value }) => value === undefined && isField(field) && fieldOf(stored, field) !== undefined,
     )
+    // In another file, `removalOfMissing` handles a stored text that `--missing` now names.
+    .filter(({ field }) => isExport || fieldOf(stored, field) !== written[cellOfName(field)])
     .map(({ field }) => field);
   // Both become notes for the user: a remark says how a cell was treated, and a caveat that the line may be misread.
   const remarks = readings.flatMap(({ remark }) => remark ?? []);

@@ -13,19 +13,20 @@
 import { counted, utf8 } from "@lattice/model";
 import type { CommandArguments } from "../../commands/command.ts";
 import { CsvFile } from "../csv/csv-file.ts";
+import { withDecimalPoint } from "../csv/decimal-commas.ts";
 import type { Fields, Problem, Row } from "../entry-fields.ts";
 import type { PlainFormat } from "../format.ts";
 import { digitsOf, jsonLines, type JsonLine } from "../read-json-lines.ts";
 import type { RowSource } from "../row-source.ts";
 import type { TextFile } from "../text-file.ts";
-import { amountOf } from "./amounts.ts";
+import { numberOf } from "./amounts.ts";
 import { valueOfTypedCell } from "./cells.ts";
 import { csvRows } from "./csv-rows.ts";
 import { fingerprintOf, type LineFingerprint } from "./line-fingerprint.ts";
 import { matchLines } from "./match-lines.ts";
 import type { Conflict } from "./merge/conflicts.ts";
 import { ExportMerge } from "./merge/export-merge.ts";
-import { fieldOf, type StoredRow, type RowLine, type RowLines } from "./row-lines.ts";
+import { fieldOf, isField, type StoredRow, type RowLine, type RowLines } from "./row-lines.ts";
 import type { Table } from "./table.ts";
 
 interface Input {
@@ -220,7 +221,20 @@ function importedRow(
   // A matched line only repeats an earlier import.
   const fields = matched.has(id) ? correctedFields(line, stored!, file.added) : merge.fieldsOf(line, stored);
   if (fields === undefined) return { ...entryOf(line, id, {}), changesNothing: true };
-  return entryOf(line, id, withStoredNumbers(fields, stored, file.guessed));
+  const removal = file.isExport ? {} : removalOfMissing(line, stored);
+  return entryOf(line, id, { ...withStoredNumbers(fields, stored, file.guessed), ...removal });
+}
+
+/** Removes the texts that an earlier import has stored for the very cells that `--missing` now reads as empty. */
+function removalOfMissing({ fields, written }: RowLine, row: StoredRow | undefined): Fields {
+  const names = Object.keys(written).filter(
+    (name) =>
+      isField(name) &&
+      fields[name] === undefined &&
+      written[name] !== undefined &&
+      fieldOf(row, name) === written[name],
+  );
+  return names.length > 0 ? { $unset: names } : {};
 }
 
 /**
@@ -234,7 +248,10 @@ function correctedFields({ fields, written }: RowLine, row: StoredRow, added: re
     const cell = fieldOf(written, name);
     const stored = fieldOf(row, name);
     if (typeof cell !== "string" || stored === undefined || stored === value) return false;
-    return readingsOf(cell).includes(stored);
+    // Releases up to 0.5 stored `+5,20` as the text "+5.20".
+    return (
+      readingsOf(cell).includes(stored) || (typeof value === "number" && stored === withDecimalPoint(cell))
+    );
   };
   return Object.fromEntries(Object.entries(fields).filter(isCorrected));
 }
@@ -256,7 +273,7 @@ function withStoredNumbers(fields: Fields, row: StoredRow | undefined, guessed: 
 
 /** Returns the values that an import can make of a cell, depending on its flags and the rest of the column. */
 function readingsOf(cell: string): unknown[] {
-  return [cell, valueOfTypedCell(cell), amountOf(cell)?.point, amountOf(cell)?.comma];
+  return [cell, valueOfTypedCell(cell), numberOf(cell)?.point, numberOf(cell)?.comma];
 }
 
 /**

@@ -1,0 +1,58 @@
+/**
+ * Shows what a table has in the columns of an imported CSV file, beyond the kinds of values. The cost of an import must
+ * follow the file, so this reads rows only when it is asked, and usually only the first page of them.
+ */
+import { hash } from "node:crypto";
+import type { Json } from "../../fields/json.ts";
+import type { CsvFile } from "../csv/csv-file.ts";
+import { withDecimalPoint } from "../csv/decimal-commas.ts";
+import { nameOfCell } from "./cells.ts";
+import { fieldOf, type StoredRow } from "./row-lines.ts";
+import type { Table } from "./table.ts";
+
+export class StoredColumns {
+  readonly #table: Table;
+  /** The name of the file's column with the ids. */
+  readonly #key: string;
+  #firstRows: readonly StoredRow[] | undefined;
+
+  constructor(table: Table, key: string) {
+    this.#table = table;
+    this.#key = key;
+  }
+
+  /** Returns the values of a column in the first rows. The table must exist. */
+  async sample(name: string): Promise<Json[]> {
+    this.#firstRows ??= (await this.#table.pages().next()).value?.rows ?? [];
+    return this.#firstRows!.map((row) => fieldOf(row, nameOfCell(name))).filter(
+      (value) => value !== undefined,
+    );
+  }
+
+  /**
+   * Whether the file has a line for each row with a value in the column `name`. Rows and lines are compared by their
+   * ids and their `textColumns`. The search ends at the first row that the file lacks.
+   */
+  async areAllIn(file: CsvFile, name: string, textColumns: readonly string[]): Promise<boolean> {
+    const compared = file.layout.names.filter((each) => each === this.#key || textColumns.includes(each));
+    const digests = new Set<string>();
+    for await (const lines of file.lines("comparing"))
+      for (const line of lines)
+        if ("written" in line) digests.add(digestOf(compared.map((each) => line.written[each])));
+
+    const fields = compared.map((each) => (each === this.#key ? "id" : nameOfCell(each)));
+    const isInFile = (row: StoredRow): boolean =>
+      digests.has(digestOf(fields.map((each) => fieldOf(row, each))));
+    for await (const { rows } of this.#table.pages())
+      if (!rows.filter((row) => fieldOf(row, nameOfCell(name)) !== undefined).every(isInFile)) return false;
+    return true;
+  }
+}
+
+/** Releases up to 0.5 gave a decimal point even to cells that stayed text, so the digest always uses points. */
+function digestOf(values: readonly (Json | undefined)[]): string {
+  const texts = values.map((value = "") =>
+    typeof value === "string" && value.includes(",") ? withDecimalPoint(value) : value,
+  );
+  return hash("sha256", JSON.stringify(texts), "base64");
+}

@@ -1,0 +1,204 @@
+/** The numbers and dates in files of banks and other programs. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { splitWords } from "../../src/line/tokenizer.ts";
+import type { Result } from "../harness.ts";
+import { RealNode } from "../real-node.ts";
+
+let node: RealNode;
+let file: string;
+let table: string;
+let tableCount = 0;
+
+beforeAll(async () => {
+  node = await RealNode.open();
+  file = join(mkdtempSync(join(tmpdir(), "lattice-foreign-")), "file.csv");
+  await node.answer("store create main --root --type rows");
+});
+
+beforeEach(() => {
+  table = `t${++tableCount}`;
+});
+
+afterAll(async () => {
+  await node[Symbol.asyncDispose]();
+  rmSync(join(file, ".."), { recursive: true });
+});
+
+function attempt(content: string, flags = ""): Promise<Result> {
+  writeFileSync(file, content);
+  return node.run(["store", "import", file, "--table", table, ...splitWords(flags).words]);
+}
+
+/** Returns the notes and the result. */
+async function take(content: string, flags = ""): Promise<string> {
+  const { code, out, err } = await attempt(content, flags);
+  expect(code, err).toBe(0);
+  return err + out;
+}
+
+async function column(name = "n"): Promise<unknown[]> {
+  const { rows } = JSON.parse(await node.answer(`dump ${table} --all --json`)) as {
+    rows: Record<string, unknown>[];
+  };
+  return rows.map((row) => row[name]);
+}
+
+/** A file with the `cells`, which `|` separates. The name `n` does not suggest numbers. */
+function csv(cells: string, { name = "n", key = "k" } = {}): string {
+  const lines = cells.split("|").map((cell, at) => `k${at},"${cell}"\n`);
+  return `${key},${name}\n${lines.join("")}`;
+}
+
+describe("a column of amounts", () => {
+  test.each([
+    ["(8.78)|12.50|(3)|(1,200.00)", [-8.78, 12.5, -3, -1200]],
+    ["8.78-|12.50|3-|4.00+", [-8.78, 12.5, -3, 4]],
+    ["+1500|-20", [1500, -20]],
+    ["-8,78|7,08|1.200", [-8.78, 7.08, 1200]],
+    ["1.234,56", [1234.56]],
+    ["+1.234,50|3,10", [1234.5, 3.1]],
+    ["1,234.50|1.5|1,200|1,23,456.00", [1234.5, 1.5, 1200, 123_456]],
+    ["1'234.50|1’234", [1234.5, 1234]],
+    ["1\u202f234,50|\u22122\u00a0000|\u20135,25", [1234.5, -2000, -5.25]],
+    ["$.23|-000012.50", [0.23, -12.5]],
+    ["1,5E+03|2", [1500, 2]],
+    ["1.234|0.125", [1.234, 0.125]],
+  ])("becomes numbers: %s", async (cells, numbers) => {
+    expect(await take(csv(cells), "--new")).toContain("taken as numbers");
+    expect(await column()).toEqual(numbers);
+  });
+
+  test("becomes numbers if its name says so", async () => {
+    await take(csv("+1500|3,10", { name: "Amount" }), "--new");
+    expect(await column("Amount")).toEqual([1500, 3.1]);
+  });
+
+  test.each([
+    ["1.234|5", "--decimal point", [1.234, 5], "k"],
+    ["1.234|5", "--decimal comma", [1234, 5], "id"],
+    ["(1,200)|5", "--decimal point", [-1200, 5], "k"],
+    ["+1500|20", "--number 'n'", [1500, 20], "k"],
+    ["(1)|2.50", "--number 'n'", [-1, 2.5], "id"],
+    ["12-|-3", "--number 'n'", [-12, -3], "k"],
+    ["3,10|4", "--number 'n'", [3.1, 4], "k"],
+    ["123 456 789", "--number 'n'", [123_456_789], "k"],
+    ["05.12|31.12", "--number 'n'", [5.12, 31.12], "k"],
+    ["1|--|-|--", "--missing='--' --missing '-'", [1, undefined, undefined, undefined], "k"],
+    ["Pending|(2.50)", "--missing 'Pending'", [undefined, -2.5], "id"],
+  ])("%s stays text until the advised %s corrects the table", async (cells, flags, numbers, key) => {
+    const content = csv(cells, { key });
+    expect(await take(content, "--new")).toContain(flags);
+    expect(await column()).toEqual(cells.split("|"));
+    expect(await take(content, `${flags} --new`)).not.toMatch(/stays text|keeps the table's value/);
+    expect(await column()).toEqual(numbers);
+  });
+
+  test("changes its kind only with --new, and keeps its numbers without the flag", async () => {
+    await take(csv("1.234"), "--new");
+    expect(await take(csv("1.234"), "--decimal comma")).toContain("for numbers, add --new");
+    expect(await column()).toEqual(["1.234"]);
+    await take(csv("1.234"), "--decimal comma --new");
+    await take(csv("1.234"), "--new");
+    expect(await column()).toEqual([1234]);
+  });
+
+  test.each([
+    ["8.78 CR|12.00 DR", "replace the letters with a sign"],
+    ["12,-|3,50", "correct that cell"],
+    ["1.5|2,50 €", "different decimal signs"],
+  ])("stays text, and says why: %s", async (cells, reason) => {
+    expect(await take(csv(cells), "--new")).toContain(reason);
+    expect(await column()).toEqual(cells.split("|"));
+    expect(await take(csv(cells), "--text n")).not.toContain("stays text");
+  });
+
+  test.each(["+49 30 1234|+49 170 123 456", "+4930123456|4930123457", "01234|12345", "10-12|13-15|16-"])(
+    "is not assumed for %s, even with --decimal",
+    async (cells) => {
+      expect(await take(csv(cells), "--new --decimal comma")).not.toContain('"n"');
+      expect(await column()).toEqual(cells.split("|"));
+    },
+  );
+
+  test("is not read against --decimal", async () => {
+    expect(await take(csv("1.234|12.5"), "--new --decimal comma")).toContain("does not fit --decimal comma");
+    expect(await column()).toEqual(["1.234", "12.5"]);
+  });
+
+  test("is corrected by leaving out a line of units", async () => {
+    const content = "k,n,m\n,kg,EUR\na,1.5,2\n";
+    expect(await take(content, "--new")).toContain("--skip-line 2");
+    expect(await take(content, "--new --skip-line 2")).toContain("delete the rows of skipped lines");
+    expect(await column()).toEqual(["kg", 1.5]);
+  });
+});
+
+describe("a column that the table has as text", () => {
+  test("does not change with a flag that other columns need", async () => {
+    await take("zip;n\n12345;1.234\n", "--new --text zip");
+    await take("zip;n\n12345;1.234\n", "--new --decimal comma");
+    expect([await column("zip"), await column()]).toEqual([["12345"], [1234]]);
+  });
+
+  test("does not become a mixture with the rows of another file", async () => {
+    await take("day,n\nMonday,1.200\n", "--new");
+    expect(await take("day,n\nFriday,1.200\n", "--new --decimal comma")).toContain("another --table");
+    expect(await take("day,n\nSunday,8.50\n", "--new")).toContain("the table has it as text");
+    expect(await column()).toEqual(["1.200", "1.200", "8.50"]);
+  });
+
+  test("from release 0.5 still matches its file, and is corrected on request", async () => {
+    const content = "k;n\na;+5,20\nb;(8,78)\n";
+    await node.answer(`insert ${table} --new {"id":"r000000012310ad9f20361","k":"a","n":"+5.20"}`);
+    await node.answer(`insert ${table} {"id":"r0000000222fc090fc3d95","k":"b","n":"(8,78)"}`);
+    const notes = await take(content, "--new");
+    expect(notes).toContain("0 new, 0 changed");
+    expect(notes).toContain("add --number 'n' --new");
+    await take(content, "--number n --new");
+    expect(await column()).toEqual([5.2, -8.78]);
+  });
+});
+
+describe("a column that the table has as numbers", () => {
+  test("takes other spellings", async () => {
+    await take(csv("1"), "--new");
+    await take(csv("1|+1500|3,10|(8,78)"));
+    expect(await column()).toEqual([1, 1500, 3.1, -8.78]);
+  });
+
+  test.each([
+    ["1.234", "--decimal comma", 1234],
+    ["(1)", "--number 'n'", -1],
+    ["+4930123456", "--number 'n'", 4_930_123_456],
+  ])("refuses %s without %s", async (cell, flag, number) => {
+    await take(csv("7"), "--new");
+    expect(await attempt(csv(cell))).toMatchObject({ code: 1, err: expect.stringContaining(flag) });
+    await take(csv(cell), flag);
+    expect(await column()).toEqual([7, number]);
+  });
+
+  test("takes 1.125 as a fraction among fractions", async () => {
+    await take("id,n\na,1.5\n", "--new");
+    await take("id,n\na,1.125\n");
+    expect(await column()).toEqual([1.125]);
+  });
+});
+
+describe("a file with one column", () => {
+  test.each([
+    ["5\n6\n", "--header 0", "1", [5, 6]],
+    ["Report\nn\n5\n", "--header 2", "n", [5]],
+    ["n\n-8,78\n1.200,50\n", "", "n", [-8.78, 1200.5]],
+    ["sep=;\nn\n5\n", "", "n", [5]],
+  ])("is read: %j %s", async (content, flags, name, values) => {
+    await take(content, `--new ${flags}`);
+    expect(await column(name)).toEqual(values);
+  });
+
+  test("does not lose its first number as a name", async () => {
+    expect((await attempt("5\n6\n", "--new")).err).toContain("--header 0");
+  });
+});
