@@ -94,8 +94,8 @@ class LineMatcher {
     const fingerprints = this.#fingerprints;
     const { candidates, lastNumber } = await this.#search();
 
-    // Each round pairs only the lines and rows that are left, from the surest sign to the weakest. Of equal rows, a line
-    // takes the one with the lowest id.
+    // Each round pairs only the lines and rows that are left, from the surest sign to the weakest. Of equal rows, a
+    // line takes the one with the lowest id.
     const free = new Set([...candidates.keys()].toSorted());
     const ids = new Map<number, string>();
     const pairing = { fingerprints, free, ids };
@@ -141,7 +141,7 @@ class LineMatcher {
     return { candidates, lastNumber };
   }
 
-  /** Returns a function that says whether any rule could give a row to a line, whichever order the table's dates have. */
+  /** Returns a test of whether any rule could give a row to a line, whichever order the table's dates have. */
   #candidateTest(): (id: string, row: StoredRow) => boolean {
     const { names, ownPrefix } = this.#setting;
     const lineHashes = new Set<string | undefined>(this.#fingerprints.map(({ written }) => written));
@@ -158,7 +158,7 @@ class LineMatcher {
     };
   }
 
-  /** Pairs lines and rows with equal values. The first round takes dates as they are spelled, and the second by meaning. */
+  /** Pairs lines and rows with equal values. The first round takes dates as spelled, and the second by meaning. */
   async #pairByValues(pairing: Pairing, valuesById: ReadonlyMap<string, Values>): Promise<void> {
     const pairedById = new Set(pairing.ids.values());
     pairEqual(pairing, { ofLine: ({ values }) => keyOf(values), ofRow: (id) => keyOf(valuesById.get(id)!) });

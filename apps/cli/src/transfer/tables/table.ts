@@ -40,7 +40,7 @@ export interface TablePage {
   readonly lastNumber?: number | undefined;
 }
 
-/** Describes lines without ids. A row resembles them if its id has one of the endings, or it has the values of a line. */
+/** Describes lines without ids. A row resembles them if it has one of the id endings, or a line's values. */
 export interface Likeness {
   readonly idEndings: readonly string[];
   readonly fields: readonly string[];

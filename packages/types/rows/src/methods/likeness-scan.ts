@@ -76,7 +76,7 @@ export class LikenessScan {
 
     while (range !== undefined) {
       const batch: Batch = scanBatch(read, range);
-      // The state may change at each `yield`, which outdates the batch. So only ids are kept, and each row is read again.
+      // The state may change at each `yield`, which outdates the batch. So each row is read again by its id.
       for (const id of this.#search(batch)) {
         const row = new StoredRow(read, { table, id });
         turn.spend(row.cost);
