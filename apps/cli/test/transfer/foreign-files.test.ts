@@ -64,6 +64,7 @@ describe("a column of amounts", () => {
     ["1'234.50|1’234", [1234.5, 1234]],
     ["1\u202f234,50|\u22122\u00a0000|\u20135,25", [1234.5, -2000, -5.25]],
     ["$.23|-000012.50", [0.23, -12.5]],
+    ["\u200f12.50\u00a0\u200f₪", [12.5]],
     ["1,5E+03|2", [1500, 2]],
     ["1.234|0.125", [1.234, 0.125]],
   ])("becomes numbers: %s", async (cells, numbers) => {
@@ -107,6 +108,7 @@ describe("a column of amounts", () => {
 
   test.each([
     ["8.78 CR|12.00 DR", "replace the letters with a sign"],
+    ["د.ك.\u200f2.500", "a column of their own"],
     ["12,-|3,50", "correct that cell"],
     ["1.5|2,50 €", "different decimal signs"],
   ])("stays text, and says why: %s", async (cells, reason) => {

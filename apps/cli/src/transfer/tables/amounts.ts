@@ -26,11 +26,13 @@ const AMOUNT = new RegExp(
 const LENGTH_MAX = 50;
 /** The signs of a cell, joined. Accountants put a negative amount in parentheses. */
 const VALID_SIGNS = ["", "+", "-", "()"];
+/** Programs put these invisible marks around amounts in scripts that run from right to left. */
+const DIRECTION_MARKS = /[\u200e\u200f\u061c]/g;
 /** The zeros before an amount of fixed width, as in `-000012,50`. Without a fraction, such digits are a code. */
 const PADDING = /(?<=^[-+]?)0+(?=\d+[.,]\d\d$)/;
 /** Digits with cents or a dash for them, between signs and a few letters. */
 const RESEMBLING =
-  /^(\p{L}{1,4}\.?\s|[A-Z]{3})?[-+\u2212(\p{Sc}\s]*\d+([.,'\u2019\s]\d{3})*[.,](\d\d|[-\u2013]{1,2})[-+)*\p{Sc}\s]*(\p{L}{1,4}\.?)?$/u;
+  /^(\p{L}{1,4}\.?\s|[A-Z]{3}|(\p{Lo}\.?){1,4})?[-+\u2212(\p{Sc}\s]*\d+([.,'\u2019\s]\d{3})*[.,](\d{2,3}|[-\u2013]{1,2})[-+)*\p{Sc}\s]*(\p{L}{1,4}\.?)?$/u;
 
 export const NO_UNIT = "";
 
@@ -58,7 +60,7 @@ export function numberOf(cell: string): Amount | undefined {
 
 /** Whether a person would take a text for an amount, although `amountOf` cannot read it: `8.78 CR`, `12,-`. */
 export function resemblesAmount(text: string): boolean {
-  return text.length <= LENGTH_MAX && RESEMBLING.test(text);
+  return text.length <= LENGTH_MAX && RESEMBLING.test(text.replace(DIRECTION_MARKS, ""));
 }
 
 /** As in a spreadsheet, `12%` is 0.12, and `(5)` is negative. */
@@ -66,6 +68,7 @@ export function amountOf(cell: string): Amount | undefined {
   if (cell.length > LENGTH_MAX) return undefined;
   // Typeset text has its own spaces, minus signs (U+2212, U+2013) and apostrophe (U+2019).
   const plain = cell
+    .replace(DIRECTION_MARKS, "")
     .trim()
     .replace(/\s/g, " ")
     .replace(/[\u2212\u2013]/, "-")
