@@ -20,7 +20,7 @@ import { idOfExported, kindsOfCell, LAST_COLUMNS, withoutHints } from "./export-
 import { ExportReader, type Reading } from "./spelling/export-reader.ts";
 import { BASE_COLUMN, decodeBase, shownRowOf } from "./merge/base.ts";
 import { fieldOf, isField, type StoredRow, type RowLine, type RowLines } from "./row-lines.ts";
-import { StoredColumns } from "./stored-columns.ts";
+import { StoredColumns } from "./columns/stored-columns.ts";
 import type { Table } from "./table.ts";
 
 const KEPT_REMARK = "an empty cell keeps the table's value; only in an export does it remove the field";

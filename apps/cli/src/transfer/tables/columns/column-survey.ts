@@ -5,12 +5,12 @@
  * A single cell such as `n/a` keeps a column of numbers as text, which is easy to overlook. So this file also
  * writes the notes that point at such cells, and at the flag that helps.
  */
-import type { CsvFile } from "../csv/csv-file.ts";
-import { namesQuantity } from "../csv/decimal-commas.ts";
+import type { CsvFile } from "../../csv/csv-file.ts";
+import { namesQuantity } from "../../csv/decimal-commas.ts";
 import { AmountColumn } from "./amount-column.ts";
-import { numberOf, resemblesAmount } from "./amounts.ts";
+import { numberOf, resemblesAmount } from "../amounts.ts";
 import { flagFor, placeOf, quoted, type Cell } from "./cell-notes.ts";
-import { valueOfTypedCell } from "./cells.ts";
+import { valueOfTypedCell } from "../cells.ts";
 
 export interface Survey {
   readonly name: string;

@@ -3,12 +3,12 @@
  * follow the file, so this reads rows only when it is asked, and usually only the first page of them.
  */
 import { hash } from "node:crypto";
-import type { Json } from "../../fields/json.ts";
-import type { CsvFile } from "../csv/csv-file.ts";
-import { withDecimalPoint } from "../csv/decimal-commas.ts";
-import { nameOfCell } from "./cells.ts";
-import { fieldOf, type StoredRow } from "./row-lines.ts";
-import type { Table } from "./table.ts";
+import type { Json } from "../../../fields/json.ts";
+import type { CsvFile } from "../../csv/csv-file.ts";
+import { withDecimalPoint } from "../../csv/decimal-commas.ts";
+import { nameOfCell } from "../cells.ts";
+import { fieldOf, type StoredRow } from "../row-lines.ts";
+import type { Table } from "../table.ts";
 
 export class StoredColumns {
   readonly #table: Table;

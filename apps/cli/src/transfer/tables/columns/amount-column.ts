@@ -8,10 +8,10 @@
  *
  * Pass each amount to `add`, and then ask for the `verdict`.
  */
-import { namesQuantity } from "../csv/decimal-commas.ts";
-import { NO_UNIT, valueWith, type Amount, type DecimalSign } from "./amounts.ts";
+import { namesQuantity } from "../../csv/decimal-commas.ts";
+import { NO_UNIT, valueWith, type Amount, type DecimalSign } from "../amounts.ts";
 import { flagFor, placeOf, type Cell } from "./cell-notes.ts";
-import { valueOfTypedCell } from "./cells.ts";
+import { valueOfTypedCell } from "../cells.ts";
 
 type Example = Cell & Amount;
 
@@ -57,7 +57,11 @@ const LOOKALIKES: readonly Lookalike[] = [
   },
   { form: /^\+[\d\s]+$/, mayBe: "a phone number" },
   { form: /^0\d[.,]\d\d$/, mayBe: "a date or a time", mark: /^[-+]0\d|^0\d\d/ },
-  { form: /^\d+( \d{3})+$|^\d+(\.\d{3}){2,}$|^\d+(,\d{2,3}){2,}$/, mayBe: "a code or a list", hasSeparators: true },
+  {
+    form: /^\d+( \d{3})+$|^\d+(\.\d{3}){2,}$|^\d+(,\d{2,3}){2,}$/,
+    mayBe: "a code or a list",
+    hasSeparators: true,
+  },
   { form: /^[1-9]\d*,[1-9]\d*$/, mayBe: "a list", hasSeparators: true },
 ];
 const SIGNS = ["point", "comma"] as const;
