@@ -85,6 +85,11 @@ export const transferCommands: readonly Command[] = [
         help: "CSV: comma reads 1.234,5 as 1234.5, point does so with 1,234.5; keep leaves numbers as written",
       },
       {
+        name: "date-order",
+        value: "ORDER",
+        help: "CSV: in an edited export, dmy reads 5/2/26 as 5 February, and mdy as May 2; also ymd and ydm",
+      },
+      {
         name: "skip-line",
         value: "LINE",
         repeated: true,

@@ -47,6 +47,7 @@ const SPECIAL_FLAGS: readonly { flags: readonly string[]; formats: readonly Form
       "delimiter",
       "header",
       "decimal",
+      "date-order",
       "bare",
       "text",
       "number",

@@ -112,7 +112,7 @@ describe("an export", () => {
     expect(await take(sheet)).toContain('line 2: column "zip" only spells');
     expect(await values()).toEqual([
       { n: 1.125, ok: true, day: "2026-01-31", zip: "01234" },
-      { n: 2.5, ok: true, day: "01.02.2026", zip: "1,5" },
+      { n: 2.5, ok: true, day: "2026-02-01", zip: "1,5" },
     ]);
     await take(sheet, "--text zip");
     expect(await column("zip")).toEqual(["1234", "1,5"]);
@@ -125,7 +125,7 @@ describe("an export", () => {
     await take("id,day\na,2026-01-31\nb,2026-01-02\nc,2026-03-04\n", "--new");
     const sheet = (await exported()).replace(/,2026-(..)-(..),/g, ",$2/$1/2026,");
     await take(sheet.replace("04/03", "03/04"));
-    expect(await column("day")).toEqual(["2026-01-31", "2026-01-02", "03/04/2026"]);
+    expect(await column("day")).toEqual(["2026-01-31", "2026-01-02", "2026-04-03"]);
   });
 
   test("keeps its formulas without its last columns", async () => {
@@ -165,11 +165,11 @@ describe("an export", () => {
     ["$12.50", "12.5", "€12.50"],
     ["12%", "12.00%", "12"],
     ["'tis", "tis", "Tis"],
-    [0.1 + 0.2, "0.3", "0"],
-    [1 / 30, "0.033333333", "0.03"],
-    [1_767_225_600_123, "1.76723E+12", "1767225600000"],
+    ["0.30000000000000004", "0.3", "0"],
+    ["0.03333333333333333", "0.033333333", "0.03"],
+    ["1767225600123", "1.76723E+12", "1767225600000"],
   ])("may have %s as %s, but %s is an edit", (value, saved, edited) => {
-    expect([saved, edited].map((cell) => isRespelling(cell, value, false))).toEqual([true, false]);
+    expect([saved, edited].map((cell) => isRespelling(cell, value, ["mdy"]))).toEqual([true, false]);
   });
 });
 

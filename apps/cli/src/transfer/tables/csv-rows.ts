@@ -17,10 +17,11 @@ import { findName, TOTALS_CAVEAT, TOTALS_LABEL, type Problem } from "../entry-fi
 import { cellOfName, nameOfCell } from "./cells.ts";
 import { findColumnTypes, type CellReader } from "./column-types.ts";
 import { idOfExported, kindsOfCell, LAST_COLUMNS, withoutHints } from "./export-cells.ts";
-import { ExportReader, type Reading } from "./spelling/export-reader.ts";
 import { BASE_COLUMN, decodeBase, shownRowOf } from "./merge/base.ts";
 import { fieldOf, isField, type StoredRow, type RowLine, type RowLines } from "./row-lines.ts";
 import { StoredColumns } from "./columns/stored-columns.ts";
+import { ExportReader } from "./spelling/export-reader.ts";
+import type { Reading } from "./spelling/reading.ts";
 import type { Table } from "./table.ts";
 
 const KEPT_REMARK = "an empty cell keeps the table's value; only in an export does it remove the field";
@@ -85,6 +86,8 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
   const reader = await (isExport
     ? ExportReader.open(file, args, target)
     : findColumnTypes(file, args, { ...target, stored: new StoredColumns(table, key) }));
+  if (!isExport && args.value("date-order") !== undefined)
+    file.notes.push("--date-order works only for an edited export, so the dates stay as written");
   const plan = { isExport, firstColumn: names[0]!, dataColumns, textColumns, reader, idOf, storedRows };
 
   // `isField` is false for "id" and for names that start with `$`, which describe the row itself. Such cells stay in a
@@ -129,6 +132,8 @@ function rowOf(line: CsvLine, plan: Plan): RowLine | Problem {
   const inTable = { line, shown, hints };
 
   const readings = dataColumns.map((name) => ({ field: nameOfCell(name), ...readCell(inTable, name, plan) }));
+  const problem = readings.find((reading) => reading.problem !== undefined)?.problem;
+  if (problem !== undefined) return { line: line.line, problem };
   const emptied = readings
     .filter(
       ({ field, value }) => value === undefined && isField(field) && fieldOf(stored, field) !== undefined,

@@ -92,8 +92,7 @@ export function valueOfExported(cell: string, kind: Json | undefined): Json | un
  */
 export function idOfExported(cell: string, hint: Json | undefined): string {
   // The file's order of day and month is not known here, so an id that looks like a date may match in either.
-  const isHinted = [true, false].some((isDayFirst) => isRespelling(cell, hint, isDayFirst));
-  return typeof hint === "string" && isHinted ? hint : textOf(cell);
+  return typeof hint === "string" && isRespelling(cell, hint) ? hint : textOf(cell);
 }
 
 /** Returns undefined unless the cell of `$kinds` is a JSON object. */

@@ -70,7 +70,17 @@ interface Methods {
 /** The flags that work for only one kind of store. */
 const KEY_VALUE_FLAGS = { flags: ["value", "prefix"], stores: "key-value stores" };
 const TABLE_FLAGS = {
-  flags: ["table", "new", "text", "number", "add-all", "delete-others", "prefer-file", "overwrite"],
+  flags: [
+    "table",
+    "new",
+    "text",
+    "number",
+    "date-order",
+    "add-all",
+    "delete-others",
+    "prefer-file",
+    "overwrite",
+  ],
   stores: "tables",
 };
 

@@ -2,54 +2,73 @@
  * Reads the cells of a table's CSV export, which somebody may have edited and saved in a spreadsheet. A cell
  * is one of:
  *
- *   unchanged    it still gives the table's value
- *   respelled    the spreadsheet has changed it by itself, such as `007` to `7`; the table's value stays
- *   edited       a person has typed it; it gets the kind of its column, so `1902` among texts is text
+ *   unchanged    it still gives the value that the export showed
+ *   respelled    the spreadsheet has changed it by itself, such as `007` to `7`; the value stays
+ *   edited       a person has typed it; it gets the kind and form of its column, so `1902` among texts is text
+ *   ambiguous    its value depends on a spelling that the file does not show; its line is invalid
  *
- * `open` first reads all exported lines, to learn the kinds of the columns and the order of day and month. An
+ * `open` first reads all lines, to learn the kinds of the columns, and how they spell numbers and dates. An
  * exported line has a `$created` cell, and a line that a person has added does not. `kind` is always a
  * field's entry in `$kinds`.
  */
 import type { CommandArguments } from "../../../commands/command.ts";
+import { UsageError } from "../../../errors.ts";
 import type { Json } from "../../../fields/json.ts";
 import type { CsvFile, CsvLine } from "../../csv/csv-file.ts";
 import { amountOf } from "../amounts.ts";
 import { booleanOf, nameOfCell, valueOfTypedCell } from "../cells.ts";
 import { holdsOnlyText, isTextKind, type Columns } from "../column-types.ts";
 import { kindsOfCell, valueOfExported } from "../export-cells.ts";
-import { isRespelling } from "./respelling.ts";
 import { fieldOf, type StoredRow } from "../row-lines.ts";
+import { DateColumn, FileDates } from "./date-column.ts";
+import { DATE_ORDERS, type DateOrder } from "./moments.ts";
+import { FileNumbers, NumberColumn } from "./number-column.ts";
+import { AS_WRITTEN, respelled, type Reading } from "./reading.ts";
+import { isRespelling } from "./respelling.ts";
 
 interface Target extends Columns {
   /** Returns the values that the export showed in a line. Without `$base`, the table's row of that id stands in. */
   readonly storedRowOf: (line: CsvLine) => StoredRow | undefined;
 }
 
-export interface Reading {
-  readonly value: Json | undefined;
-  /** A note for the user, shown once for all lines that have it. */
-  readonly remark?: string;
+interface Column {
+  readonly numbers: NumberColumn;
+  readonly dates: DateColumn;
+  /** The kinds that the exported lines have. They count only for a column that the table lacks. */
+  readonly kinds: Set<string>;
 }
+
+interface Cell {
+  /** The cell as the file has it. */
+  readonly text: string;
+  /** What the cell gives if it is read as an export has written it. */
+  readonly value: Json | undefined;
+  readonly shown: Json | undefined;
+  readonly kind: Json | undefined;
+  /** An exported line with no known values is being copied into the table, and keeps its values exactly. */
+  readonly isCopy: boolean;
+}
+
+/** The entries of `$kinds` which say that a cell is a text. */
+const TEXT_KINDS: readonly unknown[] = ["string", "empty", "text", "blocks"];
+const COMMA_FRACTION = /^-?\d+,\d+$/;
 
 export class ExportReader {
   readonly #target: Target;
-  /** The kinds that the exported lines have in each column. They count only for a column that the table lacks. */
-  readonly #kinds: ReadonlyMap<string, Set<string>>;
-  /** The value of `--decimal`. */
-  readonly #decimal: string | undefined;
-  /** Only a spreadsheet with decimal commas saves an export with semicolons. */
-  readonly #hasSemicolons: boolean;
-  /**
-   * Each date that matches the table only with the day first adds 1. Each that needs the month first subtracts 1. The
-   * file counts as day first if the sum is positive.
-   */
-  #dayFirstLead = 0;
+  readonly #numbers: FileNumbers;
+  readonly #dates: FileDates;
+  readonly #columns: ReadonlyMap<string, Column>;
 
   private constructor(file: CsvFile, args: CommandArguments, target: Target) {
     this.#target = target;
-    this.#kinds = new Map(target.names.map((name) => [name, new Set()]));
-    this.#decimal = args.value("decimal");
-    this.#hasSemicolons = file.layout.delimiter === ";";
+    this.#numbers = new FileNumbers({ decimal: args.value("decimal"), delimiter: file.layout.delimiter });
+    this.#dates = new FileDates(dateOrderOf(args));
+    const columnOf = (name: string): Column => ({
+      numbers: new NumberColumn(name, this.#numbers),
+      dates: new DateColumn(name, this.#dates),
+      kinds: new Set(),
+    });
+    this.#columns = new Map(target.names.map((name) => [name, columnOf(name)]));
   }
 
   static async open(file: CsvFile, args: CommandArguments, target: Target): Promise<ExportReader> {
@@ -60,91 +79,100 @@ export class ExportReader {
 
     const reader = new ExportReader(file, args, target);
     for await (const lines of file.lines("reading"))
-      for (const line of lines) if ("cells" in line && wasExported(line)) reader.#survey(line);
+      for (const line of lines) if ("cells" in line) reader.#learn(line);
     return reader;
+  }
+
+  #learn(line: CsvLine): void {
+    const stored = this.#target.storedRowOf(line);
+    const hints = kindsOfCell(line.cells["$kinds"]);
+    for (const [name, { numbers, dates, kinds }] of this.#columns) {
+      const cell = this.#cellOf(line, name, { stored, kind: fieldOf(hints, nameOfCell(name)) });
+      const { text, shown } = cell;
+      const exported = cell.isCopy ? cell.value : shown;
+      if (exported !== undefined && exported !== null) kinds.add(typeof exported);
+      if (mayBeNumber(cell, this.#target.kindsOf(name))) numbers.learn(text, numberIn(shown));
+      dates.learn(text, typeof shown === "string" ? shown : undefined);
+    }
   }
 
   read(
     line: CsvLine,
     name: string,
-    { stored, kind }: { stored?: StoredRow | undefined; kind?: Json | undefined },
+    known: { stored?: StoredRow | undefined; kind?: Json | undefined },
   ): Reading {
-    const cell = line.written[name]!;
-    const before = fieldOf(stored, nameOfCell(name));
-    if (before !== undefined && valueOfExported(cell, kind) === before) return { value: before };
+    const cell = this.#cellOf(line, name, known);
+    const { text, shown, kind, isCopy } = cell;
+    if (shown !== undefined && valueOfExported(text, kind) === shown) return { value: shown };
 
-    // `isRespelling` may also accept a cell that equals the table's text, for which the remark would be false.
-    if (cell !== before && isRespelling(cell, before, this.#dayFirstLead > 0)) {
-      // `--text` would turn a number into a text, so it is offered only for a text.
-      const remedy = typeof before === "string" ? "; --text NAME takes a column as written" : "";
-      const remark = `column "${name}" only spells the table's value as a spreadsheet does, so that value stays${remedy}`;
-      return { value: before, remark };
-    }
+    const { numbers, dates, kinds: exportedKinds } = this.#columns.get(name)!;
+    const shownDate = typeof shown === "string" && dates.isUsual(shown) ? shown : undefined;
+    // `isRespelling` may also accept a cell that equals the text, for which the remark would be false.
+    const isOtherText = typeof shown === "string" && shownDate === undefined && text !== shown;
+    if (isOtherText && isRespelling(text, shown, this.#dates.orders))
+      return respelled(name, shown, AS_WRITTEN);
 
-    const value = this.#exported(line, name, kind);
-    // An exported line that the table lacks is being copied into it, and keeps its values exactly. A cell with an entry
-    // in `$kinds` takes its kind from that entry. Only the remaining cells get the kind of their column.
-    const isCopy = stored === undefined && wasExported(line);
-    return { value: isCopy || kind !== undefined ? value : this.#fitted(value, { name, cell }) };
+    const storedKinds = this.#target.kindsOf(name);
+    const kinds = storedKinds.length > 0 ? storedKinds : [...exportedKinds];
+    const number = mayBeNumber(cell, kinds)
+      ? numbers.read(text, { shown: numberIn(shown), isCopy })
+      : undefined;
+    if (number !== undefined) return number;
+    if (isCopy) return { value: cell.value };
+
+    // A cell with an entry in `$kinds` takes its kind from that entry.
+    const value = kind === undefined ? fitted(cell, kinds) : cell.value;
+    return (value === text ? dates.read(text, shownDate) : undefined) ?? { value };
   }
 
-  #survey(line: CsvLine): void {
-    const stored = this.#target.storedRowOf(line);
-    const kinds = kindsOfCell(line.cells["$kinds"]);
-    for (const [name, found] of this.#kinds) {
-      const cell = line.written[name]!;
-      const field = nameOfCell(name);
-      const value = this.#exported(line, name, fieldOf(kinds, field));
-      const before = fieldOf(stored, field);
-      if (value !== undefined && value !== null) found.add(typeof value);
-      if (value === before) continue;
-      // A respelling that fits both orders, or is not a date, adds and subtracts 1.
-      if (isRespelling(cell, before, true)) this.#dayFirstLead++;
-      if (isRespelling(cell, before, false)) this.#dayFirstLead--;
-    }
+  #cellOf(
+    line: CsvLine,
+    name: string,
+    { stored, kind }: { stored?: StoredRow | undefined; kind?: Json | undefined },
+  ): Cell {
+    const text = line.written[name]!;
+    // A cell with an entry in `$kinds` is read as written, so that `--decimal` and `--missing` cannot change a text.
+    const value = kind === undefined ? this.#valueOf(line.cells[name]!) : valueOfExported(text, kind);
+    const isCopy = stored === undefined && Boolean(line.cells["$created"]);
+    return { text, value, shown: fieldOf(stored, nameOfCell(name)), kind, isCopy };
   }
 
   /** Reads a cell as an export has written it, except that a spreadsheet may have given it a decimal comma. */
-  #exported({ cells, written }: CsvLine, name: string, kind: Json | undefined): Json | undefined {
-    // A cell with an entry in `$kinds` is read as written, so that `--decimal` and `--missing` cannot change a text.
-    if (kind !== undefined) return valueOfExported(written[name]!, kind);
-    const cell = cells[name]!;
-    // With `--decimal`, `cells` already has the numbers as the user wants them read.
-    const hasComma = this.#hasSemicolons && this.#decimal === undefined && /^-?\d+,\d+$/.test(cell);
-    return (hasComma ? amountOf(cell)?.comma : undefined) ?? valueOfExported(cell, undefined);
-  }
-
-  /** A cell that somebody has typed or formatted gets the kind of its column. */
-  #fitted(value: Json | undefined, { name, cell }: { name: string; cell: string }): Json | undefined {
-    const stored = this.#target.kindsOf(name);
-    const kinds = stored.length > 0 ? stored : [...this.#kinds.get(name)!];
-    if (typeof value === "number" || typeof value === "boolean") return holdsOnlyText(kinds) ? cell : value;
-
-    // The value differs from the cell if that was empty, or JSON such as `"a"`, `null` or `[1]`, which states its kind.
-    const isPlainText = value === cell;
-    const mayBeText = kinds.length === 0 || kinds.some(isTextKind);
-    if (!isPlainText || mayBeText) return value;
-
-    // The column has no text, so the cell probably spells a value in another way, such as `WAHR` or `$5`.
-    const spelled = kinds.includes("boolean") ? booleanOf(cell) : this.#numberOf(cell);
-    return spelled ?? valueOfTypedCell(cell);
-  }
-
-  /**
-   * Reads an amount. Returns undefined with `--decimal keep`, or if its value depends on a decimal sign that is not
-   * known.
-   */
-  #numberOf(cell: string): number | undefined {
-    const sign = this.#decimal ?? (this.#hasSemicolons ? "comma" : undefined);
-    const { point, comma } = amountOf(cell) ?? {};
-    if (sign === "keep") return undefined;
-    // The decimal sign matters only if the cell has two different readings.
-    if (point === undefined || comma === undefined || point === comma) return point ?? comma;
-    if (sign === undefined) return undefined;
-    return sign === "point" ? point : comma;
+  #valueOf(text: string): Json | undefined {
+    const hasComma = COMMA_FRACTION.test(text) && this.#numbers.suggestsCommas;
+    return (hasComma ? amountOf(text)?.comma : undefined) ?? valueOfExported(text, undefined);
   }
 }
 
-function wasExported({ cells }: CsvLine): boolean {
-  return cells["$created"] !== "";
+function dateOrderOf(args: CommandArguments): DateOrder | undefined {
+  const word = args.value("date-order");
+  const order = DATE_ORDERS.find((each) => each === word);
+  if (word !== undefined && order === undefined)
+    throw new UsageError(`--date-order: "${word}" is not one of: ${DATE_ORDERS.join(", ")}`);
+  return order;
+}
+
+/** In a column that may hold texts, `$5` is a number only if it replaces one. */
+function mayBeNumber({ value, shown, kind, isCopy }: Cell, kinds: readonly string[]): boolean {
+  if (value === undefined || TEXT_KINDS.includes(kind)) return false;
+  if (typeof shown === "number") return true;
+  if (typeof value === "number") return isCopy || !holdsOnlyText(kinds);
+  return !isCopy && kinds.includes("number") && !kinds.some(isTextKind);
+}
+
+function numberIn(value: Json | undefined): number | undefined {
+  return typeof value === "number" ? value : undefined;
+}
+
+/** A cell that somebody has typed or formatted gets the kind of its column. */
+function fitted({ text, value }: Cell, kinds: readonly string[]): Json | undefined {
+  if (typeof value === "number" || typeof value === "boolean") return holdsOnlyText(kinds) ? text : value;
+
+  // The value differs from the cell if that was empty, or JSON such as `"a"`, `null` or `[1]`, which states its kind.
+  const isPlainText = value === text;
+  const mayBeText = kinds.length === 0 || kinds.some(isTextKind);
+  if (!isPlainText || mayBeText) return value;
+
+  // The column has no text, so the cell probably spells a value in another way, such as `WAHR` or `.5`.
+  return (kinds.includes("boolean") ? booleanOf(text) : undefined) ?? valueOfTypedCell(text);
 }

@@ -1,0 +1,219 @@
+/**
+ * Reads the dates in one column of an export that a spreadsheet has saved. A table holds dates as texts, so an edited
+ * one is stored in the form that the others have: `5/2/2026` becomes `2026-02-05` among ISO dates.
+ *
+ * That needs two orders of day and month: the column's own, and the one in which the sheet has saved the cell. The
+ * column learns them from the cells that still give the exported date, and refuses a cell whose value depends on what
+ * it could not learn. Pass all cells to `learn` before the first `read`. `shown` is the text that the export had.
+ */
+import { formOf, writeMoment } from "./date-form.ts";
+import { Evidence, narrow, prefer, type Fit } from "./evidence.ts";
+import {
+  DATE_ORDERS,
+  existingMomentOf,
+  isSameMoment,
+  ordersOf,
+  partsOf,
+  type DateOrder,
+  type Moment,
+} from "./moments.ts";
+import { ambiguous, AS_WRITTEN, refused, respelled, type Reading } from "./reading.ts";
+import { ownOrdersOf, ShownDates, yearIn, type DateGroup } from "./shown-dates.ts";
+
+/** Cells of different layouts say nothing about each other's order. */
+type Layout = "year first" | "year last" | "fixed order";
+
+interface DateSpelling {
+  readonly layout: Layout;
+  readonly own: DateOrder;
+  readonly saved: DateOrder;
+}
+
+/** What all columns of a file share. */
+export class FileDates {
+  /** Only the columns whose own order is certain show that of the spreadsheet. */
+  readonly untouched = new Evidence<DateSpelling>(({ layout, saved }) => `${layout} ${saved}`);
+  /** The value of `--date-order`. */
+  readonly order: DateOrder | undefined;
+
+  constructor(order: DateOrder | undefined) {
+    this.order = order;
+  }
+
+  /** The orders of day and month that the spreadsheet may have. */
+  get orders(): readonly DateOrder[] {
+    const spellings = spellingsOf("1/1/2000", ["ymd"]);
+    const stated = prefer(spellings, ({ saved }) => saved === this.order);
+    return narrow(stated, [this.untouched]).map(({ saved }) => saved);
+  }
+}
+
+const ISO_TIME = /^\d{4}-\d\d-\d\dT/;
+
+export class DateColumn {
+  readonly #name: string;
+  readonly #file: FileDates;
+  readonly #shown = new ShownDates();
+  readonly #untouched = new Evidence<DateSpelling>(keyOf);
+  readonly #edited = new Evidence<DateSpelling>(({ layout, saved }) => `${layout} ${saved}`);
+  /** Whether an untouched cell is like `26/02/05` for 2026-02-05. That is too rare to consider without such a cell. */
+  #hasShortYearFirst = false;
+
+  constructor(name: string, file: FileDates) {
+    this.#name = name;
+    this.#file = file;
+  }
+
+  learn(cell: string, shown: string | undefined): void {
+    if (shown) this.#shown.add(shown);
+    if (ordersOf(cell).length < 2) return;
+    const ownOrders = shown && formOf(shown) ? ownOrdersOf(shown) : [];
+    const fits = new Map(spellingsOf(cell, ownOrders).map((each) => [each, fitOf(cell, shown!, each)]));
+    const fitting = [...fits.keys()].filter((spelling) => fits.get(spelling) === "same");
+    if (fitting.length === 0) return this.#learnFromEdited(cell);
+
+    if (layoutOf(cell) === "year first") {
+      // Such a sheet has guessed the order of each date separately, so 13.12.25 says nothing about 05.12.25.
+      if (![...fits.values()].includes("unreadable")) this.#untouched.add(fits);
+      return;
+    }
+    this.#hasShortYearFirst ||= fitting.every(({ saved }) => saved === "ymd");
+    this.#untouched.add(fits);
+    if (ownOrders.length === 1) this.#file.untouched.add(fits);
+  }
+
+  #learnFromEdited(cell: string): void {
+    const spellings = spellingsOf(cell, ["ymd"]).filter(({ saved }) => saved !== "ymd");
+    const unreadable = spellings.filter(({ saved }) => existingMomentOf(cell, saved) === undefined);
+    if (unreadable.length < spellings.length)
+      this.#edited.add(new Map(unreadable.map((spelling) => [spelling, "unreadable"])));
+  }
+
+  /** Whether the text has the form of the column's dates. */
+  isUsual(text: string): boolean {
+    const group = this.#shown.groupOf(text);
+    return group !== undefined && group === this.#shown.usual;
+  }
+
+  /** Returns undefined if the cell is to be stored as it is. `shown` must have the usual form. */
+  read(cell: string, shown: string | undefined): Reading | undefined {
+    const group = this.#shown.usual;
+    if (group === undefined) return undefined;
+    const readings = new Map<DateSpelling, Reading>();
+    for (const spelling of this.#possibleSpellings(cell, group)) {
+      const reading = this.#readingOf(cell, { spelling, group, shown });
+      if (reading !== undefined) readings.set(spelling, reading);
+    }
+    if (readings.size === 0) return this.#readingOfText(cell, group);
+
+    const valuesWith = (order: DateOrder | undefined): Reading[] => {
+      const spellings = this.#remaining(readings, { group, shown, order });
+      const byValue = new Map(spellings.map((each) => [readings.get(each)!.value, readings.get(each)!]));
+      return [...byValue.values()];
+    };
+    const [reading, other] = valuesWith(this.#file.order);
+    if (other === undefined) return reading;
+
+    const flags = new Map<string, string>();
+    for (const order of DATE_ORDERS) {
+      const [{ value } = {}, ...others] = valuesWith(order);
+      const isNew = typeof value === "string" && !flags.has(value);
+      if (isNew && others.length === 0) flags.set(value, `--date-order ${order}`);
+    }
+    return ambiguous(this.#name, cell, flags);
+  }
+
+  #possibleSpellings(cell: string, { orders }: DateGroup): DateSpelling[] {
+    return spellingsOf(cell, orders).filter(({ layout, own, saved }) => {
+      // Without a known order of the column's own, a swap by the sheet is the same as the column's other order.
+      if (saved === "ydm") return own !== "ymd" && orders.length === 1;
+      const isRare = layout === "year last" && saved === "ymd";
+      return !isRare || this.#hasShortYearFirst || this.#file.order === "ymd";
+    });
+  }
+
+  /** Chooses among the spellings that can read a cell. `order` is a value of `--date-order`. */
+  #remaining(
+    readings: ReadonlyMap<DateSpelling, Reading>,
+    { group, shown, order }: { group: DateGroup; shown: string | undefined; order: DateOrder | undefined },
+  ): readonly DateSpelling[] {
+    const spellings = [...readings.keys()];
+    const keepsValue = (spelling: DateSpelling): boolean => readings.get(spelling)!.value === shown;
+    const stated = (some: readonly DateSpelling[]): readonly DateSpelling[] =>
+      prefer(
+        prefer(some, ({ saved }) => saved === order),
+        ({ own }) => own === order,
+      );
+    const { layout } = spellings[0]!;
+    if (layout === "year first") return stated(narrow(prefer(spellings, keepsValue), [this.#untouched]));
+    if (layout === "fixed order") return stated(spellings);
+    if (ownOrdersOf(group.example).length === 1)
+      return narrow(stated(spellings), [this.#untouched, this.#file.untouched, this.#edited]);
+
+    // A column like `05/02/2026` usually comes back with its numbers in place, whichever the sheet takes for the month.
+    const learned = narrow(spellings, [this.#untouched]);
+    const inPlace = prefer(learned, ({ own, saved }) => own === saved);
+    return learned.some(keepsValue) && !inPlace.some(keepsValue) ? stated(learned) : inPlace;
+  }
+
+  #readingOf(
+    cell: string,
+    { spelling, group, shown }: { spelling: DateSpelling; group: DateGroup; shown: string | undefined },
+  ): Reading | undefined {
+    const { own, saved, layout } = spelling;
+    const { form } = group;
+    const moment = existingMomentOf(cell, saved);
+    if (moment === undefined) return undefined;
+    // A column may mix several forms of ISO dates, such as whole days and times.
+    if (this.#shown.groupOf(cell)?.form.startsWithYear && form.startsWithYear) return { value: cell };
+
+    const before = shown === undefined ? undefined : existingMomentOf(shown, own);
+    if (before !== undefined && (isSameMoment(moment, before) || hidesTime(moment, before))) {
+      const mayBeSwap = layout === "year last" && ownOrdersOf(shown!).length === 1;
+      return respelled(
+        this.#name,
+        shown,
+        mayBeSwap ? "if day and month are swapped, pass --date-order" : AS_WRITTEN,
+      );
+    }
+
+    const isComplete = form.mark === "" ? moment.day === 0 : moment.year !== "";
+    if (!isComplete) return undefined;
+    const year = yearIn(group, moment.year);
+    if (year !== undefined) return { value: writeMoment({ ...moment, year }, form, own) };
+    return refused(this.#name, cell, "does not show its century; save the year with four digits");
+  }
+
+  /** A cell with digits may be a date in a format that is not known here, such as `46058` or `5 févr. 2026`. */
+  #readingOfText(cell: string, { form, example }: DateGroup): Reading | undefined {
+    const mayBeDate = form.mark !== "" && this.#shown.hasOnlyDates && /\d/.test(cell) && !ISO_TIME.test(cell);
+    if (!mayBeDate) return undefined;
+    return refused(this.#name, cell, `is not a date; write it like ${example}, or keep it with --text NAME`);
+  }
+}
+
+function spellingsOf(cell: string, ownOrders: readonly DateOrder[]): DateSpelling[] {
+  const layout = layoutOf(cell);
+  return ownOrders.flatMap((own) => ordersOf(cell).map((saved) => ({ layout, own, saved })));
+}
+
+function layoutOf(cell: string): Layout {
+  if (ordersOf(cell).length === 1) return "fixed order";
+  return partsOf(cell)!.first.length === 4 ? "year first" : "year last";
+}
+
+function keyOf({ layout, own, saved }: DateSpelling): string {
+  return `${layout} ${own} ${saved}`;
+}
+
+function fitOf(cell: string, shown: string, { own, saved }: DateSpelling): Fit {
+  const moment = existingMomentOf(cell, saved);
+  const before = existingMomentOf(shown, own);
+  if (moment === undefined || before === undefined) return "unreadable";
+  return isSameMoment(moment, before) || hidesTime(moment, before) ? "same" : "other";
+}
+
+/** Whether a format for dates may have left out the time. */
+function hidesTime(moment: Moment, before: Moment): boolean {
+  return !moment.hasTime && isSameMoment(moment, { ...before, hour: 0, minute: 0 });
+}

@@ -1,0 +1,33 @@
+/** The outcome of reading one cell of an export. */
+import type { Json } from "../../../fields/json.ts";
+import { quoted } from "../columns/cell-notes.ts";
+
+export interface Reading {
+  readonly value: Json | undefined;
+  /** A note for the user, shown once for all lines that have it. */
+  readonly remark?: string;
+  /** Why the cell cannot be read without a guess. Its line is then invalid. */
+  readonly problem?: string;
+}
+
+/** The remedy for a text that the import would change. */
+export const AS_WRITTEN = "--text NAME takes a column as written";
+
+/** The cell only spells `shown` in another way. `remedy` names the flag for a user who did mean an edit. */
+export function respelled(name: string, shown: Json | undefined, remedy?: string): Reading {
+  const remark = `column "${name}" only spells the table's value as a spreadsheet does, so that value stays`;
+  return { value: shown, remark: remedy === undefined ? remark : `${remark}; ${remedy}` };
+}
+
+export function refused(name: string, cell: string, reason: string): Reading {
+  return { value: undefined, problem: `${quoted(cell)} in column "${name}" ${reason}` };
+}
+
+/** `flags` has each value that the cell may have, and the flag that chooses it. */
+export function ambiguous(name: string, cell: string, flags: ReadonlyMap<string | number, string>): Reading {
+  const choices = Array.from(
+    flags,
+    ([value, flag], at) => `${flag} ${at === 0 ? "reads it " : ""}as ${value}`,
+  );
+  return refused(name, cell, `is ambiguous; ${choices.join(", and ")}`);
+}

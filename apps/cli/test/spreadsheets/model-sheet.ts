@@ -1,0 +1,84 @@
+/** A model of how LibreOffice Calc reads and writes the cells of our stories. libreoffice.test.ts compares the two. */
+import { csvRecords } from "../../src/transfer/csv/records.ts";
+import { csvLine } from "../../src/transfer/csv/write-csv.ts";
+import type { Format, Locale, OpenedExport, Sitting, Spreadsheet } from "./sitting.ts";
+
+interface Day {
+  readonly year: string;
+  readonly month: string;
+  readonly day: string;
+  readonly isIso: boolean;
+}
+
+type Value = string | number | Day;
+
+export const modelSheet: Spreadsheet = (exports) => Promise.all(exports.map(save));
+
+export async function cellsOf(csv: string, delimiter: string): Promise<string[][]> {
+  const parts = await Array.fromAsync(csvRecords([csv.replace(/^\ufeff/, "")], { delimiter, trim: false }));
+  return parts.flat().map(({ cells }) => [...cells]);
+}
+
+async function save({ csv, sitting }: OpenedExport): Promise<string> {
+  const { locale, formats, delimiter } = sitting;
+  const rows = (await cellsOf(csv, ",")).map((cells) => cells.map((cell) => valueOf(cell, sitting)));
+  for (const { row, column, text } of sitting.typed) {
+    const cells = (rows[row] ??= rows[0]!.map(() => ""));
+    const before = cells[column];
+    const value = valueOf(text, { locale, detectsDates: true });
+    // A cell keeps its format when another date is typed into it.
+    cells[column] =
+      typeof value === "object" && typeof before === "object" ? { ...value, isIso: before.isIso } : value;
+  }
+  const textsOf = (values: Value[]): string[] =>
+    values.map((value, at) => textOf(value, locale, formats.get(at)));
+  return rows.map((values) => csvLine(textsOf(values), delimiter)).join("");
+}
+
+function valueOf(text: string, { locale, detectsDates }: Pick<Sitting, "locale" | "detectsDates">): Value {
+  const { decimal, group, order, dateMarks } = locale;
+  // In German, this makes 125 of `0.125`, and leaves `12.5` a text.
+  if (new RegExp(`^-?\\d+([${group}]\\d{3})*([${decimal}]\\d+)?$`).test(text))
+    return Number(text.replaceAll(group, "").replace(",", "."));
+
+  const iso = /^(\d{4})-(\d\d)-(\d\d)$/.exec(text);
+  if (iso !== null) return { year: iso[1]!, month: iso[2]!, day: iso[3]!, isIso: true };
+  if (!detectsDates) return text;
+  if (/^(true|false)$/.test(text) && decimal === ".") return text.toUpperCase();
+
+  const date = new RegExp(`^(\\d\\d?)[${dateMarks}](\\d\\d?)[${dateMarks}](\\d+)$`).exec(text);
+  if (date === null) return text;
+  const [day, month] = (order === "dmy" ? [date[1]!, date[2]!] : [date[2]!, date[1]!]).map((number) =>
+    number.padStart(2, "0"),
+  );
+  return Number(month) > 12
+    ? text
+    : { year: date[3]!.padStart(4, "20"), month: month!, day: day!, isIso: false };
+}
+
+function textOf(value: Value, locale: Locale, format: Format | undefined): string {
+  if (typeof value === "string") return value;
+  if (typeof value === "number") return numberText(value, locale, format);
+  const { year, month, day, isIso } = value;
+  if (isIso && format !== "date") return `${year}-${month}-${day}`;
+  return [...(locale.order === "dmy" ? [day, month] : [month, day]), year.slice(2)].join(locale.dateMarks[0]);
+}
+
+function numberText(
+  number: number,
+  { decimal, group, currency }: Locale,
+  format: Format | undefined,
+): string {
+  const local = (text: string): string => text.replace(/[.,]/g, (sign) => (sign === "." ? decimal : group));
+  const kept = Number(number.toPrecision(15));
+  if (format === undefined) {
+    if (Math.abs(number) <= Number.MAX_SAFE_INTEGER) return local(String(kept));
+    return local(kept.toExponential().replace("e+", "E+0"));
+  }
+  const count = format === "currency" ? 2 : 0;
+  const digits = Math.abs(kept).toLocaleString("en", {
+    minimumFractionDigits: count,
+    maximumFractionDigits: count,
+  });
+  return (number < 0 ? "-" : "") + (format === "currency" ? currency : "#").replace("#", () => local(digits));
+}

@@ -1,0 +1,96 @@
+/** Plays stories with the real export and import, and asserts that exactly the edited cells change, or none. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "vitest";
+import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
+import { RealNode } from "../real-node.ts";
+import type { Spreadsheet } from "./sitting.ts";
+import type { Edit, Row, Story } from "./story.ts";
+
+/** Returns the number of imports that needed a flag. */
+export async function playRoundTrips(stories: readonly Story[], spreadsheet: Spreadsheet): Promise<number> {
+  await using node = await RealNode.open();
+  await node.answer("store create main --root --type rows");
+  const folder = temporaryDirectory();
+  const trips = stories.map((story, at) => new RoundTrip(story, { node, folder, table: `t${at}` }));
+
+  const exports = [];
+  for (const trip of trips) exports.push({ csv: await trip.export(), sitting: trip.story.sitting });
+  const saved = await spreadsheet(exports);
+  let refusalCount = 0;
+  for (const [at, trip] of trips.entries()) if ((await trip.import(saved[at]!)) === "refused") refusalCount++;
+  return refusalCount;
+}
+
+class RoundTrip {
+  readonly story: Story;
+  readonly #node: RealNode;
+  readonly #table: string;
+  readonly #path: string;
+
+  constructor(story: Story, { node, folder, table }: { node: RealNode; folder: string; table: string }) {
+    this.story = story;
+    this.#node = node;
+    this.#table = table;
+    this.#path = join(folder, `${table}.csv`);
+  }
+
+  async export(): Promise<string> {
+    const { rows, concurrent } = this.story;
+    await this.#load(rows);
+    await this.#node.answer(`store export ${this.#path}`);
+    if (concurrent.length > 0) await this.#load(withEdits(rows, concurrent));
+    return readFileSync(this.#path, "utf8");
+  }
+
+  /** After a refusal, the flags that it names must lead to the right result. */
+  async import(saved: string): Promise<"refused" | "imported"> {
+    const { rows, edits, concurrent, sitting } = this.story;
+    writeFileSync(this.#path, saved);
+    const { err } = await this.#node.run(`store import ${this.#path}`);
+    const isRefused = err.includes("nothing was imported");
+    const context = `${JSON.stringify(this.story)}\n${saved.replace(/b1\.\S+/g, "")}\n${err}`;
+    if (isRefused) {
+      expect(await this.#rows(), context).toEqual(withEdits(rows, concurrent));
+      expect(err, context).toMatch(/line \d+: ".+" in column "\w+" .*--(decimal|date-order)/);
+      const { decimal, order } = sitting.locale;
+      const flags = `--decimal ${decimal === "." ? "point" : "comma"} --date-order ${order}`;
+      await this.#node.run(`store import ${this.#path} ${flags}`);
+    }
+
+    // If both sides have changed a cell, the table's value stays.
+    const changes = concurrent.filter(({ row, field, value }) => value !== rows[row]![field]);
+    expect(await this.#rows(), context).toEqual(withEdits(rows, [...edits, ...changes]));
+    return isRefused ? "refused" : "imported";
+  }
+
+  async #load(rows: readonly Row[]): Promise<void> {
+    const { code, err } = await this.#node.run([
+      "load",
+      this.#table,
+      "--new",
+      ...rows.map((row) => JSON.stringify(row)),
+    ]);
+    expect(code, err).toBe(0);
+  }
+
+  /** An added row comes last, and without the id that the import has chosen. */
+  async #rows(): Promise<Row[]> {
+    const dump = JSON.parse(await this.#node.answer(`dump ${this.#table} --all --json`)) as { rows: Row[] };
+    const rows = dump.rows.map(({ $created: _created, ...row }) => row);
+    const { old = [], added = [] } = Object.groupBy(rows, ({ id }) =>
+      /^r\d\d$/.test(String(id)) ? "old" : "added",
+    );
+    return [...old, ...added.map(({ id: _id, ...fields }) => fields)];
+  }
+}
+
+function withEdits(rows: readonly Row[], edits: readonly Edit[]): Row[] {
+  const edited = rows.map((row) => ({ ...row }));
+  for (const { row, field, value } of edits) {
+    const fields = (edited[row] ??= {});
+    if (value === undefined) delete fields[field];
+    else fields[field] = value;
+  }
+  return edited;
+}

@@ -1,0 +1,181 @@
+/** Single columns of an export, as spreadsheets save them. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { suiteDirectory } from "../../../../test/harness/temporary-directory.ts";
+import { csvLine } from "../../src/transfer/csv/write-csv.ts";
+import { RealNode } from "../real-node.ts";
+import { cellsOf } from "./model-sheet.ts";
+
+type Columns<Cell> = Readonly<Record<string, readonly Cell[]>>;
+
+const folder = suiteDirectory();
+let node: RealNode;
+let tableCount = 0;
+
+beforeAll(async () => {
+  node = await RealNode.open();
+  await node.answer("store create main --root --type rows");
+});
+
+afterAll(() => node[Symbol.asyncDispose]());
+
+/** Exports a table, replaces its cells, and imports the file. `values` are those of the column "v" afterwards. */
+async function roundTrip(
+  table: Columns<unknown>,
+  saved: Columns<string>,
+  { flags = "", hasBase = true } = {},
+): Promise<{ values: unknown[]; code: number; err: string }> {
+  const name = `t${++tableCount}`;
+  const path = join(folder, `${name}.csv`);
+  const rows = table["v"]!.map((_value, at) => ({
+    id: `r${at}`,
+    ...Object.fromEntries(Object.entries(table).map(([field, values]) => [field, values[at]])),
+  }));
+  await node.run(["load", name, "--new", ...rows.map((row) => JSON.stringify(row))]);
+  await node.answer(`store export ${path}`);
+
+  const [header, ...lines] = await cellsOf(readFileSync(path, "utf8"), ",");
+  const edited = saved["v"]!.map((_cell, row) =>
+    header!.map((field, at) => saved[field]?.[row] ?? lines[row]?.[at] ?? (field === "id" ? `r${row}` : "")),
+  );
+  writeFileSync(
+    path,
+    [header!, ...edited].map((cells) => csvLine(hasBase ? cells : cells.slice(0, -1), ",")).join(""),
+  );
+  const { code, err } = await node.run(`store import ${path} ${flags}`.trim());
+  const dump = JSON.parse(await node.answer(`dump ${name} --all --json`)) as { rows: { v: unknown }[] };
+  return { values: dump.rows.map(({ v }) => v), code, err };
+}
+
+const HUGE = 1.234_567_890_123_456_7e19;
+const DAYS = ["2026-01-31", "2026-03-04"];
+
+describe.each([true, false])("with a base: %s", (hasBase) => {
+  test.each<[string, unknown[], string, unknown[]]>([
+    ["German thousands", [1234, 12_000, 5], "1.234|12.000|2.500|7.000", [1234, 12_000, 2500, 7000]],
+    [
+      "English dates of a German column",
+      ["05.12.25", "01.02.25", "13.12.25"],
+      "2025/05/12|2025/01/02|2025/12/13|2025/06/12",
+      ["05.12.25", "01.02.25", "13.12.25", "06.12.25"],
+    ],
+    ["American dates", DAYS, "1/31/2026|5/2/2026", ["2026-01-31", "2026-05-02"]],
+    [
+      "long numbers",
+      [HUGE, HUGE, HUGE, HUGE],
+      "12345678901234567168|12345678901234500000|1.23456789012346E+019|12,345,678,901,234,600,000",
+      [HUGE, HUGE, HUGE, HUGE],
+    ],
+  ])("an import reads %s", async (_what, table, saved, expected) => {
+    const { values, code } = await roundTrip({ v: table }, { v: saved.split("|") }, { hasBase });
+    expect([code, values]).toEqual([0, expected]);
+  });
+});
+
+test.each<[string, unknown[], string, unknown[]]>([
+  [
+    "fractions that a German sheet takes for thousands",
+    [0.125, 1.234, 12.5],
+    "125|1234|12.5|2,375",
+    [0.125, 1.234, 12.5, 2.375],
+  ],
+  ["French amounts", [1234.5, 3], "1\u202f234,50 €|-4,25 €", [1234.5, -4.25]],
+  ["a format that hides decimals", [1234.567, 2, 1.005], "$1,234.57|$3.00|$1.01", [1234.567, 3, 1.005]],
+  ["percentages", [0.12, 0.5], "12,00 %|7,5 %", [0.12, 0.075]],
+  ["numbers as people type them", [1, 2], ".5|+3|(4)|1E+3", [0.5, 3, -4, 1000]],
+  ["a rounded number", [1.5, 2.25], "2|2.25", [2, 2.25]],
+  ["three decimals beside others", [1.125, 2], "1.125|2.375", [1.125, 2.375]],
+  ["a thousandfold number beside a fraction", [0.125, 0.375], "125|0.375", [125, 0.375]],
+  ["a swap of day and month", DAYS, "31/01/26|03/04/26", ["2026-01-31", "2026-04-03"]],
+  [
+    "a date with one reading",
+    DAYS,
+    "2026-01-31|13/2/26|5 Feb 2026|5.2.26",
+    ["2026-01-31", "2026-02-13", "2026-02-05", "2026-02-05"],
+  ],
+  [
+    "dates that keep their numbers in place",
+    ["05/02/2026", "06/03/2026"],
+    "05/02/26|07/03/26",
+    ["05/02/2026", "07/03/2026"],
+  ],
+  ["an ISO date among others", ["13/2/2026", "1/1/2026"], "13/2/2026|2026-02-05", ["13/2/2026", "5/2/2026"]],
+  [
+    "short years at the start",
+    [...DAYS, "2026-05-06"],
+    "26/01/31|26/03/04|26/05/07",
+    [...DAYS, "2026-05-07"],
+  ],
+  [
+    "birthdays",
+    ["1961-01-31", "1985-03-04"],
+    "01/31/61|03/05/85|01/02/03",
+    ["1961-01-31", "1985-03-05", "2003-01-02"],
+  ],
+  ["times", ["10:30", "08:00"], "10:30:00 AM|01:45:00 PM", ["10:30", "13:45"]],
+  [
+    "dates with times",
+    ["2026-01-31T10:30:00.000Z", "2026-01-02T08:00:00.000Z"],
+    "31.01.26|05.02.26 14:00",
+    ["2026-01-31T10:30:00.000Z", "2026-02-05T14:00:00.000Z"],
+  ],
+  ["a word among dates", DAYS, "2026-01-31|soon", ["2026-01-31", "soon"]],
+  ["versions", ["1.2.10", "1.10.12"], "1.2.10|2.1.13", ["1.2.10", "2.1.13"]],
+  ["codes with thousands", ["12345", "0.125"], "12.345|125", ["12345", "0.125"]],
+])("an import reads %s", async (_what, table, saved, expected) => {
+  const { values, code } = await roundTrip({ v: table }, { v: saved.split("|") });
+  expect([code, values]).toEqual([0, expected]);
+});
+
+test("a column learns from the others", async () => {
+  expect((await roundTrip({ v: [5], w: [1234.5] }, { v: ["2.500"], w: ["1.234,50 €"] })).values).toEqual([
+    2500,
+  ]);
+  const { values } = await roundTrip(
+    { v: ["2026-03-04"], w: ["2026-01-31"] },
+    { v: ["5/2/26"], w: ["1/31/26"] },
+  );
+  expect(values).toEqual(["2026-05-02"]);
+});
+
+test("a note names the flag that makes edits of cells which look untouched", async () => {
+  const table = { v: [1234, 2345] };
+  const saved = { v: ["1.234", "2.345"] };
+  expect((await roundTrip(table, saved)).err).toMatch(
+    /line 2 and 1 more: .* --decimal point takes it as an edit/,
+  );
+  expect((await roundTrip(table, saved, { flags: "--decimal point" })).values).toEqual([1.234, 2.345]);
+});
+
+test.each<[unknown, string, string, unknown, string, unknown]>([
+  [5, "2.345", "--decimal point", 2.345, "--decimal comma", 2345],
+  [1234, "1,234", "--decimal point", 1234, "--decimal comma", 1.234],
+  [0.125, "125", "--decimal point", 125, "--decimal comma", 0.125],
+  ["2026-03-04", "5/2/2026", "--date-order dmy", "2026-02-05", "--date-order mdy", "2026-05-02"],
+  ["2026-03-04", "03/04/26", "--date-order dmy", "2026-04-03", "--date-order mdy", "2026-03-04"],
+  ["03/04/2026", "2026-02-05", "--date-order dmy", "05/02/2026", "--date-order mdy", "02/05/2026"],
+])("%s saved as %s needs a flag", async (value, cell, flag, first, otherFlag, second) => {
+  const table = { v: [value] };
+  const saved = { v: [cell] };
+  expect(await roundTrip(table, saved)).toEqual({
+    values: [value],
+    code: 1,
+    err: expect.stringContaining(
+      `line 2: "${cell}" in column "v" is ambiguous; ${flag} reads it as ${String(first)}, and ${otherFlag} as ${String(second)}`,
+    ),
+  });
+  expect((await roundTrip(table, saved, { flags: flag })).values).toEqual([first]);
+  expect((await roundTrip(table, saved, { flags: otherFlag })).values).toEqual([second]);
+});
+
+test.each<[unknown[], string, string]>([
+  [DAYS, "46053|46085", "is not a date; write it like 2026-01-31"],
+  [DAYS, "2026-01-31|31.02.2026", "is not a date"],
+  [DAYS, "2026-01-31|13.02.85", "save the year with four digits"],
+  [[12.5, 7.25], "13|7", "may be an edit of 12.5, or only its format"],
+  [[HUGE], "22345678901234567891", "text"],
+])("%j saved as %s is refused", async (table, saved, message) => {
+  const result = await roundTrip({ v: table }, { v: saved.split("|") });
+  expect(result).toEqual({ values: table, code: 1, err: expect.stringContaining(message) });
+});

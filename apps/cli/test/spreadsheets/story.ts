@@ -1,0 +1,138 @@
+/** Makes up a table, what a person does with its export, and what others change in the table meanwhile. */
+import type { RandomNumber } from "../../../../packages/proof/testkit/src/fakes/seeded-random.ts";
+import type { Format, Locale, Sitting } from "./sitting.ts";
+
+type Value = string | number | boolean;
+export type Row = Readonly<Record<string, Value>>;
+
+/** `row` is the index in the story's rows. One past the last is a line that the person adds. */
+export interface Edit {
+  readonly row: number;
+  readonly field: string;
+  /** Undefined empties the cell. */
+  readonly value: Value | undefined;
+}
+
+export interface Story {
+  /** Their ids are in the order of an export, and so are the names of their fields. */
+  readonly rows: readonly Row[];
+  readonly sitting: Sitting;
+  /** What the person means by the sitting. */
+  readonly edits: readonly Edit[];
+  readonly concurrent: readonly Edit[];
+}
+
+interface ColumnKind {
+  readonly draw: (random: RandomNumber) => Value;
+  /** Replaces `draw` for edits, if a spreadsheet could not hold all its values. */
+  readonly drawEdit?: (random: RandomNumber) => Value;
+  /** What a person types for the value. The default is the value itself. */
+  readonly type?: (value: Value, locale: Locale, random: RandomNumber) => string;
+  readonly formats?: readonly Format[];
+}
+
+function pick<Item>(random: RandomNumber, items: readonly Item[]): Item {
+  return items[random(items.length)]!;
+}
+
+function whole(random: RandomNumber): number {
+  return random(pick(random, [100, 20_000, 3_000_000])) - 20;
+}
+
+function price(random: RandomNumber): number {
+  return whole(random) / pick(random, [1, 10, 100]);
+}
+
+function typeNumber(value: Value, { decimal }: Locale): string {
+  return String(value).replace(".", decimal);
+}
+
+/** `pattern` has the letters d, m and y, and Y for a year with its century. */
+function dateIn(pattern: string): ColumnKind["draw"] {
+  return (random) => {
+    const year = 24 + random(5);
+    const numbers: Record<string, number> = { d: 1 + random(28), m: 1 + random(12), y: year, Y: 2000 + year };
+    return pattern.replace(/[dmyY]/g, (letter) => String(numbers[letter]).padStart(2, "0"));
+  };
+}
+
+/** Half of the time, the person types a date in the way of their country, and not in that of the column. */
+function typeDate(pattern: RegExp): NonNullable<ColumnKind["type"]> {
+  return (value, { order, dateMarks }, random) => {
+    if (random(2) === 0) return String(value);
+    const { d, m, y } = pattern.exec(String(value))!.groups!;
+    return [...(order === "dmy" ? [d, m] : [m, d]), y].map(Number).join(dateMarks[0]);
+  };
+}
+
+const KINDS: Readonly<Record<string, ColumnKind>> = {
+  code: {
+    draw: (random) => pick(random, ["007", "01234", "A-1", "1.10", "12000"]),
+    drawEdit: (random) => `${20_000 + random(999)}`,
+  },
+  count: { draw: whole, type: typeNumber, formats: ["thousands", "currency"] },
+  day: { draw: dateIn("Y-m-d"), type: typeDate(/(?<y>.+)-(?<m>.+)-(?<d>.+)/), formats: ["date"] },
+  dotted: { draw: dateIn("d.m.y"), type: typeDate(/(?<d>.+)\.(?<m>.+)\.(?<y>.+)/) },
+  english: { draw: dateIn("d/m/Y") },
+  huge: {
+    draw: (random) => 1.234_567_890_123_456_7e19 * (1 + random(8)),
+    drawEdit: whole,
+    formats: ["thousands"],
+  },
+  name: { draw: (random) => pick(random, ["Tea", "Jam, red", "Éclair", "No; never"]) },
+  paid: { draw: (random) => random(2) === 0 },
+  price: { draw: price, type: typeNumber, formats: ["currency"] },
+  rate: {
+    draw: (random) => (1 + random(90)) / 7,
+    drawEdit: (random) => 20 + random(9),
+    formats: ["currency"],
+  },
+  usa: { draw: dateIn("m/d/Y") },
+  weight: { draw: (random) => random(5000) / 1000, type: typeNumber },
+};
+
+export function drawStory(random: RandomNumber, locale: Locale): Story {
+  const fields = Object.keys(KINDS).filter((field) => field === "name" || random(3) === 0);
+  const rows = Array.from({ length: 1 + random(12) }, (_, at): Row => {
+    const filled = fields.filter(() => at === 0 || random(10) > 0);
+    return {
+      id: `r${10 + at}`,
+      ...Object.fromEntries(filled.map((field) => [field, KINDS[field]!.draw(random)])),
+    };
+  });
+  const drawEdits = (row: number, isEdited: () => boolean): Edit[] =>
+    fields.filter(isEdited).map((field) => {
+      const { draw, drawEdit = draw } = KINDS[field]!;
+      return { row, field, value: drawEdit(random) };
+    });
+
+  const changes = rows.flatMap((_row, at) => drawEdits(at, () => random(8) === 0));
+  const edits = [
+    ...changes.map((edit) => (random(10) === 0 ? { ...edit, value: undefined } : edit)),
+    ...(random(3) === 0 ? drawEdits(rows.length, () => true) : []),
+  ].filter(({ row, field, value }) => value !== rows[row]?.[field]);
+  const typed = edits.map(({ row, field, value }) => ({
+    row: 1 + row,
+    column: 1 + fields.indexOf(field),
+    text: value === undefined ? "" : (KINDS[field]!.type?.(value, locale, random) ?? String(value)),
+  }));
+  const formats = new Map(
+    fields.flatMap((field, at) => {
+      const { formats: possible } = KINDS[field]!;
+      return possible !== undefined && random(2) === 0 ? [[1 + at, pick(random, possible)] as const] : [];
+    }),
+  );
+  const sitting = {
+    locale,
+    detectsDates: random(2) === 0,
+    formats,
+    typed,
+    delimiter: pick(random, [",", ";"] as const),
+  };
+  return {
+    rows,
+    sitting,
+    edits,
+    concurrent: rows.flatMap((_row, at) => drawEdits(at, () => random(10) === 0)),
+  };
+}
