@@ -175,7 +175,7 @@ export function wordsFor({ code, data, text, advice }: Problem): string {
     case "clock-wrong":
       return "The clock of this device is wrong.";
     case "orphans":
-      return "Some entries belong to something that was deleted.";
+      return "Some entries belong to something that was deleted, or to each other.";
     case "invalid-rows":
     case "update-needed":
       return "Some entries need a newer version of the app. Reload the page.";

@@ -31,7 +31,7 @@ interface InvalidTable {
 interface KnownToApp {
   /** The number of writes that are not on this device's disk yet. */
   readonly unsavedCount: number;
-  /** The warning about rows whose parent is deleted, if there are any. */
+  /** The warning about rows that have lost their parent, if there are any. */
   readonly orphanProblems: readonly Reason[];
   readonly tables: readonly InvalidTable[];
 }

@@ -155,7 +155,7 @@ export interface Team<Schema extends AppSchema = AppSchema> {
   ) => Live<Activity<Pick<Schema["tables"], Name>>>;
   /**
    * The first 200 rows whose parent is deleted but does not hide them, such as a card that somebody has moved into a
-   * deleted column.
+   * deleted column, or that are in a cycle of parents.
    */
   readonly orphans: Live<readonly Orphan<Schema["tables"]>[]>;
   /**

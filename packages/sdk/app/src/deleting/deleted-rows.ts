@@ -4,8 +4,8 @@
  *
  * The trash lists the deleted rows of a table. Deleting a row also hides the rows below it, which refer to it
  * with a ref that cascades (a *relation*). It hides only those that its author had seen. The others stay
- * visible as *orphans*, for a user to move or delete. The node computes both lists, and this file turns their
- * rows into row objects. It leaves out the rows that fail the schema.
+ * visible as *orphans*, for a user to move or delete. Rows in a cycle of parents are orphans too. The node computes
+ * both lists, and this file turns their rows into row objects. It leaves out the rows that fail the schema.
  */
 import { coded, counted, type Reason } from "@lattice/model";
 import type { RowsClient, rowsV1 } from "@lattice/rows/client";
@@ -63,7 +63,7 @@ export class DeletedRows {
     // Until the list is ready, the count may be that of an earlier stream.
     const count = this.orphans.getSnapshot().isReady ? this.#orphanCount : 0;
     if (count === 0) return [];
-    const text = `${counted(count, "row has", "rows have")} a deleted parent: move or delete each one, or restore its parent`;
+    const text = `${counted(count, "row has", "rows have")} a deleted parent or a cycle of parents: move or delete each one, or restore its parent`;
     return [coded("orphans", { count }, text)];
   }
 
@@ -118,6 +118,6 @@ export class DeletedRows {
     const parentTable = queries.get(orphan.parentTable)!;
     const row = ownTable.objectOf(orphan.row);
     const parent = { table: parentTable.name, id: orphan.parentId, row: parentTable.objectOf(orphan.parent) };
-    return row && { table: ownTable.name, row, parent };
+    return row && { table: ownTable.name, row, parent, isInCycle: orphan.isInCycle };
   }
 }

@@ -16,15 +16,21 @@ export interface DeletedRow<Own extends Fields = Fields> extends Signature {
 }
 
 /**
- * A row that stays visible below a deleted one, because the deleting device had not seen it added or changed. The type
- * is a union with one member for each table, so that a test of `table` narrows the type of `row`.
+ * A row that no query from the top reaches. It is below a deleted row, whose deleting device had not seen it added or
+ * changed, or it is in a cycle of parents. The type is a union with one member for each table, so that a test of
+ * `table` narrows the type of `row`.
  */
 export type Orphan<All extends Tables = Tables> = {
   [Name in keyof All]: {
     readonly table: Name;
     readonly row: Row<All[Name]["fields"]>;
-    /** The deleted row. For a comment on a card of a deleted column, that is the column. */
+    /**
+     * The deleted row. For a comment on a card of a deleted column, that is the column. In a cycle, it is the row's own
+     * parent, and has no `row` to restore.
+     */
     readonly parent: DeletedParent<All>;
+    /** Whether the row is its own ancestor, as after two members have moved two folders into each other. */
+    readonly isInCycle: boolean;
   };
 }[keyof All];
 

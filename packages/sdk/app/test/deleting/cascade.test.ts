@@ -76,6 +76,28 @@ describe("a ref that cascades", () => {
     expect([comments.now(), await ann.orphans.ready()]).toEqual([[], []]);
   });
 
+  it("reports two folders that were moved into each other, until one moves out", async () => {
+    const app = defineApp({ tables: { folders: table({ parent: ref("folders", cascade).optional() }) } });
+    await using network = await inMemory(app, "ann", "ben");
+    const [ann, ben] = network.members;
+    for (const id of ["a", "b"]) await ann.tables.folders.insert({ id });
+    await network.settled();
+    const orphans = await watched(ann.orphans);
+    network.part(ben);
+    await ann.tables.folders.update("a", { parent: "b" });
+    await ben.tables.folders.update("b", { parent: "a" });
+    await network.join();
+    expect(await valueWhen(ann.orphans, ({ length }) => length > 0)).toMatchObject([
+      { row: { id: "a" }, parent: { id: "b", row: undefined }, isInCycle: true },
+      { row: { id: "b" }, parent: { id: "a", row: undefined }, isInCycle: true },
+    ]);
+    const status = await valueWhen(ben.status, ({ problems }) => problems.length > 0);
+    expect(status.problems).toMatchObject([{ code: "orphans", data: { count: 2 } }]);
+
+    await orphans.now()[0]!.row.$set({ parent: undefined });
+    await valueWhen(ben.status, ({ problems }) => problems.length === 0);
+  });
+
   it("has a trash, which a copy leaves out and an admin empties", async () => {
     const { ann, ben, part, join, settled } = await scene();
     const stored = async ({ tablesStore }: Board) =>

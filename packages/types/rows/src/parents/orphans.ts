@@ -4,7 +4,7 @@
  * Each of the request's *relations* names a field that holds the id of a parent row. A deleted parent hides the child
  * rows whose latest writes the deleting device had seen. An *orphan* is a child row that stays visible, such as a card
  * that somebody added offline to a column that was deleted meanwhile. A row whose parent was never written is an orphan
- * too.
+ * too, and so is one that is its own ancestor.
  *
  * The stream sends the whole list at the start, and again whenever it may have changed.
  */
@@ -52,7 +52,8 @@ function listOf(read: StateReader, hidden: Hidden): OrphanList {
     const row = rowMessage(read, new StoredRow(read, name));
     // A deleted parent keeps its values until an erasure, so an app can say which one the row has lost.
     const storedParent = new StoredRow(read, parentName);
-    const parent = hasValues(storedParent) ? rowMessage(read, storedParent) : undefined;
+    const isInCycle = storedParent.exists;
+    const parent = !isInCycle && hasValues(storedParent) ? rowMessage(read, storedParent) : undefined;
 
     bytes += row.bytes + (parent?.bytes ?? 0);
     const isTooLarge = orphans.length > 0 && bytes > REPLY_BYTES_MAX;
@@ -63,6 +64,7 @@ function listOf(read: StateReader, hidden: Hidden): OrphanList {
       row: row.message,
       parentTable: parentName.table,
       parentId: parentName.id,
+      isInCycle,
       ...(parent && { parent: parent.message }),
     });
   }

@@ -4,13 +4,14 @@
  *
  * A deleted row hides each child whose latest writes the deleting device had seen. The same delete also hides the
  * children of a hidden row, if it had seen theirs. A row that is not hidden is an *orphan* if a parent is hidden or
- * does not exist. The rows below an orphan stay visible with it.
+ * does not exist, or if it is its own ancestor. The rows below an orphan stay visible with it.
  *
  * The work is lazy, and is done in parts so that the caller can pause:
  *
  *   1. Scan the tables once, and link their rows.
  *   2. Read again the rows that writes have touched since.
- *   3. Walk down from the missing parents. The result is kept until step 2 finds a change that concerns it.
+ *   3. Walk down from the missing parents, and add the cycles. The result is kept until step 2 finds a change that
+ *      concerns it.
  */
 import { sha256, utf8 } from "@lattice/model";
 import type { StateRange, StateReader } from "@lattice/store";
@@ -21,6 +22,7 @@ import { compareValues } from "../query.ts";
 import { rangeUnder, rowKey, type RowName } from "../state/keys.ts";
 import { scanBatch } from "../state/scan.ts";
 import { StoredRow } from "../state/stored-row.ts";
+import { Cycles } from "./cycles.ts";
 import { hasSeen, writesOf, type Mark, type Writes } from "./seen.ts";
 
 /**
@@ -39,7 +41,7 @@ export interface Hidden {
   readonly digest: Uint8Array;
   /**
    * The orphans, sorted by table and id. Each maps to the missing row above it, and hidden rows may lie between the
-   * two.
+   * two. A row that is an orphan only because of a cycle maps to its parent in that cycle.
    */
   readonly orphans: ReadonlyMap<RowName, RowName>;
 }
@@ -75,6 +77,7 @@ export class RowGraph {
   readonly #vertices = new Map<string, Map<string, Vertex>>();
   /** The rows that have children, but are deleted or were never written. */
   readonly #missingParents = new Set<Vertex>();
+  readonly #cycles = new Cycles<Vertex>();
   /** The keys that step 1 has yet to scan. */
   readonly #unscanned: StateRange[];
   /** The rows that step 2 has yet to read. */
@@ -105,6 +108,8 @@ export class RowGraph {
   hidden(): Hidden | undefined {
     const isLinked = this.#linkSome();
     if (!isLinked) return undefined;
+    const haveCyclesChanged = this.#cycles.update();
+    if (haveCyclesChanged) this.#hidden = undefined;
     this.#hidden ??= this.#findHidden();
     return this.#hidden;
   }
@@ -158,6 +163,11 @@ export class RowGraph {
       return typeof id === "string" && idProblem(id) === undefined ? this.#vertex({ table: parent, id }) : [];
     });
 
+    const hasMoved =
+      vertex.parents.length !== formerParents.length ||
+      vertex.parents.some((each, at) => each !== formerParents[at]);
+    if (hasMoved) this.#cycles.noteMove(vertex);
+
     for (const parent of formerParents) parent.children!.delete(vertex);
     for (const parent of vertex.parents) {
       parent.children ??= new Set();
@@ -171,11 +181,12 @@ export class RowGraph {
     if (this.#concernsResult(vertex)) this.#hidden = undefined;
   }
 
-  /** Whether step 3 visits a vertex: it is a missing parent, or it has a parent that is missing or hidden. */
+  /** Whether step 3 visits a vertex: it is a missing parent, is in a cycle, or has a missing or hidden parent. */
   #concernsResult(vertex: Vertex): boolean {
     if (this.#hidden === undefined) return false;
+    if (this.#missingParents.has(vertex) || this.#cycles.has(vertex)) return true;
     const { rows } = this.#hidden;
-    return this.#missingParents.has(vertex) || vertex.parents.some((each) => !each.exists || rows.has(each));
+    return vertex.parents.some((each) => !each.exists || rows.has(each));
   }
 
   /**
@@ -199,7 +210,8 @@ export class RowGraph {
       }
     }
 
-    const hidden = resultOf(rows, missingParentByUnseenRow);
+    // The later entry wins, so a row of a cycle that has also lost a parent is reported with that one.
+    const hidden = resultOf(rows, new Map([...this.#cycles.without(rows), ...missingParentByUnseenRow]));
     this.recent.push(hidden);
     if (this.recent.length > RECENT_COUNT_MAX) this.recent.shift();
     return hidden;
@@ -228,7 +240,7 @@ export class RowGraph {
   }
 }
 
-function resultOf(rows: ReadonlySet<Vertex>, missingParentByUnseenRow: ReadonlyMap<Vertex, Vertex>): Hidden {
+function resultOf(rows: ReadonlySet<Vertex>, parentByLostRow: ReadonlyMap<Vertex, Vertex>): Hidden {
   const ids = new Map<string, Set<string>>();
   for (const { table, id } of rows) {
     if (!ids.has(table)) ids.set(table, new Set());
@@ -236,8 +248,8 @@ function resultOf(rows: ReadonlySet<Vertex>, missingParentByUnseenRow: ReadonlyM
   }
 
   // A row that one delete has not seen may still be hidden by another. It is then not an orphan.
-  const unseenAndVisible = [...missingParentByUnseenRow].filter(([row]) => !rows.has(row));
-  const orphans = new Map(unseenAndVisible.sort(([a], [b]) => compareNames(a, b)));
+  const lostAndVisible = [...parentByLostRow].filter(([row]) => !rows.has(row));
+  const orphans = new Map(lostAndVisible.sort(([a], [b]) => compareNames(a, b)));
 
   // The names are sorted, so that the digest does not depend on the order of the walk.
   const digest = sha256(utf8(Array.from(rows, rowKey).sort().join("\0")));

@@ -31,7 +31,7 @@ export async function visibleRows(store: Store, order = "id"): Promise<Rows> {
   return all;
 }
 
-/** Each with its deleted parent. */
+/** Each with its deleted parent, or its parent in a cycle. */
 export async function orphansOf(store: Store): Promise<Map<string, string>> {
   for await (const { orphans } of methodsOf(store, rows).followOrphans({ relations: RELATIONS }))
     return new Map(

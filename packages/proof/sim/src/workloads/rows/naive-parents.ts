@@ -7,7 +7,7 @@ import { RELATIONS, type Rows } from "./tables.ts";
 
 export interface NaiveParents {
   readonly hidden: readonly string[];
-  /** Each with the missing rows that it may name as its parent. */
+  /** Each with the rows that it may name as its parent: missing ones, or else those that lead back to it. */
   readonly orphans: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -49,14 +49,33 @@ export function naiveParents(
     if (!hidden.includes(name) && path.slice(1, -1).every((each) => hidden.includes(each)))
       orphans.set(name, [...(orphans.get(name) ?? []), path[0]!]);
   }
+  const visible = new Map([...all].filter(([name]) => !hidden.includes(name)));
+  for (const name of visible.keys()) {
+    const inCycle = parentsOf(visible, name).filter((parent) => leadsTo(visible, [parent], name));
+    if (inCycle.length > 0 && !orphans.has(name)) orphans.set(name, inCycle);
+  }
   return { hidden, orphans };
+}
+
+/** Whether the first row of the path is `goal`, or is below it. */
+function leadsTo(all: Rows, path: string[], goal: string): boolean {
+  if (path[0] === goal) return true;
+  return parentsOf(all, path[0]!).some(
+    (parent) => !path.includes(parent) && leadsTo(all, [parent, ...path], goal),
+  );
 }
 
 /** Each path begins with a row that does not exist. */
 function pathsUp(all: Rows, path: string[]): string[][] {
-  const row = all.get(path[0]!);
-  if (row === undefined) return [path];
-  return RELATIONS.filter(({ table, field }) => path[0]!.startsWith(`${table}/`) && field in row.values)
-    .map(({ field, parent }) => `${parent}/${row.values[field] as string}`)
-    .flatMap((parent) => (path.includes(parent) ? [] : pathsUp(all, [parent, ...path])));
+  if (!all.has(path[0]!)) return [path];
+  return parentsOf(all, path[0]!).flatMap((parent) =>
+    path.includes(parent) ? [] : pathsUp(all, [parent, ...path]),
+  );
+}
+
+function parentsOf(all: Rows, name: string): string[] {
+  const values = all.get(name)?.values ?? {};
+  return RELATIONS.filter(({ table, field }) => name.startsWith(`${table}/`) && field in values).map(
+    ({ field, parent }) => `${parent}/${values[field] as string}`,
+  );
 }

@@ -1192,7 +1192,7 @@ export interface Orphan {
      */
     row?: Row;
     /**
-     * Of the row above it that is deleted, or was never written. Hidden rows may lie between the two.
+     * Of the row above it that is deleted, or was never written. Hidden rows may lie between the two. In a cycle: of its parent.
      *
      * @generated from protobuf field: string parent_table = 3
      */
@@ -1202,11 +1202,17 @@ export interface Orphan {
      */
     parentId: string;
     /**
-     * Absent if that row has no values.
+     * Absent if there is nothing to restore: that row has no values, or is not deleted.
      *
      * @generated from protobuf field: lattice.rows.v1.Row parent = 5
      */
     parent?: Row;
+    /**
+     * The row is its own ancestor.
+     *
+     * @generated from protobuf field: bool is_in_cycle = 6
+     */
+    isInCycle: boolean;
 }
 /**
  * @generated from protobuf message lattice.rows.v1.TrashRequest
@@ -5342,7 +5348,8 @@ class Orphan$Type extends MessageType<Orphan> {
             { no: 2, name: "row", kind: "message", T: () => Row },
             { no: 3, name: "parent_table", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 4, name: "parent_id", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 5, name: "parent", kind: "message", T: () => Row }
+            { no: 5, name: "parent", kind: "message", T: () => Row },
+            { no: 6, name: "is_in_cycle", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Orphan>): Orphan {
@@ -5350,6 +5357,7 @@ class Orphan$Type extends MessageType<Orphan> {
         message.table = "";
         message.parentTable = "";
         message.parentId = "";
+        message.isInCycle = false;
         if (value !== undefined)
             reflectionMergePartial<Orphan>(this, message, value);
         return message;
@@ -5373,6 +5381,9 @@ class Orphan$Type extends MessageType<Orphan> {
                     break;
                 case /* lattice.rows.v1.Row parent */ 5:
                     message.parent = Row.internalBinaryRead(reader, reader.uint32(), options, message.parent);
+                    break;
+                case /* bool is_in_cycle */ 6:
+                    message.isInCycle = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -5401,6 +5412,9 @@ class Orphan$Type extends MessageType<Orphan> {
         /* lattice.rows.v1.Row parent = 5; */
         if (message.parent)
             Row.internalBinaryWrite(message.parent, writer.tag(5, WireType.LengthDelimited).fork(), options).join();
+        /* bool is_in_cycle = 6; */
+        if (message.isInCycle !== false)
+            writer.tag(6, WireType.Varint).bool(message.isInCycle);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -7481,7 +7495,7 @@ export const Rows = /* @__PURE__ */ new ServiceType("lattice.rows.v1.Rows", [
     { name: "FollowTotals", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow counts and sums of a table" }, I: TotalsRequest, O: TotalsEvent },
     { name: "WriteRelated", options: { "lattice.options.v1.summary": "For apps: write, on a node that knows relations" }, I: WriteRequest, O: WriteReply },
     { name: "FollowRelated", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow, on a node that knows relations" }, I: FollowRequest, O: FollowEvent },
-    { name: "FollowOrphans", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow the rows that have lost a parent and are not hidden" }, I: FollowOrphansRequest, O: OrphanList },
+    { name: "FollowOrphans", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow the visible rows that have lost a parent or are their own ancestors" }, I: FollowOrphansRequest, O: OrphanList },
     { name: "Trash", options: { "lattice.options.v1.summary": "For apps: list the deleted rows of a table" }, I: TrashRequest, O: TrashReply },
     { name: "DeleteHidden", options: { "lattice.options.v1.summary": "For apps: delete the rows that deleted parents hide" }, I: DeleteHiddenRequest, O: DeleteHiddenReply },
     { name: "PushText", options: { "lattice.options.v1.summary": "For editors: add a Yjs update to a rich text" }, I: PushTextRequest, O: PushTextReply },
