@@ -106,7 +106,13 @@ export class UndoHistory {
   move(direction: Direction): Promise<boolean> {
     this.#callCount += 1;
     const call = this.#callCount;
-    const moved = this.#queue.then(() => this.#moveNow(direction, call));
+    // Only the answers to the earlier writes show whether there is still something to redo. An undo waits only for the
+    // writes of its own step.
+    const earlierWrites = direction === "redo" ? [...this.#pending] : [];
+    const moved = this.#queue.then(async () => {
+      if (earlierWrites.length > 0) await Promise.all(earlierWrites);
+      return await this.#moveNow(direction, call);
+    });
     // The caller gets the error. The next undo or redo must still run.
     this.#queue = moved.catch(() => undefined);
     return moved;
@@ -150,33 +156,35 @@ export class UndoHistory {
     const isUndo = direction === "undo";
     const from = isUndo ? this.#done : this.#undone;
     const to = isUndo ? this.#undone : this.#done;
-    // Only the answers to the pending writes show whether there is still something to redo. An undo waits only for the
-    // writes of its own step, below.
-    if (!isUndo && this.#pending.size > 0) await Promise.all(this.#pending);
 
     // The steps of later calls may lie on top, and must stay.
     const at = from.findLastIndex((step) => step.call < call);
     if (at < 0) return false;
     const step = from.splice(at, 1)[0]!;
 
-    try {
-      const changes = (await Promise.all(step.inverses)).flat();
-      // The step's writes have turned out to have no effect, so the step before it is the one to move.
-      if (changes.length === 0) return await this.#moveNow(direction, call);
+    const changes = (await Promise.all(step.inverses)).flat();
+    // The step's writes have turned out to have no effect, so the step before it is the one to move.
+    if (changes.length === 0) return await this.#moveNow(direction, call);
 
+    try {
       const inverse = await this.#options.write(changes);
       // A write that was made after this call ends redo, even if the node has accepted it before this undo.
       const hasLaterWriteEndedRedo = isUndo && this.#lastWriteCall > call;
       if (inverse.length > 0 && !hasLaterWriteEndedRedo)
-        to.push({ inverses: [Promise.resolve(inverse)], typingTarget: undefined, lastMs: 0, call });
+        insertStep(to, { inverses: [Promise.resolve(inverse)], typingTarget: undefined, lastMs: 0, call });
       return true;
     } catch (error) {
       // The step goes back only after a temporary error. A step that can never be written, for example because it is
       // too large, would block all earlier steps.
-      if ((error as { retry?: boolean }).retry === true) from.splice(at, 0, step);
+      if ((error as { retry?: boolean }).retry === true) insertStep(from, step);
       throw error;
     } finally {
       this.#options.onChange();
     }
   }
+}
+
+/** Keeps a stack in the order of the calls, because the app can write while an undo or a redo waits for the node. */
+function insertStep(stack: Step[], step: Step): void {
+  stack.splice(stack.findLastIndex(({ call }) => call < step.call) + 1, 0, step);
 }
