@@ -1,4 +1,5 @@
 /** What a change writes, how it is taken back, and where its limits lie. */
+import { sha256, utf8 } from "@lattice/model";
 import { MemoryReplica } from "@lattice/testkit";
 import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
@@ -160,9 +161,10 @@ describe("undo", () => {
       files: [before],
       sets: [{ field: "s", add: ["7"], remove: ["8", "9"] }],
     };
+    const hashes = { digest: sha256(utf8('["n","1",[]]')), digestBelow: new Uint8Array() };
     const drafts: Draft[] = [
       { kind: RESTORE, id: "c", expected: { fields: "", files: [] } },
-      { kind: DELETE, id: "b", expected: { fields: "", files: [] }, seen: { ids: [] } },
+      { kind: DELETE, id: "b", expected: { fields: "", files: [], ...hashes }, seen: { ids: [] } },
       { ...reverted, expected: { fields: '{"n":2,"m":2}', files: [after] } },
     ];
     expect(undo).toEqual(drafts.map(changeOf));

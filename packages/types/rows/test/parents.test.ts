@@ -22,6 +22,13 @@ async function related(on: Replica, ...drafts: Draft[]): Promise<rowsV1.Change[]
   return (await on.methods.writeRelated({ changes: drafts.map(changeOf), relations })).undo;
 }
 
+/** An undo from release 0.5 has no hashes, so it deletes a row despite new rows below it. */
+function withoutHashes(undo: readonly rowsV1.Change[]): rowsV1.Change[] {
+  return undo.map((change) =>
+    change.kind === DELETE ? { ...change, expected: { fields: "", files: [] } } : change,
+  );
+}
+
 /** "c" is in "b", which is in "a". */
 async function tree(): Promise<[Replica, Replica]> {
   const ann = replica("ann");
@@ -100,7 +107,7 @@ describe("deleting a parent", () => {
     await write(ann, child("own", "a"));
     await write(ben, child("d", "a"));
     ann.pull(ben);
-    await related(ann, ...redo);
+    await related(ann, ...withoutHashes(redo));
     expect(await shown(ann)).toBe("d<a");
   });
 
@@ -113,7 +120,7 @@ describe("deleting a parent", () => {
     ann.pull(ben);
     await related(ann, ...(await related(ann, { id: "b", fields: { n: 1 } })));
     await write(ann, child("late", "a"));
-    await related(ann, ...undo);
+    await related(ann, ...withoutHashes(undo));
     expect(await shown(ann)).toBe("b<a late<a");
   });
 
@@ -127,7 +134,7 @@ describe("deleting a parent", () => {
     ben.pull(ann);
     await write(ben, { id: "b", fields: { in: "new" } });
     ann.pull(ben);
-    await related(ann, ...undo);
+    await related(ann, ...withoutHashes(undo));
     expect([await shown(ann), await fieldsOf(ann, "c")]).toEqual([wanted, { in: "b", n }]);
   });
 

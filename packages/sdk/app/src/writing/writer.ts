@@ -27,7 +27,7 @@ export interface WriterOptions {
   readonly client: Pick<Methods<RowsClient>, "write" | "writeRelated">;
   /**
    * The refs of the schema that *cascade*: deleting a parent row also hides the rows that refer to it. The store does
-   * not know them, so such a delete must name them.
+   * not know them, so each write names them.
    */
   readonly relations: rowsV1.Relation[];
   /** Throws if this device may not write the change now. */
@@ -283,10 +283,10 @@ export class Writer {
     const deletesParent = changes.some(
       ({ kind, table }) => kind === Kind.DELETE && relations.some(({ parent }) => parent === table),
     );
-    // `writeRelated` is `write` with relations. A node in a tab of release 0.4 lacks it, so only the writes that need
-    // it use it.
+    // A node in a tab of release 0.4 lacks `writeRelated`, and ignores the relations in `write`. Only the delete of a
+    // parent must fail there. A restore needs them too, but only to make its undo spare new rows below it.
     const send = (): Promise<rowsV1.WriteReply> =>
-      deletesParent ? client.writeRelated({ changes, relations }) : client.write({ changes });
+      deletesParent ? client.writeRelated({ changes, relations }) : client.write({ changes, relations });
 
     // Without a barrier, the request leaves at once, and the node takes requests in their order.
     const reply = this.#barrier?.then(send) ?? send();

@@ -76,6 +76,25 @@ describe("a ref that cascades", () => {
     expect([comments.now(), await ann.orphans.ready()]).toEqual([[], []]);
   });
 
+  it("keeps the work of another tab through an undo and a redo", async () => {
+    const { ann } = await scene();
+    const tab = await tabOf(ann);
+    const { columns, cards } = ann.tables;
+    await columns.insert({ id: "c", title: "c" });
+    const column = (await tab.tables.columns.get("c"))!;
+    await column.$set({ title: "ca" });
+    const held = column.$set({ title: "cat" });
+    await ann.undo();
+    await Promise.all([tab.flush(), held]);
+    expect(await columns.get("c")).toMatchObject({ title: "cat" });
+
+    await columns.delete("a");
+    await ann.undo();
+    await tab.tables.cards.insert({ title: "new", column: "a" });
+    await ann.redo();
+    expect(titles(await cards.list({ orderBy: "title" }))).toEqual(["a", "b", "new"]);
+  });
+
   it("reports two folders that were moved into each other, until one moves out", async () => {
     const app = defineApp({ tables: { folders: table({ parent: ref("folders", cascade).optional() }) } });
     await using network = await inMemory(app, "ann", "ben");

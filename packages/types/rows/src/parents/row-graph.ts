@@ -119,12 +119,20 @@ export class RowGraph {
    * because no other write may come between planning the delete and submitting it.
    */
   tipsBelow(name: RowName): RowTip[] {
-    while (this.#unscanned.length > 0 || this.#touched.size > 0) this.#linkSome();
-
     // The loop also visits what it adds to the set, so it finds each descendant once, even in a cycle.
-    const descendants = new Set(this.#vertices.get(name.table)?.get(name.id)?.children);
+    const descendants = new Set(this.#currentChildren(name));
     for (const { children = [] } of descendants) for (const child of children) descendants.add(child);
     return [...descendants].flatMap((row) => this.#writesOf(row).tips.map((tip) => ({ ...tip, row })));
+  }
+
+  /** Like `tipsBelow`, it does not pause. */
+  childrenOf(name: RowName): RowName[] {
+    return [...this.#currentChildren(name)];
+  }
+
+  #currentChildren({ table, id }: RowName): Iterable<Vertex> {
+    while (this.#unscanned.length > 0 || this.#touched.size > 0) this.#linkSome();
+    return this.#vertices.get(table)?.get(id)?.children ?? [];
   }
 
   /** Steps 1 and 2. Returns false if it has stopped for a pause. */

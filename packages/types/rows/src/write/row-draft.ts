@@ -86,6 +86,11 @@ export class RowDraft {
     return this.#exists;
   }
 
+  /** Whether `insert` was called. */
+  get isInserted(): boolean {
+    return this.#insertion !== undefined;
+  }
+
   /** False for a row that was never written. */
   get isDeleted(): boolean {
     const wasWritten = this.stored.existence !== undefined || this.#insertion !== undefined;

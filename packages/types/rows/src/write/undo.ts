@@ -4,12 +4,20 @@
  *
  * Others may write before the undo, and it must leave their work alone. So each change has `expected`, which makes it
  * conditional: a field is reverted only if it still shows what this write gave it, and a missing row is not an error.
- * An inserted row is deleted only if others have written nothing to it beyond the writes listed in `seen`. The elements
- * of sets are reverted whatever they show by then.
+ * An inserted or restored row is deleted only if other devices have written nothing to it beyond the writes listed in
+ * `seen`, and if it and the rows below it still have the hashes in `expected`. The elements of sets are reverted
+ * whatever they show by then.
  */
 import { HEAD_COUNT_MAX, readHeads } from "@lattice/kvstore/internal";
-import { bytesKey, equalBytes } from "@lattice/model";
-import { Change_Kind, type Change, type FileField, type SetChange } from "../gen/lattice/rows/v1/rows.ts";
+import { bytesKey, equalBytes, HASH_BYTES } from "@lattice/model";
+import {
+  Change_Kind,
+  type Change,
+  type Expected,
+  type FileField,
+  type Relation,
+  type SetChange,
+} from "../gen/lattice/rows/v1/rows.ts";
 import { ENTRY_WEIGHT, UNDO_BYTES_MAX } from "../limits.ts";
 import { cellsIn, readCells } from "../state/cells.ts";
 import { fileOf, isFile, isValue, REMOVED } from "../state/content.ts";
@@ -17,8 +25,16 @@ import { CELLS, NO_ELEMENT, rangeUnder, rowKey } from "../state/keys.ts";
 import type { StoredRow } from "../state/stored-row.ts";
 import { lastTextWrites } from "../text/document-name.ts";
 import { byteCount } from "../utf8.ts";
-import type { CellChange, RowDraft } from "./row-draft.ts";
+import { digestOf, digestOfAll } from "./digests.ts";
+import { DraftTree } from "./draft-tree.ts";
+import { RowDraft, type CellChange } from "./row-draft.ts";
 import type { Context } from "./submit.ts";
+
+/** The store before the write, which is the state to which an undo returns. */
+interface Before {
+  readonly context: Context;
+  readonly tree: DraftTree;
+}
 
 /** An estimate for the tags and lengths around a change, or around one of its fields. */
 const OVERHEAD_BYTES = 16;
@@ -27,7 +43,12 @@ const OVERHEAD_BYTES = 16;
  * Takes the drafts of the write, before it is submitted. If the undo would be too large for a reply, this returns no
  * changes at all, and the write cannot be undone.
  */
-export function undoOf(drafts: readonly RowDraft[], context: Context): Change[] {
+export function undoOf(
+  drafts: readonly RowDraft[],
+  context: Context,
+  relations: readonly Relation[],
+): Change[] {
+  const before = { context, tree: new DraftTree(context, relations) };
   const undo: Change[] = [];
   let bytes = 0;
   // The last row comes first, as is usual for an undo. The result of `Write` does not depend on the order of rows.
@@ -39,11 +60,12 @@ export function undoOf(drafts: readonly RowDraft[], context: Context): Change[] 
     for (const { field, element, before, after } of cellChanges)
       bytes += OVERHEAD_BYTES + byteCount(field + field + element + before + after);
 
-    for (const change of undoOfRow(draft, cellChanges, context)) {
+    for (const change of undoOfRow(draft, cellChanges, before)) {
       undo.push(change);
       // `ENTRY_WEIGHT` serves as a generous bound for the size of one id.
       const seenCount = change.seen?.ids.length ?? 0;
       bytes += OVERHEAD_BYTES + byteCount(change.table + change.id) + seenCount * ENTRY_WEIGHT;
+      if (change.kind === Change_Kind.DELETE) bytes += 2 * HASH_BYTES;
     }
     if (bytes > UNDO_BYTES_MAX) return [];
   }
@@ -55,7 +77,7 @@ export function undoOf(drafts: readonly RowDraft[], context: Context): Change[] 
  * insertion over a deleted row has removed that row's fields. Its undo therefore has an update too, which gives them
  * back before the row is deleted again.
  */
-function undoOfRow(draft: RowDraft, cellChanges: readonly CellChange[], context: Context): Change[] {
+function undoOfRow(draft: RowDraft, cellChanges: readonly CellChange[], before: Before): Change[] {
   const { stored } = draft;
   const { table, id } = stored;
   const changes: Change[] = [];
@@ -68,11 +90,23 @@ function undoOfRow(draft: RowDraft, cellChanges: readonly CellChange[], context:
   if (cellChanges.length > 0) add(Change_Kind.UPDATE, reverted(cellChanges));
   if (!stored.exists && draft.exists)
     add(Change_Kind.DELETE, {
-      expected: { fields: "", files: [] },
+      expected: expectedAtDelete(draft, before),
       // A row that was restored or replaced may have earlier writes of others, which must not prevent this delete.
-      seen: { ids: writesOfOthers(stored, context) },
+      seen: { ids: writesOfOthers(stored, before.context) },
     });
   return changes;
+}
+
+function expectedAtDelete(draft: RowDraft, { context: { read }, tree }: Before): Expected {
+  const { stored } = draft;
+  // The undo first gives a row that was deleted its earlier contents back. A new row keeps those of the write.
+  const digest = digestOf(stored.existence === undefined ? draft : new RowDraft(read, stored));
+  const expected = { fields: "", files: [], digest };
+  // An empty hash matches nothing, so an inserted row may have only those rows below it that an earlier delete hid.
+  if (draft.isInserted) return { ...expected, digestBelow: new Uint8Array() };
+  // Released apps name no relations in a restore, so the rows below are then unknown.
+  if (!tree.canHaveChildren(stored)) return expected;
+  return { ...expected, digestBelow: digestOfAll(read, tree.rowsBelow(stored)) };
 }
 
 /**

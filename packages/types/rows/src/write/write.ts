@@ -4,8 +4,11 @@
  * that undo the write.
  *
  * A change with `expected` is *conditional*, as those of an undo or a redo are. It skips whatever others have changed
- * since, instead of failing. `seen` lists the ids of writes that the caller knows. An edit with `seen` replaces only
- * those versions of a field and this device's own, so that the others stay as a conflict.
+ * since, instead of failing. A conditional delete *spares* a row in or below which others have written, and none of
+ * that row's conditional changes then applies.
+ *
+ * `seen` lists the ids of writes that the caller knows. An edit with `seen` replaces only those versions of a field and
+ * this device's own, so that the others stay as a conflict.
  *
  * `relations` name the fields that refer to a parent row. Deleting a parent does not write its child rows. Instead, it
  * puts *marks* into the parent's set `SEEN_FIELD`. Each mark covers one device's writes up to some point. Readers hide
@@ -22,15 +25,17 @@ import {
   type WriteRequest,
 } from "../gen/lattice/rows/v1/rows.ts";
 import { parseJson, parseObject } from "../json.ts";
-import { checkFieldName, idProblem } from "../names.ts";
+import { checkFieldName } from "../names.ts";
 import { graphOf } from "../parents/hidden.ts";
 import type { RowTip } from "../parents/row-graph.ts";
-import { marksFor, uncovered } from "../parents/seen.ts";
+import { marksFor, uncovered, writesOf } from "../parents/seen.ts";
 import { shownName } from "../rules.ts";
-import { isValue, REMOVED, valueOf } from "../state/content.ts";
+import { REMOVED } from "../state/content.ts";
 import { rowKey, SEEN_FIELD, type RowName } from "../state/keys.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { contentsOf, elementOf } from "./contents.ts";
+import { digestOf, digestOfAll } from "./digests.ts";
+import { DraftTree } from "./draft-tree.ts";
 import { erasedError, isErased } from "./erased.ts";
 import { RowDraft, type Scope } from "./row-draft.ts";
 import { submitDrafts, type Context } from "./submit.ts";
@@ -48,14 +53,34 @@ export async function write(
   // The plan runs again if the node first has to fetch a file. The undo must be that of the last run, which is
   // submitted.
   await submitDrafts(context, () => {
-    const drafts = new Transaction(context, relations).run(changes);
-    undo = undoOf(drafts, context);
+    const drafts = draftsOf(context, { changes, relations });
+    undo = undoOf(drafts, context, relations);
     return drafts;
   });
   return { undo };
 }
 
+/** A row that is spared can make a delete of its parent spare that too. So this repeats until no further one is. */
+function draftsOf(context: Context, { changes, relations }: WriteRequest): RowDraft[] {
+  for (let remaining = changes; ;) {
+    const transaction = new Transaction(context, relations);
+    const drafts = transaction.run(remaining);
+    const { spared } = transaction;
+    if (spared.size === 0) return drafts;
+    remaining = remaining.filter((change) => !isConditional(change) || !spared.has(rowKey(change)));
+  }
+}
+
+/** A row that an undo or a redo deletes, with what it may have below it. */
+interface UndoneParent {
+  readonly digestBelow: Uint8Array | undefined;
+  /** The marks of the earlier delete that this one repeats. */
+  readonly marks: readonly string[];
+}
+
 class Transaction {
+  /** The `rowKey` of each row that a conditional delete must leave. If there are any, the drafts are invalid. */
+  readonly spared = new Set<string>();
   readonly #context: Context;
   readonly #relations: readonly Relation[];
   /** By `rowKey`. It also has the rows that were only looked at, whose drafts write nothing. */
@@ -64,12 +89,13 @@ class Transaction {
    * The rows that an undo could not restore, because an erasure has emptied them. Their further changes are skipped.
    */
   readonly #erased = new Set<RowDraft>();
-  /** The parents that an undo or a redo deletes. */
-  readonly #undoneParents = new Set<RowDraft>();
+  readonly #undoneParents = new Map<RowDraft, UndoneParent>();
+  readonly #tree: DraftTree;
 
   constructor(context: Context, relations: readonly Relation[]) {
     this.#context = context;
     this.#relations = relations;
+    this.#tree = new DraftTree(context, relations, this.#drafts);
   }
 
   /** Returns the drafts to submit. */
@@ -93,6 +119,9 @@ class Transaction {
         `"${shownName(to.table)}" has no row "${to.id}", to which ${from.label} refers`,
       );
     }
+
+    for (const [{ stored }, parent] of this.#undoneParents)
+      if (this.#hasNewWorkBelow(stored, parent)) this.spared.add(rowKey(stored));
 
     return [...this.#drafts.values()].filter((draft) => !this.#wouldHideSharedRow(draft));
   }
@@ -134,15 +163,31 @@ class Transaction {
   }
 
   #delete(draft: RowDraft, change: Change): void {
-    // A conditional delete leaves the row alone if it has a write of another device that `seen` does not list. For any
-    // other delete, `idsOfOthers` is empty, so it always passes.
-    const seenIds = new Set(change.seen?.ids.map(bytesKey));
-    const idsOfOthers = isConditional(change) ? writesOfOthers(draft.stored, this.#context) : [];
-    if (idsOfOthers.every((id) => seenIds.has(bytesKey(id)))) draft.delete();
+    if (isConditional(change) && this.#hasNewWork(draft, change)) this.spared.add(rowKey(change));
+    else draft.delete();
 
     // A row that was already deleted gets marks too. So by deleting it again, a user hides the child rows that have
     // arrived since.
     if (draft.isDeleted) this.#markChildRows(draft, change);
+  }
+
+  /** Whether a row has other contents than expected, or a write of another device that `seen` does not list. */
+  #hasNewWork(draft: RowDraft, { expected, seen }: Change): boolean {
+    if (expected?.digest !== undefined && !equalBytes(expected.digest, digestOf(draft))) return true;
+    const seenIds = new Set(seen?.ids.map(bytesKey));
+    return writesOfOthers(draft.stored, this.#context).some((id) => !seenIds.has(bytesKey(id)));
+  }
+
+  /**
+   * The marks alone would not do, because undoing and redoing the user's own steps writes the rows again. The hash alone
+   * would not do either, because it also differs if a row has only left.
+   */
+  #hasNewWorkBelow(parent: RowName, { digestBelow, marks }: UndoneParent): boolean {
+    if (digestBelow === undefined) return false;
+    const { read } = this.#context;
+    const rows = this.#tree.rowsBelow(parent);
+    const tips = rows.flatMap(({ stored }) => writesOf(read, stored).tips);
+    return uncovered(marks, tips).length > 0 && !equalBytes(digestBelow, digestOfAll(read, rows));
   }
 
   #restore(draft: RowDraft, change: Change): boolean {
@@ -162,13 +207,13 @@ class Transaction {
    * its present marks cover need no new ones.
    */
   #markChildRows(draft: RowDraft, change: Change): void {
-    const isParentTable = this.#relations.some(({ parent }) => parent === draft.stored.table);
-    if (!isParentTable) return;
+    if (!this.#tree.canHaveChildren(draft.stored)) return;
+    const marks = [...draft.elements(SEEN_FIELD)];
     const isUndoOrRedo = isConditional(change);
-    if (isUndoOrRedo) this.#undoneParents.add(draft);
+    if (isUndoOrRedo) this.#undoneParents.set(draft, { digestBelow: change.expected?.digestBelow, marks });
 
     const graph = graphOf(this.#context, this.#relations);
-    const tips = uncovered(draft.elements(SEEN_FIELD), graph.tipsBelow(draft.stored));
+    const tips = uncovered(marks, graph.tipsBelow(draft.stored));
     for (const mark of marksFor(isUndoOrRedo ? this.#onlyOwnWork(tips) : tips)) draft.add(SEEN_FIELD, mark);
   }
 
@@ -196,16 +241,7 @@ class Transaction {
     const ancestors = new Set([draft]);
     for (const ancestor of ancestors) {
       if (this.#undoneParents.has(ancestor)) return writesOfOthers(draft.stored, this.#context).length > 0;
-      // A deleted row links to no parent, so the walk ends there, as it does for readers.
-      if (!ancestor.exists) continue;
-      for (const { table, field, parent } of this.#relations) {
-        if (table !== ancestor.stored.table) continue;
-        const content = ancestor.content(field);
-        // The field can have any content. Only a valid id names a parent.
-        const id = isValue(content) ? valueOf(content) : undefined;
-        if (typeof id === "string" && idProblem(id) === undefined)
-          ancestors.add(this.#draft({ table: parent, id }));
-      }
+      for (const parent of this.#tree.parentsOf(ancestor)) ancestors.add(this.#draft(parent));
     }
     return false;
   }

@@ -922,7 +922,8 @@ export interface Change {
     /**
      * If set, a field changes only if it still shows what it shows in here, and a missing row is not an error. A deletion then
      * does nothing if the row shows a write of another member that is not in `seen`. Each rich text counts as such a
-     * write. An insertion does nothing if the row exists or is deleted.
+     * write. If a deletion does nothing, neither do the row's other changes with this field. An insertion does nothing if the
+     * row exists or is deleted.
      *
      * @generated from protobuf field: lattice.rows.v1.Expected expected = 10
      */
@@ -1025,6 +1026,18 @@ export interface Expected {
      * @generated from protobuf field: repeated lattice.rows.v1.FileField files = 2
      */
     files: FileField[];
+    /**
+     * From `undo`: a deletion does nothing unless the row's values, sets and files have this hash.
+     *
+     * @generated from protobuf field: optional bytes digest = 3
+     */
+    digest?: Uint8Array;
+    /**
+     * From `undo`: a deletion does nothing unless the rows below it have this hash, or an earlier deletion has seen them all.
+     *
+     * @generated from protobuf field: optional bytes digest_below = 4
+     */
+    digestBelow?: Uint8Array;
 }
 /**
  * @generated from protobuf message lattice.rows.v1.FollowRequest
@@ -4849,7 +4862,9 @@ class Expected$Type extends MessageType<Expected> {
     constructor() {
         super("lattice.rows.v1.Expected", [
             { no: 1, name: "fields", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.json": "object" } },
-            { no: 2, name: "files", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => FileField }
+            { no: 2, name: "files", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => FileField },
+            { no: 3, name: "digest", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "digest_below", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<Expected>): Expected {
@@ -4871,6 +4886,12 @@ class Expected$Type extends MessageType<Expected> {
                 case /* repeated lattice.rows.v1.FileField files */ 2:
                     message.files.push(FileField.internalBinaryRead(reader, reader.uint32(), options));
                     break;
+                case /* optional bytes digest */ 3:
+                    message.digest = reader.bytes();
+                    break;
+                case /* optional bytes digest_below */ 4:
+                    message.digestBelow = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -4889,6 +4910,12 @@ class Expected$Type extends MessageType<Expected> {
         /* repeated lattice.rows.v1.FileField files = 2; */
         for (let i = 0; i < message.files.length; i++)
             FileField.internalBinaryWrite(message.files[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        /* optional bytes digest = 3; */
+        if (message.digest !== undefined)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.digest);
+        /* optional bytes digest_below = 4; */
+        if (message.digestBelow !== undefined)
+            writer.tag(4, WireType.LengthDelimited).bytes(message.digestBelow);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
