@@ -1,4 +1,4 @@
-import { between } from "@lattice/app";
+import { moveRow } from "@lattice/app";
 import { useLive, useRows, useTeam } from "@lattice/react";
 import { useState } from "react";
 import { app, type Column, type Issue } from "./app.ts";
@@ -32,8 +32,10 @@ export function Board({ columns, openId, onOpen }: Props) {
 
   function move(issue: Issue, to: Place) {
     const column = columns[to.list]!;
-    const others = issuesIn(column).filter(({ id }) => id !== issue.id);
-    void issue.$set({ column: column.id, rank: between(others[to.at - 1]?.rank, others[to.at]?.rank) });
+    void team.transaction(() => {
+      void issue.$set({ column: column.id });
+      void moveRow(team, issue, { list: issuesIn(column), to: to.at, orderBy: "rank" });
+    });
     setLastMove(`${issue.title} is number ${to.at + 1} in ${column.name}.`);
   }
 

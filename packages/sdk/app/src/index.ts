@@ -54,6 +54,7 @@ export type {
 export { between, order, type OrderField } from "./schema/order.ts";
 export { storedAs } from "./schema/stored-as.ts";
 export type { LiveRows, RowsSnapshot } from "./tables/live-rows.ts";
+export { moveRow, type MoveRowOptions } from "./tables/move-row.ts";
 export type { RowOf, Table } from "./tables/table.ts";
 export type { AppSchema, Team, TeamStatus } from "./team.ts";
 export type { JsonStore } from "./types/json-store.ts";

@@ -36,18 +36,8 @@ export const MISSING_RANK = "001";
 let lastMs = 0;
 
 /**
- * Describes a field to sort by, for drag and drop. A new row goes last, and {@link between} moves a row. If two members
+ * Describes a field to sort by, for drag and drop. A new row goes last, and `moveRow` moves a row. If two members
  * move the same row at once, one move wins, and `$conflicts` does not list the other.
- *
- * @example
- * ```ts
- * import { between } from "@lattice/app";
- *
- * // The table has the field `rank: order()`. This moves its second row to the top.
- * const { tasks } = team.tables;
- * const [first, second] = await tasks.list({ orderBy: "rank" });
- * if (first && second) await tasks.update(second.id, { rank: between(undefined, first.rank) });
- * ```
  */
 export function order(): OrderField {
   // A new row has no value, so the default of the parameter gives it a new rank.
@@ -57,9 +47,20 @@ export function order(): OrderField {
 }
 
 /**
- * Returns a value for an {@link order} field that sorts between those of two rows. `above` is that of the row that
- * comes first, and `below` that of the next row. At an end of the list, pass undefined for the missing neighbour. If
- * `below` is not greater than `above`, the result comes directly after `above`.
+ * Returns a value for an {@link order} field that sorts between those of two rows, which may come in either order.
+ * Without `above` the result is lower than `below`, and without `below` it is higher than `above`. If both are equal,
+ * it warns, and the result comes directly after them. To move a row, prefer `moveRow`, which also handles that case
+ * and the ends of a descending list.
+ *
+ * @example
+ * ```ts
+ * import { between } from "@lattice/app";
+ *
+ * // The table has the field `rank: order()`. This adds a row at its top.
+ * const { tasks } = team.tables;
+ * const [first] = await tasks.list({ orderBy: "rank", limit: 1 });
+ * await tasks.insert({ title: "Buy milk", rank: between(undefined, first?.rank) });
+ * ```
  */
 export function between(above: string | undefined, below: string | undefined): string {
   if ([above, below].some((rank) => rank !== undefined && !isRank(rank)))
@@ -70,9 +71,11 @@ export function between(above: string | undefined, below: string | undefined): s
 
   const low = above ?? START_OF_LIST;
   if (below === undefined) return rankAtEnd(low);
-  // Rows can have equal ranks, such as `MISSING_RANK`, and nothing fits between those.
-  const start = low < below ? prefixBetween(low, below) : low;
-  return start + randomEnd();
+  if (low < below) return prefixBetween(low, below) + randomEnd();
+  if (low > below) return prefixBetween(below, low) + randomEnd();
+  // oxlint-disable-next-line no-console
+  console.warn("Lattice: nothing fits between two rows with the same rank: use moveRow(), which makes room");
+  return low + randomEnd();
 }
 
 /** A row that moves to the end gets a rank like a new row, if that sorts after `last`. */

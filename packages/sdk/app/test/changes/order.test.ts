@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
 import { between, defineApp, order, table } from "../../src/index.ts";
 import { inMemory } from "../../src/memory.ts";
@@ -25,13 +25,26 @@ it("finds room beside any rank, and refuses other values", () => {
     between(undefined, first),
     first,
     "a",
-    between("a", "a"),
+    between("a", "a1"),
+    "a1",
     "b",
     last,
     between(last, undefined),
   ];
   expect(ranks).toEqual([...new Set(ranks)].sort());
   expect(() => between(undefined, "0")).toThrow("two values of an order() field");
+});
+
+it("takes the neighbours in either order", () => {
+  const ranks = ["a", between("b", "a"), "b"];
+  expect(ranks).toEqual([...new Set(ranks)].sort());
+});
+
+it("warns that nothing fits between equal ranks, and gives one right after them", () => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
+  onTestFinished(() => warn.mockRestore());
+  expect(between("a", "a")).toMatch(/^a.{4}$/);
+  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining("use moveRow()"));
 });
 
 it("puts new rows last, and shows a conflict only for two different new columns", async () => {
