@@ -17,7 +17,10 @@ export class DraftTree {
   /** The drafts by the `rowKey` of each of their parents. Only a write that asks for them pays for this. */
   #draftsByParent: Map<string, { readonly draft: RowDraft }[]> | undefined;
 
-  /** The drafts are by `rowKey`, and must be complete at the first call of `rowsBelow`. Without any, the tree is as stored. */
+  /**
+   * The drafts are by `rowKey`, and must be complete at the first call of `rowsBelow`. Without any, the tree is as
+   * stored.
+   */
   constructor(
     context: Context,
     relations: readonly Relation[],

@@ -179,8 +179,8 @@ class Transaction {
   }
 
   /**
-   * The marks alone would not do, because undoing and redoing the user's own steps writes the rows again. The hash alone
-   * would not do either, because it also differs if a row has only left.
+   * The marks alone would not do, because undoing and redoing the user's own steps writes the rows again. The hash
+   * alone would not do either, because it also differs if a row has only left.
    */
   #hasNewWorkBelow(parent: RowName, { digestBelow, marks }: UndoneParent): boolean {
     if (digestBelow === undefined) return false;

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { Cycles } from "../src/parents/cycles.ts";
+import { Cycles } from "../../src/parents/cycles.ts";
 import {
   changeOf,
   DELETE,
@@ -11,7 +11,7 @@ import {
   write,
   type Draft,
   type Replica,
-} from "./replicas.ts";
+} from "../replicas.ts";
 
 const relations = [
   { table: "t", field: "in", parent: "t" },
@@ -22,7 +22,8 @@ const move = (id: string, parent: string): Draft => ({ id, fields: { in: parent 
 
 /** Ann and Ben both have the rows "a" to "d" of "t", and "x" of "u". None has a parent. */
 async function apart(): Promise<[Replica, Replica]> {
-  const [ann, ben] = [replica("ann"), replica("ben")];
+  const ann = replica("ann");
+  const ben = replica("ben");
   await write(ann, ...[..."abcd"].map((id) => ({ kind: INSERT, id })), { kind: INSERT, table: "u", id: "x" });
   ben.pull(ann);
   return [ann, ben];

@@ -1,7 +1,7 @@
 /** All tabs of a device write as one author, so here a further write of Ann's stands for another tab. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import type { rowsV1 } from "../src/index.ts";
+import type { rowsV1 } from "../../src/index.ts";
 import {
   changeOf,
   DELETE,
@@ -14,7 +14,7 @@ import {
   write,
   type Draft,
   type Replica,
-} from "./replicas.ts";
+} from "../replicas.ts";
 
 const relations = [{ table: "t", field: "in", parent: "t" }];
 const child = (id: string, parent: string): Draft => ({ kind: INSERT, id, fields: { in: parent } });
@@ -85,7 +85,8 @@ describe.each<[string, (on: Replica) => Promise<rowsV1.Change[]>]>([
   });
 
   it("keeps the row if another member has added one below it", async () => {
-    const [ann, ben] = [await withOtherRow(), replica("ben")];
+    const ann = await withOtherRow();
+    const ben = replica("ben");
     const inverse = await step(ann);
     ben.pull(ann);
     await write(ben, child("new", "a"));

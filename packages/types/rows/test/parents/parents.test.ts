@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { rows, type rowsV1 } from "../src/index.ts";
-import { hasSeen, type Mark } from "../src/parents/seen.ts";
+import { rows, type rowsV1 } from "../../src/index.ts";
+import { hasSeen, type Mark } from "../../src/parents/seen.ts";
 import {
   changeOf,
   DELETE,
@@ -13,7 +13,7 @@ import {
   write,
   type Draft,
   type Replica,
-} from "./replicas.ts";
+} from "../replicas.ts";
 
 const relations = [{ table: "t", field: "in", parent: "t" }];
 const child = (id: string, parent: string): Draft => ({ kind: INSERT, id, fields: { in: parent } });
