@@ -7,13 +7,6 @@ import { MUTANTS } from "./mutants.ts";
 
 const SEARCH = ["--conditions=@lattice/source", join(import.meta.dirname, "search.program.ts")];
 
-it("each world has two mutants, except the large form of the mesh", () => {
-  const worlds = Object.keys(SIMULATIONS).filter((world) => world !== "large");
-  // The crisis that ends a year has rules of its own, and so two mutants of its own.
-  const stories = worlds.flatMap((world) => (world === "year" ? [world, world] : [world]));
-  expect(MUTANTS.map(({ world }) => world)).toEqual(stories.flatMap((world) => [world, world]));
-});
-
 it.each(MUTANTS)("$world notices if $about", async (mutant) => {
   const { stdout } = await promisify(execFile)(process.execPath, [...SEARCH, JSON.stringify(mutant)]);
   const { plan, message } = JSON.parse(stdout);

@@ -57,8 +57,8 @@ export const MUTANTS: readonly Mutant[] = [
     world: "year",
     about: "a former member is told nothing that helps",
     file: "packages/node/src/features/membership/joining/refusals.ts",
-    find: 'advice("ask-readmission",',
-    replace: 'advice("list-members",',
+    find: 'advice("ask-readmission", "ask an admin to readmit you")',
+    replace: 'advice("list-members", "ask an admin to readmit you")',
   },
   {
     world: "year",
@@ -78,7 +78,7 @@ export const MUTANTS: readonly Mutant[] = [
     world: "table",
     about: "a deletion leaves the account as it is",
     file: "packages/node/src/features/membership/account/leaving/delete-account.ts",
-    find: 'await own.ports.lifecycle.setStatus(account, "destroyed");',
+    find: 'await lifecycle.setStatus(own.entry!, "destroyed");',
     replace: "",
   },
   {
