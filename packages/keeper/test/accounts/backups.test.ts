@@ -94,7 +94,12 @@ describe("a keeper that was restored to before a removal, and still bars the per
     mesh.network.cut("keeper", ann.name);
     await ann.start();
     const { failures } = await next.client.node.recoverAccount({ phrase });
-    expect(failures).toEqual([expect.stringContaining("no present member")]);
+    const [team] = await teamsOf(next);
+    // Ann may refuse the join. Or the imported copy admits the device first, and Ann then refuses its sync.
+    expect([team, team === "flat: ended" ? findingsOf(next) : failures.join()]).toBeOneOf([
+      ["flat: missing", expect.stringContaining("no present member")],
+      ["flat: ended", expect.stringContaining("who is no longer a member")],
+    ]);
   });
 
   it("leaves the role unconfirmed if no member answers", async () => {
