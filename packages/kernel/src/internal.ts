@@ -22,6 +22,7 @@ export { isMerge, withCitations } from "./log/citations.ts";
 export { lostLog } from "./log/lost-log.ts";
 export type { ArchiveFinder } from "./past/archived-state.ts";
 export { Past } from "./past/past.ts";
+export type { RestoreReport } from "./past/restore.ts";
 export { verifyLog } from "./repair/verify.ts";
 export { agreementOps } from "./state/agreement.ts";
 export { decodePayload, openPayload } from "./state/payload.ts";

@@ -17,7 +17,9 @@ import { explain } from "./explain.ts";
 import { history } from "./history.ts";
 import { applyCutOp, applyOp, describeOp, KEYS, namesFile, replaceIds, undoOp } from "./kv-op.ts";
 import { answer } from "./past/answer.ts";
+import { compare } from "./past/compare.ts";
 import { restoreKeys } from "./past/restore-keys.ts";
+import { revertKeys } from "./past/revert-keys.ts";
 import { conflicts, count, get, inspect, list, listKeys } from "./queries.ts";
 import { getVersion, restore } from "./versions.ts";
 import { recreate } from "./recreate.ts";
@@ -50,9 +52,9 @@ export const kvstore = defineStore({
   undo: undoOp,
   isObsolete: obsoleteRegisterRows(KEYS),
   commands: { put, delete: remove, deletePrefix, batch, restore, resolve },
-  queries: { get, getVersion, list, listKeys, search, count, conflicts, inspect, history },
+  queries: { compare, get, getVersion, list, listKeys, search, count, conflicts, inspect, history },
   streams: { watch },
-  past: { answer, restore: restoreKeys },
+  past: { answer, restore: restoreKeys, revert: revertKeys },
   explain,
   describe: describeOp,
 });

@@ -58,6 +58,13 @@ export const PAST_HEAD_COUNT_MAX = 64;
 export const RESTORE_STEP_COUNT_MAX = 250;
 export const RESTORE_STEP_BYTES_MAX = 256 << 10;
 
+/** The pairs of one `compare`, and the part of each old value that it returns. */
+export const COMPARE_COUNT_MAX = 1000;
+export const COMPARE_VALUE_BYTES_MAX = 1024;
+/** The versions of a key among which `compare` looks for a value, and the writes of keys that one call decodes for that. */
+export const COMPARE_VERSION_COUNT_MAX = 32;
+export const COMPARE_DECODED_COUNT_MAX = 20_000;
+
 export const SEARCH_COUNT_DEFAULT = 100;
 /** Keys that a search reads without a pause. */
 export const SEARCH_STEP_COUNT_MAX = 2000;

@@ -41,7 +41,7 @@ export {
   type Methods,
   type ServiceClass,
 } from "./methods.ts";
-export type { PastQuery, PastUse, RestoredItem, RestoreTask } from "./past-use.ts";
+export type { PastQuery, PastUse, RestoredItem, RestoreTask, RevertTask } from "./past-use.ts";
 export {
   checkPresence,
   PRESENCE_KEY_BYTES_MAX,

@@ -1,6 +1,6 @@
 import type { Hlc } from "@lattice/model";
 import type { CommandContext, QueryContext } from "./context.ts";
-import type { StateReader } from "./state.ts";
+import type { Op, StateReader } from "./state.ts";
 
 /** What a store type adds to reading the past. Without it, every query works on a replay of the log, and nothing can be restored. */
 export interface PastUse<Payload> {
@@ -14,6 +14,14 @@ export interface PastUse<Payload> {
    * each step after it has written them.
    */
   restore?(context: CommandContext<Payload>, task: RestoreTask): AsyncIterable<readonly RestoredItem[]>;
+  /**
+   * Submits operations that take some earlier ones back, and leaves alone what was changed since. Works in steps, like
+   * `restore`.
+   */
+  revert?(
+    context: CommandContext<Payload>,
+    task: RevertTask<Payload>,
+  ): AsyncIterable<readonly RestoredItem[]>;
 }
 
 export interface PastQuery {
@@ -33,6 +41,15 @@ export interface RestoreTask {
   readonly dryRun: boolean;
 }
 
+export interface RevertTask<Payload> {
+  /** The operations to take back, latest first. It can be read once. */
+  readonly ops: Iterable<Op<Payload>>;
+  /** The state that the store would have had without them, at the time of the latest. */
+  readonly past: StateReader;
+  /** Yield the same items, but submit nothing. */
+  readonly dryRun: boolean;
+}
+
 /** Something that exists in the earlier state or in today's, such as a key. */
 export interface RestoredItem {
   readonly subject: Uint8Array;
@@ -40,4 +57,6 @@ export interface RestoredItem {
   readonly action: "added" | "changed" | "deleted" | "unchanged" | "missing-file";
   /** It had several values then, and gets the one that was shown. */
   readonly hadConflict?: boolean;
+  /** Only in a revert: all or a part of it was changed again since, and that change stays. */
+  readonly keepsLaterChange?: boolean;
 }

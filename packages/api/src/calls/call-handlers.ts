@@ -13,22 +13,22 @@ export async function call(
   node: NodeCore,
   request: daemon.CallRequest,
   signal: AbortSignal,
-): Promise<WithReasons<Pick<daemon.CallReply, "message" | "warnings">>> {
+): Promise<WithReasons<Pick<daemon.CallReply, "message" | "warnings" | "writes">>> {
   const { store, method: name, message, stale } = request;
   const opened = node.open(store);
   const { info, kind } = methodOf(opened, name);
   await node.noticeClock();
-  let hasWritten = false;
+  const writes: daemon.OwnWrite[] = [];
   let reply: object;
   try {
     reply = await stateOf(opened).call(info.localName, decodeStoreRequest(info.I, message, name), {
       signal,
       stale,
-      onWritten: () => (hasWritten = true),
+      onWritten: ({ hash }, seq) => writes.push({ hash, seq: BigInt(seq) }),
     });
   } catch (error) {
     const known = LatticeError.from(error);
-    const isUntouched = known.code === "closed" && !hasWritten;
+    const isUntouched = known.code === "closed" && writes.length === 0;
     if (!isUntouched && !isRepaired(known, kind)) throw error;
     // A slow call may notice a switch only after its end.
     const switched = node.whenReopened(store);
@@ -38,7 +38,11 @@ export async function call(
   }
   // Otherwise, the reply could include a warning that no longer applies a moment later.
   if (kind === "command") await node.settleTimes(opened);
-  return { message: info.O.toBinary(reply), warnings: opened.isOpen ? node.storeWarnings(opened) : [] };
+  return {
+    message: info.O.toBinary(reply),
+    warnings: opened.isOpen ? node.storeWarnings(opened) : [],
+    writes,
+  };
 }
 
 /** Whether a call has met a damaged state, and can run again on the new one. A command may have written already. */

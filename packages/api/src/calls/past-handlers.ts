@@ -1,6 +1,6 @@
 /** Reads and restores the past of a store. Pages serve these handlers too, and load them on first use. */
 import type { Store } from "@lattice/kernel";
-import { Past, type ArchiveFinder } from "@lattice/kernel/internal";
+import { Past, type ArchiveFinder, type RestoreReport } from "@lattice/kernel/internal";
 import { LatticeError } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
@@ -51,6 +51,32 @@ export async function restoreStore(
     ...archivesOf(node, opened),
   });
   await node.settleTimes(opened);
+  return {
+    ...fieldsOf(report),
+    undoMs: BigInt(report.undoMs ?? 0),
+    warnings: opened.isOpen ? node.storeWarnings(opened) : [],
+  };
+}
+
+export async function revertWrites(
+  node: NodeCore,
+  { store, writes, dryRun }: daemon.RevertRequest,
+  signal: AbortSignal,
+): Promise<WithReasons<daemon.RevertReply>> {
+  const opened = node.open(store);
+  await node.noticeClock();
+  const report = await pastOf(node).revert(opened, { writes, dryRun, signal });
+  await node.settleTimes(opened);
+  return {
+    ...fieldsOf(report),
+    keptCount: report.keptCount,
+    kept: report.kept,
+    warnings: opened.isOpen ? node.storeWarnings(opened) : [],
+  };
+}
+
+/** The fields that the replies of a restore and of a revert share. */
+function fieldsOf(report: RestoreReport): Omit<daemon.RestoreStoreReply, "undoMs" | "warnings"> {
   const { counts } = report;
   return {
     addedCount: counts.added,
@@ -65,8 +91,6 @@ export async function restoreStore(
       hadConflict,
     })),
     missingFiles: report.missingFiles,
-    undoMs: BigInt(report.undoMs ?? 0),
-    warnings: opened.isOpen ? node.storeWarnings(opened) : [],
   };
 }
 

@@ -27,7 +27,7 @@ import { CANDIDATES_MAX } from "../limits.ts";
 import { pageOf } from "../list-page.ts";
 import { listPeers, why } from "../members/peers.ts";
 import { REFUSES_DEVICE } from "../members/standing-text.ts";
-import { callAt, restoreStore } from "../calls/past-handlers.ts";
+import { callAt, restoreStore, revertWrites } from "../calls/past-handlers.ts";
 import { pipeline } from "../calls/pipeline.ts";
 import { pruningHandlers, toWindow } from "./pruning-handlers.ts";
 import { receiptsReply } from "../members/receipts-reply.ts";
@@ -71,6 +71,7 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     pipeline: (request, { signal }) => pipeline(node, request, signal),
     callAt: (request, { signal }) => callAt(node, request, signal),
     restore: (request, { signal }) => restoreStore(node, request, signal),
+    revert: (request, { signal }) => revertWrites(node, request, signal),
     ...backupHandlers(node),
     ...fileHandlers(node),
     ...operationHandlers(node, OF_STORES),

@@ -35,6 +35,7 @@ import type {
   StoreMethod,
   StoreType,
   StreamContext,
+  Submitted,
 } from "@lattice/store";
 import { assertMayCall, ownRole } from "./call-permission.ts";
 import { decodeOps } from "../state/decode-ops.ts";
@@ -75,7 +76,7 @@ interface UnaryOptions extends CallOptions {
   /** Replaces the store's own `submit` for this call. */
   readonly submit?: CommandContext<unknown>["submit"];
   /** Called as soon as the log has a write of this call, unless `submit` is given. */
-  readonly onWritten?: () => void;
+  readonly onWritten?: (written: Submitted, seq: number) => void;
 }
 
 /** What calls on an earlier state share with those on today's. */

@@ -20,7 +20,7 @@ interface WriterOptions {
 
 export interface WriteOptions {
   /** Called as soon as the log has the write. */
-  readonly onWritten?: ((written: Submitted) => void) | undefined;
+  readonly onWritten?: ((written: Submitted, seq: number) => void) | undefined;
   /** See `Replica.submit`. */
   readonly cites?: readonly IntentionId[] | undefined;
 }
@@ -91,7 +91,7 @@ export class Writer {
     );
     commits.note(outcome);
     const submitted = { id: intention.id, hash: intention.hash };
-    onWritten?.(submitted);
+    onWritten?.(submitted, intention.seq);
     await commits.commit();
     return submitted;
   }

@@ -19,13 +19,16 @@ export class Basis {
   readonly store: Store;
   /** Writes of the store type with a greater timestamp do not count. */
   readonly until: Hlc;
+  /** Neither do these writes, by `bytesKey` of their ids. */
+  readonly without: ReadonlySet<string> | undefined;
   readonly #refoldCount: number;
   /** Later records have not been looked at. */
   #head: LogHead;
 
-  constructor(store: Store, until: Hlc) {
+  constructor(store: Store, until: Hlc, without?: ReadonlySet<string>) {
     this.store = store;
     this.until = until;
+    this.without = without;
     this.#refoldCount = store.replica.projection.refoldCount;
     this.#head = store.log.head;
   }

@@ -4,7 +4,7 @@
  * The state at a time is the fold of the writes dated up to then, with today's verdicts. So a write that is cut today never
  * shows, and a late write can change the past.
  */
-import { LatticeError, type Hlc } from "@lattice/model";
+import { bytesKey, idTimestamp, LatticeError, type Hlc } from "@lattice/model";
 import type { PastQuery, QueryContext, StoreMethod } from "@lattice/store";
 import { toMessage } from "../base/to-message.ts";
 import { assertMayCall } from "../driver/call-permission.ts";
@@ -12,8 +12,9 @@ import { stateOf } from "../driver/state.ts";
 import type { Store } from "../driver/store.ts";
 import { withArchivedState, type ArchivedState, type ArchiveFinder } from "./archived-state.ts";
 import { isBeforeSnapshot, lastTimestampAt } from "./moment.ts";
+import { findWrites } from "./named-writes.ts";
 import { pastContext, withoutPresence } from "./past-context.ts";
-import { assertRestorable, restoreFrom, type RestoreReport } from "./restore.ts";
+import { assertRestorable, emptyReport, restoreFrom, runSteps, type RestoreReport } from "./restore.ts";
 import { ScratchStates } from "./scratch-states.ts";
 
 interface AtOptions {
@@ -32,6 +33,13 @@ interface PastCall extends AtOptions {
 interface RestoreOptions extends AtOptions {
   readonly prefix: Uint8Array;
   readonly dryRun: boolean;
+}
+
+interface RevertOptions {
+  /** Hashes, or ranges of them; see named-writes.ts. */
+  readonly writes: readonly string[];
+  readonly dryRun: boolean;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** One instance bounds the scratch states of all stores that it is used with. It needs no closing. */
@@ -77,6 +85,37 @@ export class Past {
     if (until >= store.log.head.maxTimestamp)
       return await restoreFrom(store, { ...task, past: stateOf(store).tables });
     return await this.#states.with({ store, until, signal }, (past) => restoreFrom(store, { ...task, past }));
+  }
+
+  /** Takes some writes back with new ones. Throws `unimplemented` if the store's type cannot. */
+  async revert(store: Store, { writes, dryRun, signal }: RevertOptions): Promise<RestoreReport> {
+    const { type, past: use } = store.type;
+    if (use?.revert === undefined)
+      throw new LatticeError(
+        "unimplemented",
+        `a ${type} has no way to take writes back (past.revert): read the old data and write what you need`,
+        { details: { type } },
+      );
+    await stateOf(store).parts.whenReadable({ signal });
+    store.gate.assert("write");
+    const ids = await findWrites(store, writes, signal);
+    if (ids.length === 0) return emptyReport();
+    const wanted = { store, until: idTimestamp(ids[0]!), without: new Set(ids.map(bytesKey)), signal };
+    return await this.#states.with(wanted, (past) =>
+      runSteps(store, {
+        dryRun,
+        signal,
+        repetition: "reverting the same writes again",
+        steps: (context) => {
+          // `op` leaves out the writes that have no effect on the data, such as cut ones and changes of the members.
+          const ops = ids
+            .values()
+            .map((id) => context.op(id))
+            .filter((op) => op !== undefined);
+          return use.revert!(context, { ops, past, dryRun });
+        },
+      }),
+    );
   }
 }
 

@@ -4,9 +4,9 @@
  * All system ops count, whatever their date, so each write gets today's verdict. A write is dated later than all that its
  * author had seen, so no write that counts depends on one that is left out.
  */
-import { LatticeError, type Hlc } from "@lattice/model";
+import { bytesKey, LatticeError, type Hlc } from "@lattice/model";
 import { MemoryStorage, type Storage } from "@lattice/storage";
-import type { StateReader, StoreType } from "@lattice/store";
+import type { Op, StateReader, StoreType } from "@lattice/store";
 import { PAST_IN_MEMORY_BYTES_MAX } from "../base/limits.ts";
 import type { Pacer } from "../base/pacer.ts";
 import { StepBudget } from "../base/step-budget.ts";
@@ -29,7 +29,8 @@ export async function replay(basis: Basis, pacer: Pacer): Promise<Scratch> {
   const storage = draft?.storage ?? new MemoryStorage({ tables });
   const discard = (): Promise<void> => draft?.discard() ?? storage.close();
   try {
-    const projection = new Projection({ storage, log, type: upTo(type, basis.until), roles, lastWseq });
+    const partialType = upTo(type, basis.until, basis.without);
+    const projection = new Projection({ storage, log, type: partialType, roles, lastWseq });
     await project(projection, { basis, storage, pacer });
     return { read: projection.app, discard };
   } catch (error) {
@@ -53,12 +54,14 @@ async function isSmall(basis: Basis, lastWseq: number, pacer: Pacer): Promise<bo
   return bytes <= PAST_IN_MEMORY_BYTES_MAX;
 }
 
-/** Returns a type that ignores later writes. It has no `undo`, because that could ask for them. */
-export function upTo(type: StoreType, until: Hlc): StoreType {
+/** Returns a type that ignores later writes, and those in `without`. It has no `undo`, because that could ask for them. */
+export function upTo(type: StoreType, until: Hlc, without?: ReadonlySet<string>): StoreType {
+  const counts = ({ id, timestamp }: Op<unknown>): boolean =>
+    timestamp <= until && without?.has(bytesKey(id)) !== true;
   return {
     ...type,
-    apply: (tx, op) => (op.timestamp <= until ? type.apply(tx, op) : []),
-    applyCut: (tx, op) => (op.timestamp <= until ? (type.applyCut?.(tx, op) ?? []) : []),
+    apply: (tx, op) => (counts(op) ? type.apply(tx, op) : []),
+    applyCut: (tx, op) => (counts(op) ? (type.applyCut?.(tx, op) ?? []) : []),
     undo: undefined,
   };
 }

@@ -1,4 +1,4 @@
-/** Lets a store type write an earlier state again, and counts what it does. Driver. */
+/** Lets a store type write an earlier state again or take writes back, and counts what it does. Driver. */
 import { counted, hlcToMs, idTimestamp, LatticeError, reason, reasonOf } from "@lattice/model";
 import type { CommandContext, RestoredItem, RestoreTask } from "@lattice/store";
 import { RESTORE_CHANGE_COUNT_MAX, RESTORE_MISSING_COUNT_MAX } from "../base/limits.ts";
@@ -13,8 +13,20 @@ export interface RestoreReport {
   readonly changes: RestoredItem[];
   /** The subjects of the first items whose file is missing. */
   readonly missingFiles: Uint8Array[];
+  /** Only a revert has items that keep a later change. */
+  keptCount: number;
+  /** The subjects of the first of them. */
+  readonly kept: Uint8Array[];
   /** The last time before the first write. Undefined without a write, or if an earlier one has the same millisecond. */
   undoMs: number | undefined;
+}
+
+interface Run {
+  readonly dryRun: boolean;
+  readonly signal: AbortSignal | undefined;
+  /** What to do after a failure, such as "restoring the same time again". */
+  readonly repetition: string;
+  readonly steps: (context: CommandContext<unknown>) => AsyncIterable<readonly RestoredItem[]>;
 }
 
 export function assertRestorable({ type }: Store): void {
@@ -25,33 +37,51 @@ export function assertRestorable({ type }: Store): void {
   );
 }
 
-export async function restoreFrom(
+export function restoreFrom(
   store: Store,
   { signal, ...task }: RestoreTask & { readonly signal: AbortSignal | undefined },
 ): Promise<RestoreReport> {
+  return runSteps(store, {
+    dryRun: task.dryRun,
+    signal,
+    repetition: "restoring the same time again",
+    steps: (context) => store.type.past!.restore!(context, task),
+  });
+}
+
+export async function runSteps(
+  store: Store,
+  { dryRun, signal, repetition, steps }: Run,
+): Promise<RestoreReport> {
   const { commandContext, whenReadable } = stateOf(store).parts;
-  const counts = { added: 0, changed: 0, deleted: 0, unchanged: 0, "missing-file": 0 };
-  const report: RestoreReport = {
-    counts,
-    conflictCount: 0,
-    changes: [],
-    missingFiles: [],
-    undoMs: undefined,
-  };
+  const report = emptyReport();
+  const { counts } = report;
   const context = notingUndo(store, commandContext({ signal }), report);
   const pacer = store.pacer(signal);
   try {
     await whenReadable({ signal });
-    for await (const items of store.type.past!.restore!(context, task)) {
+    for await (const items of steps(context)) {
       for (const item of items) add(report, item);
       await pacer.pause();
       await whenReadable({ signal });
     }
   } catch (error) {
-    const doneCount = task.dryRun ? 0 : counts.added + counts.changed + counts.deleted;
-    throw doneCount === 0 ? error : stopped(doneCount, LatticeError.from(error));
+    const doneCount = dryRun ? 0 : counts.added + counts.changed + counts.deleted;
+    throw doneCount === 0 ? error : stopped(doneCount, repetition, LatticeError.from(error));
   }
   return report;
+}
+
+export function emptyReport(): RestoreReport {
+  return {
+    counts: { added: 0, changed: 0, deleted: 0, unchanged: 0, "missing-file": 0 },
+    conflictCount: 0,
+    changes: [],
+    missingFiles: [],
+    keptCount: 0,
+    kept: [],
+    undoMs: undefined,
+  };
 }
 
 function notingUndo(
@@ -73,6 +103,12 @@ function notingUndo(
 
 function add(report: RestoreReport, item: RestoredItem): void {
   const { action, subject, hadConflict } = item;
+  if (item.keepsLaterChange === true) {
+    report.keptCount += 1;
+    if (report.kept.length < RESTORE_CHANGE_COUNT_MAX) report.kept.push(subject);
+    // It needs no write, but it is not the same as before either.
+    if (action === "unchanged") return;
+  }
   report.counts[action] += 1;
   if (action === "unchanged") return;
   if (action === "missing-file") {
@@ -83,10 +119,10 @@ function add(report: RestoreReport, item: RestoredItem): void {
   if (report.changes.length < RESTORE_CHANGE_COUNT_MAX) report.changes.push(item);
 }
 
-function stopped(doneCount: number, cause: LatticeError): LatticeError {
+function stopped(doneCount: number, repetition: string, cause: LatticeError): LatticeError {
   return new LatticeError(
     cause.code,
-    reason`stopped after ${counted(doneCount, "change")}; restoring the same time again does the rest: ${reasonOf(cause)}`,
+    reason`stopped after ${counted(doneCount, "change")}; ${repetition} does the rest: ${reasonOf(cause)}`,
     { cause, details: { ...cause.details, count: String(doneCount) } },
   );
 }

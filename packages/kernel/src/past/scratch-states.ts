@@ -18,6 +18,8 @@ import { SharedScratch } from "./shared-scratch.ts";
 interface Wanted {
   readonly store: Store;
   readonly until: Hlc;
+  /** As in `Basis`. Calls share a state only if they pass the very same set, or none. */
+  readonly without?: ReadonlySet<string>;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -45,15 +47,16 @@ export class ScratchStates {
     }
   }
 
-  #find({ store, until }: Wanted): SharedScratch | undefined {
+  #find({ store, until, without }: Wanted): SharedScratch | undefined {
     return [...this.#all].find(
-      ({ basis, isRetired }) => basis.store === store && basis.until === until && !isRetired,
+      ({ basis, isRetired }) =>
+        basis.store === store && basis.until === until && basis.without === without && !isRetired,
     );
   }
 
-  #start({ store, until }: Wanted): SharedScratch | undefined {
+  #start({ store, until, without }: Wanted): SharedScratch | undefined {
     if (this.#all.size >= PAST_STATE_COUNT_MAX) return undefined;
-    const scratch = new SharedScratch(new Basis(store, until), () => {
+    const scratch = new SharedScratch(new Basis(store, until, without), () => {
       this.#all.delete(scratch);
       this.#announce();
     });

@@ -85,7 +85,7 @@ function hasSameHeads(key: Uint8Array, states: readonly [StateReader, StateReade
   return a!.length === b!.length && a!.every(({ id }, at) => equalBytes(id, b![at]!.id));
 }
 
-function actionOf(content: Content, now: Register | undefined): RestoredItem["action"] {
+export function actionOf(content: Content, now: Register | undefined): RestoredItem["action"] {
   if (content.value === undefined) return "deleted";
   return now?.shown.value === undefined ? "added" : "changed";
 }

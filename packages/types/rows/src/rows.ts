@@ -37,6 +37,7 @@ import { loadedEditing, loadEditing } from "./text/load-editing.ts";
 import { followTotals } from "./totals/follow-totals.ts";
 import { prepareErasure } from "./write/prepare-erasure.ts";
 import { restoreRows } from "./write/restore-rows.ts";
+import { revertRows } from "./write/revert-rows.ts";
 import { write } from "./write/write.ts";
 import { ROWS_TYPE } from "./type-name.ts";
 
@@ -82,7 +83,7 @@ export const rows: StoreType<RowsClient> = defineStore({
   beforeRecreate: loadEditing,
   recreate,
   describe,
-  past: { restore: restoreRows },
+  past: { restore: restoreRows, revert: revertRows },
 
   // The methods for people take a table's name as they type it, such as `posts@author`. Those for apps take the stored
   // name. The others without the wrapper, such as `count` and `tables`, convert names themselves if they need to.

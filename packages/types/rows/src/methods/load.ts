@@ -7,11 +7,12 @@
  * just before it writes it.
  */
 import { counted, LatticeError } from "@lattice/model";
-import type { LoadReply, LoadRequest, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
-import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "../limits.ts";
+import type { LoadedRows, LoadReply, LoadRequest, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
+import { BATCH_ROW_COUNT_MAX, SHOWN_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "../limits.ts";
 import { checkStoredName } from "../names.ts";
 import { RowDraft } from "../write/row-draft.ts";
 import { assertAllowed, checkSize, opOf, rowBytes, type Context } from "../write/submit.ts";
+import { loadedRow } from "./loaded-row.ts";
 import { freshId, parseRowInput, storedId, type RowInput } from "./row-input.ts";
 import { TableEditor } from "./table-editor.ts";
 
@@ -20,7 +21,16 @@ const PARSED_ROWS_PER_TURN = 4 * BATCH_ROW_COUNT_MAX;
 
 /** `unset` has the fields to remove, from the row's `$unset`. */
 type ParsedRow = RowInput & { readonly unset: readonly string[] };
+/** Its `id` is the one under which it is stored. */
 type NamedRow = ParsedRow & { readonly id: string };
+
+interface Task {
+  readonly table: string;
+  readonly editor: TableEditor;
+  readonly rows: readonly NamedRow[];
+  /** How many of the inserted rows, and of the updated ones, the reply describes. */
+  readonly shownCount: number;
+}
 
 interface Batch {
   /** Leaves out the rows that are unchanged. */
@@ -32,27 +42,31 @@ export async function load(context: Context, request: LoadRequest): Promise<Load
   // With `new`, opening the editor does not check the table. An invalid name would then be noticed only at the first
   // row, and reported as that row's fault.
   checkStoredName(request.table);
-  const rows = await parseRows(context, request.rows);
+  const rows = await parseRows(context, request);
   const editor = await TableEditor.open(context.read, request, rows);
-  const loader = new Loader(context, { table: request.table, editor, rows });
+  const shownCount = Math.min(request.show, SHOWN_ROW_COUNT_MAX);
+  const loader = new Loader(context, { table: request.table, editor, rows, shownCount });
 
   const checked = await loader.run("check");
   return request.dryRun ? checked : await loader.run("write");
 }
 
-async function parseRows(context: Context, jsons: readonly string[]): Promise<NamedRow[]> {
+async function parseRows(context: Context, { table, rows: jsons }: LoadRequest): Promise<NamedRow[]> {
   const rows: ParsedRow[] = [];
   const freshIds: string[] = [];
   const indexById = new Map<string, number>();
   for (const [index, json] of jsons.entries()) {
     const row = withRowNumber(index, () => {
       const parsed = withUnset(parseRowInput(json));
+      if (parsed.id === undefined) return parsed;
       // Each row is planned against the store alone, and a write may name a row only once. So ids must not repeat.
-      const earlierIndex = parsed.id === undefined ? undefined : indexById.get(parsed.id);
-      if (earlierIndex === undefined) return parsed;
+      // One with the author's prefix and one without it are the same.
+      const id = storedId(context, table, parsed.id);
+      const earlierIndex = indexById.get(id);
+      if (earlierIndex === undefined) return { ...parsed, id };
       throw new LatticeError("invalid-argument", `it has the same id as row ${earlierIndex + 1}`);
     });
-    if (row.id === undefined) freshIds.push(freshId());
+    if (row.id === undefined) freshIds.push(storedId(context, table, freshId()));
     else indexById.set(row.id, index);
     rows.push(row);
     if (rows.length % PARSED_ROWS_PER_TURN === 0) await context.pause?.();
@@ -75,40 +89,44 @@ class Loader {
   readonly #table: string;
   readonly #editor: TableEditor;
   readonly #rows: readonly NamedRow[];
+  readonly #shownCount: number;
 
-  constructor(
-    context: Context,
-    { table, editor, rows }: { table: string; editor: TableEditor; rows: readonly NamedRow[] },
-  ) {
+  constructor(context: Context, { table, editor, rows, shownCount }: Task) {
     this.#context = context;
     this.#table = table;
     this.#editor = editor;
     this.#rows = rows;
+    this.#shownCount = shownCount;
   }
 
   /** Makes one pass over all rows. */
   async run(pass: "check" | "write"): Promise<LoadReply> {
     const total: LoadReply = { inserted: 0, updated: 0, unchanged: 0 };
+    const shown: LoadedRows = { inserted: [], updated: [] };
     let doneCount = 0;
     while (doneCount < this.#rows.length) {
       try {
-        const { writes, counts } = this.#planBatch(doneCount);
+        const { writes, counts } = this.#planBatch(doneCount, shown);
         if (pass === "write" && writes.length > 0) await this.#context.submit(opOf(writes));
-        await this.#context.pause?.();
         total.inserted += counts.inserted;
         total.updated += counts.updated;
         total.unchanged += counts.unchanged;
+        // The pause can fail too, and the batch is written by then.
+        doneCount = total.inserted + total.updated + total.unchanged;
+        await this.#context.pause?.();
       } catch (error) {
         const isPartlyLoaded = pass === "write" && doneCount > 0;
         throw isPartlyLoaded && error instanceof LatticeError ? stoppedError(doneCount, error) : error;
       }
-      doneCount = total.inserted + total.updated + total.unchanged;
     }
-    return total;
+    return this.#shownCount > 0 ? { ...total, shown } : total;
   }
 
-  /** Plans as many rows as fit into one write. That is at least one, because `#planRow` refuses a larger row. */
-  #planBatch(start: number): Batch {
+  /**
+   * Plans as many rows as fit into one write. That is at least one, because `#planRow` refuses a larger row. It adds the
+   * first rows to `shown`.
+   */
+  #planBatch(start: number, shown: LoadedRows): Batch {
     const writes: RowWrite[] = [];
     const counts: LoadReply = { inserted: 0, updated: 0, unchanged: 0 };
     const end = Math.min(this.#rows.length, start + BATCH_ROW_COUNT_MAX);
@@ -125,8 +143,10 @@ class Loader {
 
       writes.push(write);
       // Only an insertion has a `birth`, which records when the row was created.
-      if (write.birth === undefined) counts.updated += 1;
-      else counts.inserted += 1;
+      const kind = write.birth === undefined ? "updated" : "inserted";
+      counts[kind] += 1;
+      if (shown[kind].length < this.#shownCount)
+        shown[kind].push(loadedRow(this.#context.read, write, this.#rows[index]!.values));
     }
     return { writes, counts };
   }
@@ -134,10 +154,7 @@ class Loader {
   /** Returns undefined if the row has these values already. */
   #planRow(index: number): RowWrite | undefined {
     const { id, createdMs, ...given } = this.#rows[index]!;
-    const draft = new RowDraft(this.#context.read, {
-      table: this.#table,
-      id: storedId(this.#context, this.#table, id),
-    });
+    const draft = new RowDraft(this.#context.read, { table: this.#table, id });
     if (!draft.exists) draft.insert(createdMs);
     this.#editor.edit(draft, given);
 

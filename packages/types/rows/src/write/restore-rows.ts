@@ -22,7 +22,7 @@ import { decodeUtf8 } from "../utf8.ts";
 import { RowDraft } from "./row-draft.ts";
 import { assertAllowed, opOf, rowBytes, type Context } from "./submit.ts";
 
-interface Task extends RestoreTask {
+export interface Task extends Omit<RestoreTask, "prefix"> {
   readonly context: Context;
   /** The code that needs Yjs. Undefined if neither state has rich texts. */
   readonly editing: typeof Editing | undefined;
@@ -33,6 +33,18 @@ interface Outcome {
   readonly item: RestoredItem | undefined;
   /** Undefined if the row stays as it is. */
   readonly write: RowWrite | undefined;
+}
+
+export interface Plan extends Outcome {
+  /** Today's row with the wanted changes. Its write has only the difference. */
+  readonly draft: RowDraft;
+}
+
+/** A rich text of a row, now and in the past. */
+interface TextOfRow {
+  readonly draft: RowDraft;
+  readonly earlier: StoredRow;
+  readonly field: string;
 }
 
 /**
@@ -48,7 +60,8 @@ export async function* restoreRows(context: Context, given: RestoreTask): AsyncI
     const { names, rest } = nextRowsOf([task.past, context.read], range);
     let remaining = names.filter((name) => hasPrefix(name, task.prefix));
     do {
-      const { items, doneCount } = await restoreSome(remaining.slice(0, BATCH_ROW_COUNT_MAX), task);
+      const some = remaining.slice(0, BATCH_ROW_COUNT_MAX);
+      const { items, doneCount } = await restoreSome(some, task, (name) => planRestore(name, task));
       remaining = remaining.slice(doneCount);
       yield items;
     } while (remaining.length > 0);
@@ -56,10 +69,11 @@ export async function* restoreRows(context: Context, given: RestoreTask): AsyncI
   }
 }
 
-/** Restores as many of the first rows as fit into one write, and at least one. */
-async function restoreSome(
-  names: readonly RowName[],
+/** Carries out the plans for as many of the first rows as fit into one write, and at least one. */
+export async function restoreSome<Name extends RowName>(
+  names: readonly Name[],
   task: Task,
+  plan: (name: Name) => Plan,
 ): Promise<{ items: RestoredItem[]; doneCount: number }> {
   const { context, dryRun } = task;
 
@@ -68,7 +82,7 @@ async function restoreSome(
   // files, and the file then counts as missing. The filter is for speed: rows without files are planned only once.
   const lackingFile = new Set<RowName>();
   for (const name of names.filter((each) => hasFiles(task.past, each))) {
-    for (const file of plan(name, task).draft.newFiles()) {
+    for (const file of plan(name).draft.newFiles()) {
       const isHeld = await context.holdFile?.(file);
       if (isHeld !== true) lackingFile.add(name);
     }
@@ -80,7 +94,7 @@ async function restoreSome(
   let doneCount = 0;
   let bytes = 0;
   for (const name of names) {
-    const { item, write } = lackingFile.has(name) ? missingFile(name) : plan(name, task);
+    const { item, write } = lackingFile.has(name) ? missingFile(name) : plan(name);
     if (write !== undefined) {
       bytes += rowBytes(write);
       if (bytes > WRITE_BYTES_MAX && rows.length > 0) break;
@@ -100,11 +114,8 @@ function missingFile(name: RowName): Outcome {
   return { item: { subject: subjectOf(name), action: "missing-file" }, write: undefined };
 }
 
-/**
- * Compares one row in both states.
- * The *draft* is today's row with the wanted changes, and its write has only the difference.
- */
-function plan(name: RowName, task: Task): Outcome & { readonly draft: RowDraft } {
+/** Compares one row in both states. */
+function planRestore(name: RowName, task: Task): Plan {
   const earlier = new StoredRow(task.past, name);
   const draft = new RowDraft(task.context.read, name);
   if (earlier.exists) {
@@ -120,7 +131,7 @@ function plan(name: RowName, task: Task): Outcome & { readonly draft: RowDraft }
   return { item: { subject: subjectOf(name), action, hadConflict }, draft, write };
 }
 
-function actionOf(earlier: StoredRow, now: StoredRow): RestoredItem["action"] {
+export function actionOf(earlier: StoredRow, now: StoredRow): RestoredItem["action"] {
   if (!earlier.exists) return "deleted";
   return now.exists ? "changed" : "added";
 }
@@ -171,24 +182,34 @@ function restoreFields(draft: RowDraft, earlier: StoredRow, { past, context }: T
  * Each insertion over a deleted row starts a new *generation* with its own rich texts.
  * So the two documents may differ in name.
  */
-function restoreTexts(draft: RowDraft, earlier: StoredRow, { past, context, editing }: Task): void {
+function restoreTexts(draft: RowDraft, earlier: StoredRow, task: Task): void {
   const now = { table: earlier.table, id: earlier.id, generation: draft.generation };
-  for (const field of new Set([...textFieldsOf(past, earlier), ...textFieldsOf(context.read, now)])) {
-    // `editing` is undefined here only if the store's first rich text was written during the restore.
-    // That text then stays.
-    const update = editing?.restoringUpdate(
-      { read: context.read, name: documentName(now, field) },
-      { read: past, name: documentName(earlier, field) },
+  const fields = new Set([...textFieldsOf(task.past, earlier), ...textFieldsOf(task.context.read, now)]);
+  for (const field of fields) restoreText({ draft, earlier, field }, task);
+}
+
+export function restoreText(text: TextOfRow, task: Task): void {
+  const { draft, field } = text;
+  const update = textUpdateOf(text, task);
+  if (update === undefined) return;
+  // A larger update would need several ops, and a row is restored in one.
+  if (update.length > PART_BYTES_MAX)
+    throw new LatticeError(
+      "too-large",
+      `the text "${field}" of ${draft.label} is too large to restore: use an editor`,
     );
-    if (update === undefined) continue;
-    // A larger update would need several ops, and a row is restored in one.
-    if (update.length > PART_BYTES_MAX)
-      throw new LatticeError(
-        "too-large",
-        `the text "${field}" of ${draft.label} is too large to restore: use an editor`,
-      );
-    draft.addText({ field, generation: now.generation, update });
-  }
+  draft.addText({ field, generation: draft.generation, update });
+}
+
+/** Returns the edit that gives a rich text its earlier content, or undefined if it has that. */
+export function textUpdateOf({ draft, earlier, field }: TextOfRow, task: Task): Uint8Array | undefined {
+  const now = { table: earlier.table, id: earlier.id, generation: draft.generation };
+  // `editing` is undefined here only if the store's first rich text was written during the restore.
+  // That text then stays.
+  return task.editing?.restoringUpdate(
+    { read: task.context.read, name: documentName(now, field) },
+    { read: task.past, name: documentName(earlier, field) },
+  );
 }
 
 /** Returns the next rows that any of the states has, in the order of their keys, and the range that follows them. */
@@ -220,7 +241,7 @@ function hasFiles(read: StateReader, name: RowName): boolean {
   return new StoredRow(read, name).fields.values().some(({ content }) => isFile(content));
 }
 
-function subjectOf({ table, id }: RowName): Uint8Array {
+export function subjectOf({ table, id }: RowName): Uint8Array {
   return utf8(`${shownName(table)}/${id}`);
 }
 

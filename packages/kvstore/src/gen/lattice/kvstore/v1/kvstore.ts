@@ -159,6 +159,78 @@ export interface BatchReply {
     hash: Uint8Array;
 }
 /**
+ * @generated from protobuf message lattice.kvstore.v1.CompareRequest
+ */
+export interface CompareRequest {
+    /**
+     * At most 1000. The call fails if `Batch` would refuse a key or a value.
+     *
+     * @generated from protobuf field: repeated lattice.kvstore.v1.Pair pairs = 1
+     */
+    pairs: Pair[];
+}
+/**
+ * @generated from protobuf message lattice.kvstore.v1.Pair
+ */
+export interface Pair {
+    /**
+     * @generated from protobuf field: bytes key = 1
+     */
+    key: Uint8Array;
+    /**
+     * @generated from protobuf field: bytes value = 2
+     */
+    value: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.kvstore.v1.CompareReply
+ */
+export interface CompareReply {
+    /**
+     * One for each pair, in their order.
+     *
+     * @generated from protobuf field: repeated lattice.kvstore.v1.Comparison comparisons = 1
+     */
+    comparisons: Comparison[];
+}
+/**
+ * @generated from protobuf message lattice.kvstore.v1.Comparison
+ */
+export interface Comparison {
+    /**
+     * The key has this value, and no conflict. The other fields are then unset.
+     *
+     * @generated from protobuf field: bool same = 1
+     */
+    same: boolean;
+    /**
+     * The first 1024 bytes of what the key shows. Absent if it does not exist, and empty for a file.
+     *
+     * @generated from protobuf field: optional bytes value = 2
+     */
+    value?: Uint8Array;
+    /**
+     * @generated from protobuf field: lattice.kvstore.v1.File file = 3
+     */
+    file?: File;
+    /**
+     * @generated from protobuf field: bool conflicted = 4
+     */
+    conflicted: boolean;
+    /**
+     * The key has been deleted. A checkpoint forgets this.
+     *
+     * @generated from protobuf field: bool deleted = 5
+     */
+    deleted: boolean;
+    /**
+     * The key had the given value before its present one. Only its recent history is searched.
+     *
+     * @generated from protobuf field: bool earlier = 6
+     */
+    earlier: boolean;
+}
+/**
  * @generated from protobuf message lattice.kvstore.v1.GetRequest
  */
 export interface GetRequest {
@@ -1412,6 +1484,240 @@ class BatchReply$Type extends MessageType<BatchReply> {
  * @generated MessageType for protobuf message lattice.kvstore.v1.BatchReply
  */
 export const BatchReply = /* @__PURE__ */ new BatchReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class CompareRequest$Type extends MessageType<CompareRequest> {
+    constructor() {
+        super("lattice.kvstore.v1.CompareRequest", [
+            { no: 1, name: "pairs", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Pair }
+        ]);
+    }
+    create(value?: PartialMessage<CompareRequest>): CompareRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.pairs = [];
+        if (value !== undefined)
+            reflectionMergePartial<CompareRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: CompareRequest): CompareRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.kvstore.v1.Pair pairs */ 1:
+                    message.pairs.push(Pair.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: CompareRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.kvstore.v1.Pair pairs = 1; */
+        for (let i = 0; i < message.pairs.length; i++)
+            Pair.internalBinaryWrite(message.pairs[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.CompareRequest
+ */
+export const CompareRequest = /* @__PURE__ */ new CompareRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Pair$Type extends MessageType<Pair> {
+    constructor() {
+        super("lattice.kvstore.v1.Pair", [
+            { no: 1, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "value", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Pair>): Pair {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.key = new Uint8Array(0);
+        message.value = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<Pair>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Pair): Pair {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes key */ 1:
+                    message.key = reader.bytes();
+                    break;
+                case /* bytes value */ 2:
+                    message.value = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Pair, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes key = 1; */
+        if (message.key.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.key);
+        /* bytes value = 2; */
+        if (message.value.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.value);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.Pair
+ */
+export const Pair = /* @__PURE__ */ new Pair$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class CompareReply$Type extends MessageType<CompareReply> {
+    constructor() {
+        super("lattice.kvstore.v1.CompareReply", [
+            { no: 1, name: "comparisons", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Comparison }
+        ]);
+    }
+    create(value?: PartialMessage<CompareReply>): CompareReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.comparisons = [];
+        if (value !== undefined)
+            reflectionMergePartial<CompareReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: CompareReply): CompareReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.kvstore.v1.Comparison comparisons */ 1:
+                    message.comparisons.push(Comparison.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: CompareReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.kvstore.v1.Comparison comparisons = 1; */
+        for (let i = 0; i < message.comparisons.length; i++)
+            Comparison.internalBinaryWrite(message.comparisons[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.CompareReply
+ */
+export const CompareReply = /* @__PURE__ */ new CompareReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Comparison$Type extends MessageType<Comparison> {
+    constructor() {
+        super("lattice.kvstore.v1.Comparison", [
+            { no: 1, name: "same", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 2, name: "value", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "file", kind: "message", T: () => File },
+            { no: 4, name: "conflicted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "deleted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 6, name: "earlier", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Comparison>): Comparison {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.same = false;
+        message.conflicted = false;
+        message.deleted = false;
+        message.earlier = false;
+        if (value !== undefined)
+            reflectionMergePartial<Comparison>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Comparison): Comparison {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bool same */ 1:
+                    message.same = reader.bool();
+                    break;
+                case /* optional bytes value */ 2:
+                    message.value = reader.bytes();
+                    break;
+                case /* lattice.kvstore.v1.File file */ 3:
+                    message.file = File.internalBinaryRead(reader, reader.uint32(), options, message.file);
+                    break;
+                case /* bool conflicted */ 4:
+                    message.conflicted = reader.bool();
+                    break;
+                case /* bool deleted */ 5:
+                    message.deleted = reader.bool();
+                    break;
+                case /* bool earlier */ 6:
+                    message.earlier = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Comparison, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bool same = 1; */
+        if (message.same !== false)
+            writer.tag(1, WireType.Varint).bool(message.same);
+        /* optional bytes value = 2; */
+        if (message.value !== undefined)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.value);
+        /* lattice.kvstore.v1.File file = 3; */
+        if (message.file)
+            File.internalBinaryWrite(message.file, writer.tag(3, WireType.LengthDelimited).fork(), options).join();
+        /* bool conflicted = 4; */
+        if (message.conflicted !== false)
+            writer.tag(4, WireType.Varint).bool(message.conflicted);
+        /* bool deleted = 5; */
+        if (message.deleted !== false)
+            writer.tag(5, WireType.Varint).bool(message.deleted);
+        /* bool earlier = 6; */
+        if (message.earlier !== false)
+            writer.tag(6, WireType.Varint).bool(message.earlier);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.kvstore.v1.Comparison
+ */
+export const Comparison = /* @__PURE__ */ new Comparison$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class GetRequest$Type extends MessageType<GetRequest> {
     constructor() {
@@ -3522,6 +3828,7 @@ export const KvStore = /* @__PURE__ */ new ServiceType("lattice.kvstore.v1.KvSto
     { name: "Delete", options: { "lattice.options.v1.summary": "Delete a key" }, I: DeleteRequest, O: DeleteReply },
     { name: "DeletePrefix", options: { "lattice.options.v1.summary": "Delete all keys that start with a prefix, and count them" }, I: DeletePrefixRequest, O: DeletePrefixReply },
     { name: "Batch", options: { "lattice.options.v1.summary": "Set and delete several keys, all or none" }, I: BatchRequest, O: BatchReply },
+    { name: "Compare", options: { "lattice.options.v1.summary": "For imports: say what these values would change" }, I: CompareRequest, O: CompareReply },
     { name: "Get", options: { "lattice.options.v1.summary": "Get the value of a key" }, I: GetRequest, O: GetReply },
     { name: "GetVersion", options: { "lattice.options.v1.summary": "Get a version of a key from its history" }, I: GetVersionRequest, O: GetVersionReply },
     { name: "List", options: { "lattice.options.v1.summary": "List keys and their values in order" }, I: ListRequest, O: ListReply },

@@ -76,6 +76,8 @@ import type { CheckImportReply } from "./daemon.ts";
 import type { ExportHeader } from "./daemon.ts";
 import type { ExportPart } from "./daemon.ts";
 import type { ExportRequest } from "./daemon.ts";
+import type { RevertReply } from "./daemon.ts";
+import type { RevertRequest } from "./daemon.ts";
 import type { RestoreStoreReply } from "./daemon.ts";
 import type { RestoreStoreRequest } from "./daemon.ts";
 import type { CallReply } from "./daemon.ts";
@@ -639,6 +641,12 @@ export interface IStoreServiceClient {
      */
     restore(input: RestoreStoreRequest, options?: RpcOptions): UnaryCall<RestoreStoreRequest, RestoreStoreReply>;
     /**
+     * Replays the log, like CallAt. After a failure, the same request does the rest.
+     *
+     * @generated from protobuf rpc: Revert
+     */
+    revert(input: RevertRequest, options?: RpcOptions): UnaryCall<RevertRequest, RevertReply>;
+    /**
      * @generated from protobuf rpc: Export
      */
     export(input: ExportRequest, options?: RpcOptions): ServerStreamingCall<ExportRequest, ExportPart>;
@@ -971,332 +979,341 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
         return stackIntercept<RestoreStoreRequest, RestoreStoreReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * Replays the log, like CallAt. After a failure, the same request does the rest.
+     *
+     * @generated from protobuf rpc: Revert
+     */
+    revert(input: RevertRequest, options?: RpcOptions): UnaryCall<RevertRequest, RevertReply> {
+        const method = this.methods[16], opt = this._transport.mergeOptions(options);
+        return stackIntercept<RevertRequest, RevertReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: Export
      */
     export(input: ExportRequest, options?: RpcOptions): ServerStreamingCall<ExportRequest, ExportPart> {
-        const method = this.methods[16], opt = this._transport.mergeOptions(options);
+        const method = this.methods[17], opt = this._transport.mergeOptions(options);
         return stackIntercept<ExportRequest, ExportPart>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: CheckImport
      */
     checkImport(input: ExportHeader, options?: RpcOptions): UnaryCall<ExportHeader, CheckImportReply> {
-        const method = this.methods[17], opt = this._transport.mergeOptions(options);
+        const method = this.methods[18], opt = this._transport.mergeOptions(options);
         return stackIntercept<ExportHeader, CheckImportReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Import
      */
     import(input: ImportRequest, options?: RpcOptions): UnaryCall<ImportRequest, ImportReply> {
-        const method = this.methods[18], opt = this._transport.mergeOptions(options);
+        const method = this.methods[19], opt = this._transport.mergeOptions(options);
         return stackIntercept<ImportRequest, ImportReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: FinishImport
      */
     finishImport(input: ExportHeader, options?: RpcOptions): UnaryCall<ExportHeader, FinishImportReply> {
-        const method = this.methods[19], opt = this._transport.mergeOptions(options);
+        const method = this.methods[20], opt = this._transport.mergeOptions(options);
         return stackIntercept<ExportHeader, FinishImportReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: PutChunk
      */
     putChunk(input: PutChunkRequest, options?: RpcOptions): UnaryCall<PutChunkRequest, PutChunkReply> {
-        const method = this.methods[20], opt = this._transport.mergeOptions(options);
+        const method = this.methods[21], opt = this._transport.mergeOptions(options);
         return stackIntercept<PutChunkRequest, PutChunkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: PutFile
      */
     putFile(input: PutFileRequest, options?: RpcOptions): UnaryCall<PutFileRequest, File> {
-        const method = this.methods[21], opt = this._transport.mergeOptions(options);
+        const method = this.methods[22], opt = this._transport.mergeOptions(options);
         return stackIntercept<PutFileRequest, File>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ReadFile
      */
     readFile(input: ReadFileRequest, options?: RpcOptions): ServerStreamingCall<ReadFileRequest, FilePart> {
-        const method = this.methods[22], opt = this._transport.mergeOptions(options);
+        const method = this.methods[23], opt = this._transport.mergeOptions(options);
         return stackIntercept<ReadFileRequest, FilePart>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListFiles
      */
     listFiles(input: ListFilesRequest, options?: RpcOptions): UnaryCall<ListFilesRequest, ListFilesReply> {
-        const method = this.methods[23], opt = this._transport.mergeOptions(options);
+        const method = this.methods[24], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListFilesRequest, ListFilesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SetFileFetching
      */
     setFileFetching(input: FileFetchingRequest, options?: RpcOptions): UnaryCall<FileFetchingRequest, FileFetchingReply> {
-        const method = this.methods[24], opt = this._transport.mergeOptions(options);
+        const method = this.methods[25], opt = this._transport.mergeOptions(options);
         return stackIntercept<FileFetchingRequest, FileFetchingReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: FreeFiles
      */
     freeFiles(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, FreeFilesReply> {
-        const method = this.methods[25], opt = this._transport.mergeOptions(options);
+        const method = this.methods[26], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, FreeFilesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: DropFiles
      */
     dropFiles(input: DropFilesRequest, options?: RpcOptions): UnaryCall<DropFilesRequest, DropFilesReply> {
-        const method = this.methods[26], opt = this._transport.mergeOptions(options);
+        const method = this.methods[27], opt = this._transport.mergeOptions(options);
         return stackIntercept<DropFilesRequest, DropFilesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: CheckFiles
      */
     checkFiles(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, CheckFilesReply> {
-        const method = this.methods[27], opt = this._transport.mergeOptions(options);
+        const method = this.methods[28], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, CheckFilesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Upgrade
      */
     upgrade(input: UpgradeStoreRequest, options?: RpcOptions): UnaryCall<UpgradeStoreRequest, UpgradeStoreReply> {
-        const method = this.methods[28], opt = this._transport.mergeOptions(options);
+        const method = this.methods[29], opt = this._transport.mergeOptions(options);
         return stackIntercept<UpgradeStoreRequest, UpgradeStoreReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Activity
      */
     activity(input: ActivityRequest, options?: RpcOptions): UnaryCall<ActivityRequest, ActivityReply> {
-        const method = this.methods[29], opt = this._transport.mergeOptions(options);
+        const method = this.methods[30], opt = this._transport.mergeOptions(options);
         return stackIntercept<ActivityRequest, ActivityReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Holders
      */
     holders(input: HoldersRequest, options?: RpcOptions): UnaryCall<HoldersRequest, HoldersReply> {
-        const method = this.methods[30], opt = this._transport.mergeOptions(options);
+        const method = this.methods[31], opt = this._transport.mergeOptions(options);
         return stackIntercept<HoldersRequest, HoldersReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: History
      */
     history(input: PageRequest, options?: RpcOptions): UnaryCall<PageRequest, IntentionPage> {
-        const method = this.methods[31], opt = this._transport.mergeOptions(options);
+        const method = this.methods[32], opt = this._transport.mergeOptions(options);
         return stackIntercept<PageRequest, IntentionPage>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Log
      */
     log(input: PageRequest, options?: RpcOptions): UnaryCall<PageRequest, IntentionPage> {
-        const method = this.methods[32], opt = this._transport.mergeOptions(options);
+        const method = this.methods[33], opt = this._transport.mergeOptions(options);
         return stackIntercept<PageRequest, IntentionPage>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Floating
      */
     floating(input: PageRequest, options?: RpcOptions): UnaryCall<PageRequest, IntentionPage> {
-        const method = this.methods[33], opt = this._transport.mergeOptions(options);
+        const method = this.methods[34], opt = this._transport.mergeOptions(options);
         return stackIntercept<PageRequest, IntentionPage>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Tips
      */
     tips(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, TipsReply> {
-        const method = this.methods[34], opt = this._transport.mergeOptions(options);
+        const method = this.methods[35], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, TipsReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Intention
      */
     intention(input: IntentionRequest, options?: RpcOptions): UnaryCall<IntentionRequest, IntentionInfo> {
-        const method = this.methods[35], opt = this._transport.mergeOptions(options);
+        const method = this.methods[36], opt = this._transport.mergeOptions(options);
         return stackIntercept<IntentionRequest, IntentionInfo>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Forks
      */
     forks(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ForksReply> {
-        const method = this.methods[36], opt = this._transport.mergeOptions(options);
+        const method = this.methods[37], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ForksReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Digest
      */
     digest(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, DigestReply> {
-        const method = this.methods[37], opt = this._transport.mergeOptions(options);
+        const method = this.methods[38], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, DigestReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Explain
      */
     explain(input: ExplainRequest, options?: RpcOptions): UnaryCall<ExplainRequest, ExplainReply> {
-        const method = this.methods[38], opt = this._transport.mergeOptions(options);
+        const method = this.methods[39], opt = this._transport.mergeOptions(options);
         return stackIntercept<ExplainRequest, ExplainReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Why
      */
     why(input: WhyRequest, options?: RpcOptions): UnaryCall<WhyRequest, WhyReply> {
-        const method = this.methods[39], opt = this._transport.mergeOptions(options);
+        const method = this.methods[40], opt = this._transport.mergeOptions(options);
         return stackIntercept<WhyRequest, WhyReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListPeers
      */
     listPeers(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListPeersReply> {
-        const method = this.methods[40], opt = this._transport.mergeOptions(options);
+        const method = this.methods[41], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListPeersReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Receipts
      */
     receipts(input: ReceiptsRequest, options?: RpcOptions): UnaryCall<ReceiptsRequest, ReceiptsReply> {
-        const method = this.methods[41], opt = this._transport.mergeOptions(options);
+        const method = this.methods[42], opt = this._transport.mergeOptions(options);
         return stackIntercept<ReceiptsRequest, ReceiptsReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Wait
      */
     wait(input: WaitRequest, options?: RpcOptions): UnaryCall<WaitRequest, WaitReply> {
-        const method = this.methods[42], opt = this._transport.mergeOptions(options);
+        const method = this.methods[43], opt = this._transport.mergeOptions(options);
         return stackIntercept<WaitRequest, WaitReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Invite
      */
     invite(input: InviteRequest, options?: RpcOptions): UnaryCall<InviteRequest, InviteReply> {
-        const method = this.methods[43], opt = this._transport.mergeOptions(options);
+        const method = this.methods[44], opt = this._transport.mergeOptions(options);
         return stackIntercept<InviteRequest, InviteReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SetRole
      */
     setRole(input: RoleRequest, options?: RpcOptions): UnaryCall<RoleRequest, RoleReply> {
-        const method = this.methods[44], opt = this._transport.mergeOptions(options);
+        const method = this.methods[45], opt = this._transport.mergeOptions(options);
         return stackIntercept<RoleRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Revoke
      */
     revoke(input: RevokeRequest, options?: RpcOptions): UnaryCall<RevokeRequest, RoleReply> {
-        const method = this.methods[45], opt = this._transport.mergeOptions(options);
+        const method = this.methods[46], opt = this._transport.mergeOptions(options);
         return stackIntercept<RevokeRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: AddDevice
      */
     addDevice(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, InviteReply> {
-        const method = this.methods[46], opt = this._transport.mergeOptions(options);
+        const method = this.methods[47], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, InviteReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RevokeDevice
      */
     revokeDevice(input: RevokeDeviceRequest, options?: RpcOptions): UnaryCall<RevokeDeviceRequest, RoleReply> {
-        const method = this.methods[47], opt = this._transport.mergeOptions(options);
+        const method = this.methods[48], opt = this._transport.mergeOptions(options);
         return stackIntercept<RevokeDeviceRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: HandOver
      */
     handOver(input: HandOverRequest, options?: RpcOptions): UnaryCall<HandOverRequest, RoleReply> {
-        const method = this.methods[48], opt = this._transport.mergeOptions(options);
+        const method = this.methods[49], opt = this._transport.mergeOptions(options);
         return stackIntercept<HandOverRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Readmit
      */
     readmit(input: ReadmitRequest, options?: RpcOptions): UnaryCall<ReadmitRequest, RoleReply> {
-        const method = this.methods[49], opt = this._transport.mergeOptions(options);
+        const method = this.methods[50], opt = this._transport.mergeOptions(options);
         return stackIntercept<ReadmitRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: KeepWrites
      */
     keepWrites(input: KeepWritesRequest, options?: RpcOptions): UnaryCall<KeepWritesRequest, KeepWritesReply> {
-        const method = this.methods[50], opt = this._transport.mergeOptions(options);
+        const method = this.methods[51], opt = this._transport.mergeOptions(options);
         return stackIntercept<KeepWritesRequest, KeepWritesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Leave
      */
     leave(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, Store> {
-        const method = this.methods[51], opt = this._transport.mergeOptions(options);
+        const method = this.methods[52], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, Store>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: LeaveAsPerson
      */
     leaveAsPerson(input: LeaveAsPersonRequest, options?: RpcOptions): UnaryCall<LeaveAsPersonRequest, Store> {
-        const method = this.methods[52], opt = this._transport.mergeOptions(options);
+        const method = this.methods[53], opt = this._transport.mergeOptions(options);
         return stackIntercept<LeaveAsPersonRequest, Store>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: AnnounceMove
      */
     announceMove(input: AnnounceMoveRequest, options?: RpcOptions): UnaryCall<AnnounceMoveRequest, ArchiveReply> {
-        const method = this.methods[53], opt = this._transport.mergeOptions(options);
+        const method = this.methods[54], opt = this._transport.mergeOptions(options);
         return stackIntercept<AnnounceMoveRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Archive
      */
     archive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[54], opt = this._transport.mergeOptions(options);
+        const method = this.methods[55], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Unarchive
      */
     unarchive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[55], opt = this._transport.mergeOptions(options);
+        const method = this.methods[56], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Destroy
      */
     destroy(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[56], opt = this._transport.mergeOptions(options);
+        const method = this.methods[57], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Delete
      */
     delete(input: DeleteStoreRequest, options?: RpcOptions): UnaryCall<DeleteStoreRequest, DeleteStoreReply> {
-        const method = this.methods[57], opt = this._transport.mergeOptions(options);
+        const method = this.methods[58], opt = this._transport.mergeOptions(options);
         return stackIntercept<DeleteStoreRequest, DeleteStoreReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SyncChildren
      */
     syncChildren(input: SyncChildrenRequest, options?: RpcOptions): UnaryCall<SyncChildrenRequest, SyncChildrenReply> {
-        const method = this.methods[58], opt = this._transport.mergeOptions(options);
+        const method = this.methods[59], opt = this._transport.mergeOptions(options);
         return stackIntercept<SyncChildrenRequest, SyncChildrenReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Link
      */
     link(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, LinkReply> {
-        const method = this.methods[59], opt = this._transport.mergeOptions(options);
+        const method = this.methods[60], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, LinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ResumeWrites
      */
     resumeWrites(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ResumeWritesReply> {
-        const method = this.methods[60], opt = this._transport.mergeOptions(options);
+        const method = this.methods[61], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ResumeWritesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListInvites
      */
     listInvites(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListInvitesReply> {
-        const method = this.methods[61], opt = this._transport.mergeOptions(options);
+        const method = this.methods[62], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListInvitesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Uninvite
      */
     uninvite(input: UninviteRequest, options?: RpcOptions): UnaryCall<UninviteRequest, UninviteReply> {
-        const method = this.methods[62], opt = this._transport.mergeOptions(options);
+        const method = this.methods[63], opt = this._transport.mergeOptions(options);
         return stackIntercept<UninviteRequest, UninviteReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -1305,14 +1322,14 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
      * @generated from protobuf rpc: AddKeeper
      */
     addKeeper(input: AddKeeperRequest, options?: RpcOptions): UnaryCall<AddKeeperRequest, AddKeeperReply> {
-        const method = this.methods[63], opt = this._transport.mergeOptions(options);
+        const method = this.methods[64], opt = this._transport.mergeOptions(options);
         return stackIntercept<AddKeeperRequest, AddKeeperReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RemoveKeeper
      */
     removeKeeper(input: RemoveKeeperRequest, options?: RpcOptions): UnaryCall<RemoveKeeperRequest, RemoveKeeperReply> {
-        const method = this.methods[64], opt = this._transport.mergeOptions(options);
+        const method = this.methods[65], opt = this._transport.mergeOptions(options);
         return stackIntercept<RemoveKeeperRequest, RemoveKeeperReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -1321,7 +1338,7 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
      * @generated from protobuf rpc: ListKeepers
      */
     listKeepers(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ListKeepersReply> {
-        const method = this.methods[65], opt = this._transport.mergeOptions(options);
+        const method = this.methods[66], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ListKeepersReply>("unary", this._transport, method, opt, input);
     }
 }

@@ -5153,6 +5153,27 @@ export interface CallReply {
      * @generated from protobuf field: repeated string warnings = 3
      */
     warnings: string[];
+    /**
+     * The writes that a command has made, in their order. Nodes up to 0.5 list none.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.OwnWrite writes = 4
+     */
+    writes: OwnWrite[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.OwnWrite
+ */
+export interface OwnWrite {
+    /**
+     * @generated from protobuf field: bytes hash = 1
+     */
+    hash: Uint8Array;
+    /**
+     * Its sequence number among this node's writes to the store.
+     *
+     * @generated from protobuf field: uint64 seq = 2
+     */
+    seq: bigint;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.CallAtRequest
@@ -5267,6 +5288,84 @@ export interface RestoreStoreReply {
      * As in CallReply.
      *
      * @generated from protobuf field: repeated string warnings = 10
+     */
+    warnings: string[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RevertRequest
+ */
+export interface RevertRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * Each is a hash in hex, or its first digits. FIRST..LAST stands for all writes of one device between two of them, inclusive.
+     *
+     * @generated from protobuf field: repeated string writes = 2
+     */
+    writes: string[];
+    /**
+     * As in RestoreStoreRequest.
+     *
+     * @generated from protobuf field: bool dry_run = 3
+     */
+    dryRun: boolean;
+}
+/**
+ * Fields 1 to 8 are as in RestoreStoreReply.
+ *
+ * @generated from protobuf message lattice.daemon.v1.RevertReply
+ */
+export interface RevertReply {
+    /**
+     * @generated from protobuf field: uint32 added_count = 1
+     */
+    addedCount: number;
+    /**
+     * @generated from protobuf field: uint32 changed_count = 2
+     */
+    changedCount: number;
+    /**
+     * @generated from protobuf field: uint32 deleted_count = 3
+     */
+    deletedCount: number;
+    /**
+     * @generated from protobuf field: uint32 unchanged_count = 4
+     */
+    unchangedCount: number;
+    /**
+     * @generated from protobuf field: uint32 conflict_count = 5
+     */
+    conflictCount: number;
+    /**
+     * @generated from protobuf field: uint32 missing_file_count = 6
+     */
+    missingFileCount: number;
+    /**
+     * @generated from protobuf field: repeated lattice.daemon.v1.RestoredChange changes = 7
+     */
+    changes: RestoredChange[];
+    /**
+     * @generated from protobuf field: repeated bytes missing_files = 8
+     */
+    missingFiles: Uint8Array[];
+    /**
+     * Keys that keep a later change. A row may count as changed too, if its other fields are taken back.
+     *
+     * @generated from protobuf field: uint32 kept_count = 9
+     */
+    keptCount: number;
+    /**
+     * The first 200 of them.
+     *
+     * @generated from protobuf field: repeated bytes kept = 10
+     */
+    kept: Uint8Array[];
+    /**
+     * As in CallReply.
+     *
+     * @generated from protobuf field: repeated string warnings = 11
      */
     warnings: string[];
 }
@@ -8112,7 +8211,8 @@ class CallReply$Type extends MessageType<CallReply> {
         super("lattice.daemon.v1.CallReply", [
             { no: 1, name: "message", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "resume", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 3, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 3, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "writes", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => OwnWrite }
         ]);
     }
 }
@@ -8120,6 +8220,19 @@ class CallReply$Type extends MessageType<CallReply> {
  * @generated MessageType for protobuf message lattice.daemon.v1.CallReply
  */
 export const CallReply = /* @__PURE__ */ new CallReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class OwnWrite$Type extends MessageType<OwnWrite> {
+    constructor() {
+        super("lattice.daemon.v1.OwnWrite", [
+            { no: 1, name: "hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "seq", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.OwnWrite
+ */
+export const OwnWrite = /* @__PURE__ */ new OwnWrite$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class CallAtRequest$Type extends MessageType<CallAtRequest> {
     constructor() {
@@ -8171,6 +8284,42 @@ class RestoreStoreReply$Type extends MessageType<RestoreStoreReply> {
  * @generated MessageType for protobuf message lattice.daemon.v1.RestoreStoreReply
  */
 export const RestoreStoreReply = /* @__PURE__ */ new RestoreStoreReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RevertRequest$Type extends MessageType<RevertRequest> {
+    constructor() {
+        super("lattice.daemon.v1.RevertRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "writes", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RevertRequest
+ */
+export const RevertRequest = /* @__PURE__ */ new RevertRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RevertReply$Type extends MessageType<RevertReply> {
+    constructor() {
+        super("lattice.daemon.v1.RevertReply", [
+            { no: 1, name: "added_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 2, name: "changed_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 3, name: "deleted_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 4, name: "unchanged_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 5, name: "conflict_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 6, name: "missing_file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 7, name: "changes", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => RestoredChange },
+            { no: 8, name: "missing_files", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 9, name: "kept_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 10, name: "kept", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 11, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RevertReply
+ */
+export const RevertReply = /* @__PURE__ */ new RevertReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class RestoredChange$Type extends MessageType<RestoredChange> {
     constructor() {
@@ -8244,6 +8393,7 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Pipeline", options: { "lattice.options.v1.summary": "Call several methods of a store in order, up to the first error", "lattice.options.v1.paired_device": "allow" }, I: PipelineRequest, O: PipelineReply },
     { name: "CallAt", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Call a query of a store as it was at an earlier time", "lattice.options.v1.paired_device": "allow" }, I: CallAtRequest, O: CallReply },
     { name: "Restore", options: { "lattice.options.v1.summary": "Write the values of an earlier time again, and delete the keys that did not exist then", "lattice.options.v1.paired_device": "allow" }, I: RestoreStoreRequest, O: RestoreStoreReply },
+    { name: "Revert", options: { "lattice.options.v1.summary": "Take some writes back, and keep all others", "lattice.options.v1.paired_device": "allow" }, I: RevertRequest, O: RevertReply },
     { name: "Export", serverStreaming: true, options: { "lattice.options.v1.summary": "Read a store and its child stores as a signed export file", "lattice.options.v1.paired_device": "allow" }, I: ExportRequest, O: ExportPart },
     { name: "CheckImport", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Check that this node can import the export file with this header", "lattice.options.v1.paired_device": "allow" }, I: ExportHeader, O: CheckImportReply },
     { name: "Import", options: { "lattice.options.v1.summary": "Import one batch of an export file, and add the store if this node lacks it", "lattice.options.v1.paired_device": "allow" }, I: ImportRequest, O: ImportReply },

@@ -490,6 +490,10 @@ export interface LoadRequest {
      * @generated from protobuf field: bool dry_run = 4
      */
     dryRun: boolean;
+    /**
+     * @generated from protobuf field: uint32 show = 5
+     */
+    show: number;
 }
 /**
  * @generated from protobuf message lattice.rows.v1.LoadReply
@@ -507,6 +511,64 @@ export interface LoadReply {
      * @generated from protobuf field: uint32 unchanged = 3
      */
     unchanged: number;
+    /**
+     * Only with `show`.
+     *
+     * @generated from protobuf field: lattice.rows.v1.LoadedRows shown = 4
+     */
+    shown?: LoadedRows;
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.LoadedRows
+ */
+export interface LoadedRows {
+    /**
+     * @generated from protobuf field: repeated lattice.rows.v1.LoadedRow inserted = 1
+     */
+    inserted: LoadedRow[];
+    /**
+     * @generated from protobuf field: repeated lattice.rows.v1.LoadedRow updated = 2
+     */
+    updated: LoadedRow[];
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.LoadedRow
+ */
+export interface LoadedRow {
+    /**
+     * @generated from protobuf field: string id = 1
+     */
+    id: string;
+    /**
+     * The first 20 fields that are written.
+     *
+     * @generated from protobuf field: repeated lattice.rows.v1.LoadedField fields = 2
+     */
+    fields: LoadedField[];
+    /**
+     * @generated from protobuf field: uint32 more_field_count = 3
+     */
+    moreFieldCount: number;
+}
+/**
+ * Each side is JSON, or "file" and the name of a file. It is empty for no value, and "…" marks a cut. The sides are equal if the
+ * write only ends a conflict, or changes how the value is stored.
+ *
+ * @generated from protobuf message lattice.rows.v1.LoadedField
+ */
+export interface LoadedField {
+    /**
+     * @generated from protobuf field: string name = 1
+     */
+    name: string;
+    /**
+     * @generated from protobuf field: string before = 2
+     */
+    before: string;
+    /**
+     * @generated from protobuf field: string after = 3
+     */
+    after: string;
 }
 /**
  * @generated from protobuf message lattice.rows.v1.ConflictsRequest
@@ -3472,7 +3534,8 @@ class LoadRequest$Type extends MessageType<LoadRequest> {
             { no: 1, name: "table", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.values": "Tables prefix tables.name" } },
             { no: 2, name: "rows", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "a JSON object for each row", "lattice.options.v1.json": "object" } },
             { no: 3, name: "new", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "allow a new table, field or kind of value", "lattice.options.v1.named": true } },
-            { no: 4, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "only check the rows", "lattice.options.v1.named": true } }
+            { no: 4, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "only check the rows", "lattice.options.v1.named": true } },
+            { no: 5, name: "show", kind: "scalar", T: 13 /*ScalarType.UINT32*/, options: { "lattice.options.v1.help": "list this many of the inserted rows, and of the updated ones; at most 100", "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<LoadRequest>): LoadRequest {
@@ -3481,6 +3544,7 @@ class LoadRequest$Type extends MessageType<LoadRequest> {
         message.rows = [];
         message.new = false;
         message.dryRun = false;
+        message.show = 0;
         if (value !== undefined)
             reflectionMergePartial<LoadRequest>(this, message, value);
         return message;
@@ -3501,6 +3565,9 @@ class LoadRequest$Type extends MessageType<LoadRequest> {
                     break;
                 case /* bool dry_run */ 4:
                     message.dryRun = reader.bool();
+                    break;
+                case /* uint32 show */ 5:
+                    message.show = reader.uint32();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -3526,6 +3593,9 @@ class LoadRequest$Type extends MessageType<LoadRequest> {
         /* bool dry_run = 4; */
         if (message.dryRun !== false)
             writer.tag(4, WireType.Varint).bool(message.dryRun);
+        /* uint32 show = 5; */
+        if (message.show !== 0)
+            writer.tag(5, WireType.Varint).uint32(message.show);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -3542,7 +3612,8 @@ class LoadReply$Type extends MessageType<LoadReply> {
         super("lattice.rows.v1.LoadReply", [
             { no: 1, name: "inserted", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 2, name: "updated", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 3, name: "unchanged", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+            { no: 3, name: "unchanged", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 4, name: "shown", kind: "message", T: () => LoadedRows }
         ]);
     }
     create(value?: PartialMessage<LoadReply>): LoadReply {
@@ -3568,6 +3639,9 @@ class LoadReply$Type extends MessageType<LoadReply> {
                 case /* uint32 unchanged */ 3:
                     message.unchanged = reader.uint32();
                     break;
+                case /* lattice.rows.v1.LoadedRows shown */ 4:
+                    message.shown = LoadedRows.internalBinaryRead(reader, reader.uint32(), options, message.shown);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3589,6 +3663,9 @@ class LoadReply$Type extends MessageType<LoadReply> {
         /* uint32 unchanged = 3; */
         if (message.unchanged !== 0)
             writer.tag(3, WireType.Varint).uint32(message.unchanged);
+        /* lattice.rows.v1.LoadedRows shown = 4; */
+        if (message.shown)
+            LoadedRows.internalBinaryWrite(message.shown, writer.tag(4, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -3599,6 +3676,187 @@ class LoadReply$Type extends MessageType<LoadReply> {
  * @generated MessageType for protobuf message lattice.rows.v1.LoadReply
  */
 export const LoadReply = /* @__PURE__ */ new LoadReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class LoadedRows$Type extends MessageType<LoadedRows> {
+    constructor() {
+        super("lattice.rows.v1.LoadedRows", [
+            { no: 1, name: "inserted", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => LoadedRow },
+            { no: 2, name: "updated", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => LoadedRow }
+        ]);
+    }
+    create(value?: PartialMessage<LoadedRows>): LoadedRows {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.inserted = [];
+        message.updated = [];
+        if (value !== undefined)
+            reflectionMergePartial<LoadedRows>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: LoadedRows): LoadedRows {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.rows.v1.LoadedRow inserted */ 1:
+                    message.inserted.push(LoadedRow.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* repeated lattice.rows.v1.LoadedRow updated */ 2:
+                    message.updated.push(LoadedRow.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: LoadedRows, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.rows.v1.LoadedRow inserted = 1; */
+        for (let i = 0; i < message.inserted.length; i++)
+            LoadedRow.internalBinaryWrite(message.inserted[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* repeated lattice.rows.v1.LoadedRow updated = 2; */
+        for (let i = 0; i < message.updated.length; i++)
+            LoadedRow.internalBinaryWrite(message.updated[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.LoadedRows
+ */
+export const LoadedRows = /* @__PURE__ */ new LoadedRows$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class LoadedRow$Type extends MessageType<LoadedRow> {
+    constructor() {
+        super("lattice.rows.v1.LoadedRow", [
+            { no: 1, name: "id", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "fields", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => LoadedField },
+            { no: 3, name: "more_field_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+        ]);
+    }
+    create(value?: PartialMessage<LoadedRow>): LoadedRow {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.id = "";
+        message.fields = [];
+        message.moreFieldCount = 0;
+        if (value !== undefined)
+            reflectionMergePartial<LoadedRow>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: LoadedRow): LoadedRow {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string id */ 1:
+                    message.id = reader.string();
+                    break;
+                case /* repeated lattice.rows.v1.LoadedField fields */ 2:
+                    message.fields.push(LoadedField.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* uint32 more_field_count */ 3:
+                    message.moreFieldCount = reader.uint32();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: LoadedRow, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string id = 1; */
+        if (message.id !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.id);
+        /* repeated lattice.rows.v1.LoadedField fields = 2; */
+        for (let i = 0; i < message.fields.length; i++)
+            LoadedField.internalBinaryWrite(message.fields[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        /* uint32 more_field_count = 3; */
+        if (message.moreFieldCount !== 0)
+            writer.tag(3, WireType.Varint).uint32(message.moreFieldCount);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.LoadedRow
+ */
+export const LoadedRow = /* @__PURE__ */ new LoadedRow$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class LoadedField$Type extends MessageType<LoadedField> {
+    constructor() {
+        super("lattice.rows.v1.LoadedField", [
+            { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "before", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "after", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<LoadedField>): LoadedField {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.name = "";
+        message.before = "";
+        message.after = "";
+        if (value !== undefined)
+            reflectionMergePartial<LoadedField>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: LoadedField): LoadedField {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string name */ 1:
+                    message.name = reader.string();
+                    break;
+                case /* string before */ 2:
+                    message.before = reader.string();
+                    break;
+                case /* string after */ 3:
+                    message.after = reader.string();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: LoadedField, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string name = 1; */
+        if (message.name !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.name);
+        /* string before = 2; */
+        if (message.before !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.before);
+        /* string after = 3; */
+        if (message.after !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.after);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.LoadedField
+ */
+export const LoadedField = /* @__PURE__ */ new LoadedField$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class ConflictsRequest$Type extends MessageType<ConflictsRequest> {
     constructor() {

@@ -1,0 +1,100 @@
+/**
+ * Takes some writes back, with one new write for each step.
+ *
+ * A key is taken back if it still has the value that such a write gave it, from the same device. That need not be the very
+ * same write: so after reverting a later write, one can revert the one before it too. The new write replaces only those
+ * heads. If somebody else has written the key at the same time, their value wins.
+ */
+import { bytesKey, equalBytes, type PubKey } from "@lattice/model";
+import type { CommandContext, RestoredItem, RevertTask, StateReader } from "@lattice/store";
+import { writeBytes } from "../check-request.ts";
+import { isSameContent, REMOVAL, type Content } from "../content.ts";
+import type { KvOp, KvWrite } from "../gen/lattice/kvstore/v1/kvstore.ts";
+import { KEYS, latestWrites } from "../kv-op.ts";
+import { RESTORE_STEP_BYTES_MAX, RESTORE_STEP_COUNT_MAX } from "../limits.ts";
+import { isConflicted, readRegister } from "../registers/read-registers.ts";
+import { readRegisters } from "../registers/register-tables.ts";
+import { headsOf, replace, submit } from "../submit-writes.ts";
+import { actionOf } from "./restore-keys.ts";
+
+type Context = CommandContext<KvOp>;
+
+/** What a reverted write has given to a key. */
+interface Reverted extends Content {
+  readonly key: Uint8Array;
+  readonly author: PubKey;
+}
+
+interface Plan {
+  readonly item: RestoredItem;
+  readonly write?: KvWrite;
+}
+
+export async function* revertKeys(context: Context, task: RevertTask<KvOp>): AsyncIterable<RestoredItem[]> {
+  const seenKeys = new Set<string>();
+  for (const { author, payload } of task.ops) {
+    // The latest write of a key comes first, and decides.
+    let remaining = [...latestWrites(payload.writes)]
+      .filter(({ key }) => !seenKeys.has(bytesKey(key)))
+      .map((write): Reverted => ({ ...write, author }));
+    for (const { key } of remaining) seenKeys.add(bytesKey(key));
+    while (remaining.length > 0) {
+      const items = await revertSome(context, task, remaining.slice(0, RESTORE_STEP_COUNT_MAX));
+      remaining = remaining.slice(items.length);
+      yield items;
+    }
+  }
+}
+
+/** Takes back as many of the first keys as fit into one write, and at least one. Returns an item for each. */
+async function revertSome(
+  context: Context,
+  { past, dryRun }: RevertTask<KvOp>,
+  keys: readonly Reverted[],
+): Promise<RestoredItem[]> {
+  // History keeps only the reference to a file, so its content may be gone.
+  const lackingFile = new Set<Reverted>();
+  for (const each of keys) {
+    const file = plan(context, past, each).write?.file;
+    if (file !== undefined && (await context.holdFile?.(file)) !== true) lackingFile.add(each);
+  }
+
+  // Others may have written during the transfer of a file, so the plans that count are made only now.
+  const plans: Plan[] = [];
+  let bytes = 0;
+  for (const each of keys) {
+    const next: Plan = lackingFile.has(each)
+      ? { item: { subject: each.key, action: "missing-file" } }
+      : plan(context, past, each);
+    bytes += next.write === undefined ? 0 : writeBytes(next.write);
+    if (plans.length > 0 && bytes > RESTORE_STEP_BYTES_MAX) break;
+    plans.push(next);
+  }
+  if (!dryRun)
+    await submit(
+      context,
+      plans.flatMap(({ write }) => write ?? []),
+    );
+  return plans.map(({ item }) => item);
+}
+
+function plan(context: Context, past: StateReader, reverted: Reverted): Plan {
+  const { key, author } = reverted;
+  const before = readRegister(readRegisters(past, KEYS), key);
+  const now = readRegister(readRegisters(context.read, KEYS), key);
+  const earlier = before?.shown ?? REMOVAL;
+  const heads = headsOf(context, key);
+  const own = heads.filter((head) => equalBytes(head.author, author) && isSameContent(head, reverted));
+  const concurrent = heads.find((head) => !own.includes(head));
+  const content = concurrent ?? earlier;
+
+  if (own.length === 0 || isSameContent(content, reverted)) {
+    const keepsLaterChange = !isSameContent(earlier, now?.shown ?? REMOVAL);
+    return { item: { subject: key, action: "unchanged", keepsLaterChange } };
+  }
+  const hadConflict = concurrent === undefined && isConflicted(before);
+  return {
+    item: { subject: key, action: actionOf(content, now), hadConflict },
+    write: replace(key, own, content),
+  };
+}

@@ -1,0 +1,46 @@
+/**
+ * Takes some writes back, for `store revert`. It gathers what they have done to each row, lets row-revert.ts plan the
+ * opposite, and submits that in batches. A row whose earlier file is not available is left as it is, and reported.
+ */
+import type { RestoredItem, RevertTask } from "@lattice/store";
+import type { RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
+import { BATCH_ROW_COUNT_MAX } from "../limits.ts";
+import { rowKey, type RowName } from "../state/keys.ts";
+import { hasTexts } from "../text/document-name.ts";
+import { loadEditing } from "../text/load-editing.ts";
+import { restoreSome } from "./restore-rows.ts";
+import { planRevert, type RevertedWrite } from "./row-revert.ts";
+import type { Context } from "./submit.ts";
+
+interface WrittenRow extends RowName {
+  /** Latest first. */
+  readonly writes: RevertedWrite[];
+}
+
+export async function* revertRows(
+  context: Context,
+  given: RevertTask<RowsOp>,
+): AsyncIterable<RestoredItem[]> {
+  const rows = new Map<string, WrittenRow>();
+  for (const { id, author, payload } of given.ops) {
+    for (const row of payload.rows) writtenRow(rows, row).writes.push({ id, author, row });
+    // The caller pauses at each report.
+    yield [];
+  }
+
+  const editing = hasTexts(context.read) ? await loadEditing() : undefined;
+  const task = { context, past: given.past, dryRun: given.dryRun, editing };
+  const all = [...rows.values()].reverse();
+  for (let at = 0; at < all.length;) {
+    const some = all.slice(at, at + BATCH_ROW_COUNT_MAX);
+    const { items, doneCount } = await restoreSome(some, task, (row) => planRevert(row.writes, task));
+    at += doneCount;
+    yield items;
+  }
+}
+
+function writtenRow(rows: Map<string, WrittenRow>, { table, id }: RowWrite): WrittenRow {
+  const key = rowKey({ table, id });
+  if (!rows.has(key)) rows.set(key, { table, id, writes: [] });
+  return rows.get(key)!;
+}
