@@ -95,7 +95,7 @@ describeOnScreens("backups and imports", (screen) => {
     await page.goto("about:blank");
   });
 
-  it("imports JSON Lines, and nothing if a line is invalid", async () => {
+  it("imports JSON Lines after a preview, takes that back, and imports nothing if a line is invalid", async () => {
     const id = await create(ann, "fruit", "--root");
     const lines = Array.from({ length: 500 }, (_, at) => `{"key":"${1000 + at}","value":"ripe"}\n`).join("");
     const exported = (): Promise<string> =>
@@ -107,11 +107,32 @@ describeOnScreens("backups and imports", (screen) => {
     await screen.check("import-invalid");
     expect(await exported()).toBe("");
     await choose(fileOf("good.jsonl", lines));
-    await expectShown(dialog().getByText("The file has 500 keys."));
+    await expectShown(dialog().getByText("The file has 500 keys: 500 new, 0 changed, 0 unchanged."));
     await screen.use(dialog().getByRole("button", { name: "Import" }));
-    await expectShown(page.getByText("Imported 500 keys."));
+    await expectShown(page.getByText("Imported 500 keys: 500 new"));
     await screen.check();
     expect(await exported()).toBe(lines.trim());
+
+    await ann.answer("put", "1001", "rotten", "--store", id);
+    await ann.answer("delete", "1002", "--store", id);
+    const before = await exported();
+    await screen.use(button("Close the notice"));
+    await screen.use(button("Import"));
+    await choose(fileOf("edited.jsonl", lines.replace("ripe", "green")));
+    await expectShown(dialog().getByText("1 new, 2 changed, 497 unchanged"));
+    await expectShown(
+      dialog().getByText("sets 1 key back to an earlier value, and brings back 1 deleted key"),
+    );
+    await expectShown(dialog().getByRole("listitem").filter({ hasText: "1000 ripe → green" }));
+    await screen.check("import-preview");
+    expect(await exported()).toBe(before);
+    await screen.use(dialog().getByRole("button", { name: "Import" }));
+    await expectShown(page.getByText("Imported 500 keys: 1 new, 2 changed, 497 unchanged."));
+    expect(JSON.parse(await ann.answer("history", "1003", "--json", "--store", id)).writes).toHaveLength(1);
+    await ann.answer("put", "1000", "sold", "--store", id);
+    await screen.use(button("Undo"));
+    await expectShown(page.getByText("Took back 2 keys. 1 key keeps a later change."));
+    expect(await exported()).toBe(before.replace("ripe", "sold"));
   });
 
   if (screen.isPhone) return;

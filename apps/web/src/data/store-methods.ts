@@ -1,5 +1,6 @@
 /** Reads the methods of a store type from the node's descriptors, so any type works. */
 import type { IMessageType } from "@protobuf-ts/runtime";
+import type { daemon } from "@lattice/proto";
 import type { LatticeClient } from "@lattice/rpc/calling";
 import { messageTypesOf } from "@lattice/rpc/reflecting";
 import { LatticeError } from "@lattice/model/errors";
@@ -22,6 +23,8 @@ interface MethodOptions {
   readonly signal?: AbortSignal;
   /** Makes a query read the store as it was then. */
   readonly atMs?: number;
+  /** Gets the writes that a command has made. */
+  readonly onWrites?: (writes: readonly daemon.OwnWrite[]) => void;
 }
 
 export interface StoreMethods {
@@ -76,6 +79,7 @@ function callable(
       const reply = await (options?.atMs === undefined
         ? client.dynamic.call(call, options)
         : client.store.callAt({ ...call, atMs: BigInt(options.atMs) }, options));
+      options?.onWrites?.(reply.writes);
       return method.reply.fromBinary(reply.message) as never;
     },
     async *subscribe(name, request, options) {

@@ -1,4 +1,4 @@
-/** Restores a backup, or adds keys from JSON Lines. It checks the whole file and says what is in it before it writes. */
+/** Restores a backup, or adds keys from JSON Lines. It checks the whole file and says what it would change before it writes. */
 import { useMutation } from "@tanstack/react-query";
 import { useEffect, useId, useRef, useState, type ReactNode } from "react";
 import { sha256 } from "@lattice/model";
@@ -8,7 +8,7 @@ import type { Imported } from "@lattice/rpc/backup";
 import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
 import { reloadStores, useNodeStatus, useStores } from "../data/queries.ts";
-import { describeMethods, type StoreMethods } from "../data/store-methods.ts";
+import { describeMethods } from "../data/store-methods.ts";
 import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
@@ -20,7 +20,9 @@ import { storePath } from "../routing/route.ts";
 import { accessOf } from "../stores/store-access.ts";
 import { storeTitle } from "../stores/store-tree.ts";
 import { countOf } from "../text/numbers.ts";
-import { checkBackup, checkKeys, importBackup, importKeys, isBackup, type Reading } from "./import-file.ts";
+import { checkBackup, importBackup, isBackup, type Reading } from "./import-file.ts";
+import { checkKeys, importKeys, type CheckedKeys } from "./import-keys.ts";
+import { KeyChanges } from "./key-changes.tsx";
 import "./settings.css";
 
 export interface ImportDialogProps {
@@ -29,9 +31,7 @@ export interface ImportDialogProps {
   readonly onClose: () => void;
 }
 
-type Checked =
-  | { readonly file: File; readonly header: daemon.ExportHeader }
-  | { readonly file: File; readonly keyCount: number; readonly methods: StoreMethods };
+type Checked = { readonly file: File; readonly header: daemon.ExportHeader } | CheckedKeys;
 
 export function ImportDialog({ store, onClose }: ImportDialogProps): ReactNode {
   const fieldId = useId();
@@ -47,13 +47,13 @@ export function ImportDialog({ store, onClose }: ImportDialogProps): ReactNode {
   const write = useMutation({
     mutationFn: async (checked: Checked): Promise<Imported | undefined> => {
       if ("header" in checked) return await importBackup(checked.file, begin());
-      await importKeys(checked.file, checked.methods, begin());
-      toast({ text: `Imported ${countOf(checked.keyCount, "key")}.` });
+      await importKeys(checked, begin());
       onClose();
       return undefined;
     },
-    onError: () => {
-      if (running.current?.signal.aborted === true)
+    onError: (_error, checked) => {
+      // An import of keys has its own notice, with Undo.
+      if ("header" in checked && running.current?.signal.aborted === true)
         toast({
           text: "The import stopped, and a part may be imported. Import the file again to complete it.",
         });
@@ -99,10 +99,7 @@ export function ImportDialog({ store, onClose }: ImportDialogProps): ReactNode {
         {check.data === undefined ? null : "header" in check.data ? (
           <BackupSummary header={check.data.header} store={store} isFixed={!write.isIdle} />
         ) : (
-          <p role="status">
-            The file has {countOf(check.data.keyCount, "key")}. Keys that exist get the new value, and keep
-            their earlier versions.
-          </p>
+          <KeyChanges keys={check.data.preview} repeatCount={check.data.overriddenLines.size} />
         )}
         {check.isPending || write.isPending ? (
           <label className="field">
@@ -143,7 +140,7 @@ async function checkFile(file: File, store: daemon.Store | undefined, reading: R
       "permission-denied",
       "it is not a backup, and this device cannot write to the store",
     );
-  return { file, methods, keyCount: await checkKeys(file, reading) };
+  return await checkKeys({ file, id, methods }, reading);
 }
 
 interface BackupSummaryProps {

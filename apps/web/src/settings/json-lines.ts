@@ -8,6 +8,7 @@ const LINE_LENGTH_MAX = 4 << 20;
 const FIELDS = new Set(["key", "value", "key_base64", "value_base64"]);
 
 interface Entry {
+  readonly line: number;
   readonly key: Uint8Array;
   readonly value: Uint8Array;
 }
@@ -28,7 +29,7 @@ export async function* entryBatches(file: AsyncIterable<Uint8Array>): AsyncGener
       if (text.trim() === "") continue;
       const entry = entryOf(text);
       if (typeof entry === "string") throw invalid(`line ${line} ${entry}`);
-      batch.entries.push(entry);
+      batch.entries.push({ ...entry, line });
       bytes += entry.key.length + entry.value.length;
       if (batch.entries.length < BATCH_COUNT_MAX && bytes < BATCH_BYTES_MAX) continue;
       yield batch;
@@ -59,7 +60,7 @@ async function* linesOf(file: AsyncIterable<Uint8Array>): AsyncGenerator<readonl
 }
 
 /** Returns a problem as text. */
-function entryOf(text: string): Entry | string {
+function entryOf(text: string): Omit<Entry, "line"> | string {
   let fields: Readonly<Record<string, unknown>>;
   try {
     fields = JSON.parse(text) as typeof fields;
