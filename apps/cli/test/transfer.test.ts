@@ -318,7 +318,7 @@ describe("an interrupted import", () => {
     const argv = ["store", "import", ...files, "--prefix", prefix];
     let callCount = 0;
     const call: Dynamic["call"] = (request) =>
-      ++callCount > batchCount
+      request.method === "Batch" && ++callCount > batchCount
         ? Promise.reject(new LatticeError("unavailable", "gone"))
         : node.client.dynamic.call(request);
     expect((await node.run(argv, { dynamic: { call } })).err).toContain("line 402: gone");
@@ -353,10 +353,10 @@ describe("an interrupted import", () => {
     expect(await entriesOf(prefix)).toEqual(allWith("v1"));
   });
 
-  it("resumes at the first row that the store no longer holds", async () => {
+  it("writes a row again that the store no longer holds", async () => {
     const { prefix, argv } = await interrupted([fileWith("v")], 1);
     await node.run(["delete", `${prefix}300`]);
-    expect((await node.run(argv)).err).toContain("resuming after line 301;");
+    expect((await node.run(argv)).out).toContain("(11 new, 0 changed, 399 unchanged)");
     expect(await entriesOf(prefix)).toEqual(allWith("v"));
   });
 });

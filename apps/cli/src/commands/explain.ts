@@ -1,11 +1,10 @@
 import { LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
-import { system } from "@lattice/system";
 import type { Context } from "../line/context.ts";
 import { bytesOfWord } from "../fields/value.ts";
 import { storeKey } from "../session/store-key.ts";
 import type { StoreMethod } from "../session/store-methods.ts";
-import { quoteWord } from "../line/quote.ts";
+import { pastedCommand } from "../line/pasted-command.ts";
 import type { Command } from "./command.ts";
 
 export const explainCommand: Command = {
@@ -44,14 +43,6 @@ function methodOf(methods: Iterable<StoreMethod>, { method: rpc }: daemon.Resolu
   return method;
 }
 
-/**
- * Formats a command so that the user can paste it at the prompt or in the shell, wherever this command was
- * typed.
- */
 function commandLine(context: Context, call: readonly string[]): string {
-  const { mode, typedBefore } = context.session.options;
-  const own = context.isHidden(call[0]!) ? ["store", "call", ...call] : call;
-  const store = context.storeQuery === undefined ? [] : ["--store", context.storeQuery];
-  const quote = mode === "one-shot" ? system.quote : quoteWord;
-  return [...typedBefore, ...own, ...store].map(quote).join(" ");
+  return pastedCommand(context, context.isHidden(call[0]!) ? ["store", "call", ...call] : call);
 }

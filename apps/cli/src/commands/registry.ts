@@ -31,7 +31,7 @@ import { peerCommands } from "./peer.ts";
 import { ownDeviceCommands } from "./people/device.ts";
 import { personCommands } from "./people/person.ts";
 import { receiptCommands, withWait } from "./receipts.ts";
-import { restoreCommand } from "./restore.ts";
+import { restoreCommand, revertCommand } from "./restore.ts";
 import { roleCommands } from "./roles.ts";
 import { shellCommands } from "./shell.ts";
 import { storeCommands } from "./store.ts";
@@ -56,6 +56,7 @@ export const COMMANDS: readonly Command[] = [
   explainCommand,
   activityCommand,
   restoreCommand,
+  revertCommand,
   ...receiptCommands,
   filesCommand,
   ...peerCommands,

@@ -1,4 +1,4 @@
-/** Implements `store restore`, which writes the values of an earlier time again. */
+/** Implements `store restore` and `store revert`, which write earlier values again: those of a time, or those before some writes. */
 import { LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { explainOldNode } from "../compat/old-node.ts";
@@ -24,6 +24,18 @@ export const restoreCommand: Command = {
   run: restore,
 };
 
+export const revertCommand: Command = {
+  path: ["store", "revert"],
+  isAboutData: true,
+  json: "RevertReply",
+  group: "store",
+  summary: "Take back an import, or other writes: give hashes, or FIRST..LAST of one device",
+  writes: true,
+  positionals: [{ name: "write", rest: true, plain: true }],
+  flags: [{ name: "dry-run", help: "only show what would change" }],
+  run: revert,
+};
+
 async function restore(context: Context, args: CommandArguments): Promise<void> {
   const { output, signal } = context;
   const atMs = parseMomentMs(args.text("time"), Date.now());
@@ -47,6 +59,23 @@ async function restore(context: Context, args: CommandArguments): Promise<void> 
   if (dryRun && changeCountOf(reply) > 0) output.note("nothing has changed yet");
   if (reply.undoMs > 0n)
     output.note(`to undo this, restore the time ${new Date(Number(reply.undoMs)).toISOString()}`);
+}
+
+async function revert(context: Context, args: CommandArguments): Promise<void> {
+  const { output, signal } = context;
+  const dryRun = args.has("dry-run");
+  const request = { store: storeKey(await context.store()), writes: [...args.list("write")], dryRun };
+  const reply = await (await context.client()).store.revert(request, { signal }).catch(explainMissing);
+  const { missingFilesText, revertLines } = await import("../print/restore.ts");
+  for (const text of reply.warnings) output.warn(text);
+  output.show("RevertReply", reply, () => revertLines(reply, { isDone: !dryRun, output }));
+  if (reply.missingFileCount > 0) output.warn(missingFilesText(reply));
+}
+
+/** A store type that cannot revert fails with the same code as an old node, but names itself. */
+function explainMissing(error: unknown): never {
+  if ("type" in LatticeError.from(error).details) throw error;
+  return explainOldNode(error);
 }
 
 function changeCountOf({ addedCount, changedCount, deletedCount }: daemon.RestoreStoreReply): number {

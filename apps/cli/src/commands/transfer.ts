@@ -37,7 +37,7 @@ export const transferCommands: readonly Command[] = [
   {
     path: ["store", "import"],
     json: {
-      text: 'one per file: {"file", "format", "store", "total_count", "written_count", "invalid_count"}, "deleted_count" with --delete-others, and "conflicts" if it leaves some',
+      text: 'one per file: {"file", "format", "store", "total_count", "written_count", "invalid_count"}. JSON Lines and CSV add "added_count", "changed_count", "unchanged_count" and the first "changes"; also "deleted_count" with --delete-others, "revert_command" if it has replaced data, and a list named conflicts if it leaves some',
     },
     group: "store",
     summary: "Import signed exports, or keys or rows from .jsonl or .csv files",
@@ -45,7 +45,7 @@ export const transferCommands: readonly Command[] = [
     positionals: [{ name: "file", rest: true, plain: true }],
     flags: [
       FORMAT,
-      { name: "dry-run", help: "only check the files" },
+      { name: "dry-run", help: "only check the files; for JSON Lines and CSV, show what would change" },
       ...phraseFlags("signed exports: make this node a device of the person with this recovery phrase"),
       TABLE,
       { name: "new", help: "JSON Lines, CSV: allow a new table, new fields and new kinds of values" },
@@ -64,7 +64,7 @@ export const transferCommands: readonly Command[] = [
       { name: "prefix", value: "TEXT", help: "JSON Lines, CSV: put TEXT before each key" },
       { name: "encoding", value: "NAME", help: "JSON Lines, CSV: text encoding, such as shift_jis" },
       { name: "skip-invalid", help: "JSON Lines, CSV: report invalid lines and import the others" },
-      { name: "restart", help: "JSON Lines, CSV: do not resume an interrupted import" },
+      { name: "restart", help: "no effect: an import always compares all lines with the store" },
       { name: "delimiter", value: "CHAR", help: "CSV: the character between cells, or tab" },
       {
         name: "text",

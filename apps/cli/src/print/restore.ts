@@ -1,19 +1,35 @@
-/** Formats what a restore has changed, or would change. */
+/** Formats what a restore or a revert has changed, or would change. */
 import { counted } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { Output } from "../terminal/output.ts";
 import { alignRows } from "./table.ts";
 import { bytesText } from "./value.ts";
 
-type Reply = daemon.RestoreStoreReply;
+type Reply = Omit<daemon.RestoreStoreReply, "undoMs">;
+
+interface Options {
+  readonly isDone: boolean;
+  readonly output: Output;
+}
 
 const VERBS: Readonly<Record<string, string>> = { added: "add", changed: "change", deleted: "delete" };
 
-export function restoreLines(
-  reply: Reply,
-  { atMs, isDone, output }: { atMs: number; isDone: boolean; output: Output },
-): string[] {
-  const { changes, missingFiles, unchangedCount } = reply;
+export function restoreLines(reply: Reply, options: Options & { readonly atMs: number }): string[] {
+  const same = counted(reply.unchangedCount, "key is", "keys are");
+  return [
+    ...changeLines({ ...reply, kept: [], keptCount: 0 }, options),
+    `${new Date(options.atMs).toISOString()}: ${doneText(reply, options) ?? "nothing to restore"}; ${same} the same`,
+  ];
+}
+
+export function revertLines(reply: daemon.RevertReply, options: Options): string[] {
+  const { keptCount } = reply;
+  const kept = keptCount === 0 ? "" : `; ${counted(keptCount, "key keeps", "keys keep")} a later change`;
+  return [...changeLines(reply, options), `${doneText(reply, options) ?? "nothing to revert"}${kept}`];
+}
+
+function changeLines(reply: daemon.RevertReply, { isDone, output }: Options): string[] {
+  const { changes, missingFiles, kept } = reply;
   const keyText = (key: Uint8Array): string => bytesText(key, { ...output, inline: true });
   const rows = [
     ...changes.map(({ action, subject, hadConflict }) => [
@@ -24,16 +40,17 @@ export function restoreLines(
       isDone ? "skipped" : "skip",
       `${keyText(subject)}  (its file is not available)`,
     ]),
+    ...kept.map((subject) => [isDone ? "kept" : "keep", `${keyText(subject)}  (a later change)`]),
   ];
   const changeCount = reply.addedCount + reply.changedCount + reply.deletedCount;
-  const moreCount = changeCount + reply.missingFileCount - rows.length;
-  const done =
-    changeCount === 0 ? "nothing to restore" : `${isDone ? "" : "would "}${countsText(reply, { isDone })}`;
-  return [
-    ...alignRows(rows),
-    ...(moreCount > 0 ? [`and ${moreCount} more`] : []),
-    `${new Date(atMs).toISOString()}: ${done}; ${counted(unchangedCount, "key is", "keys are")} the same`,
-  ];
+  const moreCount = changeCount + reply.missingFileCount + reply.keptCount - rows.length;
+  return [...alignRows(rows), ...(moreCount > 0 ? [`and ${moreCount} more`] : [])];
+}
+
+/** Undefined if nothing changes. */
+function doneText(reply: Reply, { isDone }: Options): string | undefined {
+  const counts = countsText(reply, { isDone });
+  return counts === "" ? undefined : `${isDone ? "" : "would "}${counts}`;
 }
 
 /** Such as "add 1 key, delete 2 keys". */

@@ -18,15 +18,13 @@ interface ValidRow {
   readonly entry: Entry;
 }
 
-/** A store, or the dry run of a table, which only checks the entries. */
+/** A store, or a dry run, which only checks the entries. */
 interface Sink {
   /** Takes all entries or none. */
   write(entries: readonly Entry[]): Promise<void>;
 }
 
 interface Listener {
-  /** Called when all rows up to this line are on disk or refused. Only an import that can resume needs it. */
-  readonly written?: (line: number) => void;
   /** Called if the store refuses a row. The import continues unless this throws. */
   readonly refused: (line: number, error: LatticeError) => void;
 }
@@ -37,7 +35,6 @@ export class BatchWriter {
   readonly #rows: ValidRow[] = [];
   #bytes = 0;
   #inFlight: Promise<void> = Promise.resolve();
-  writtenCount = 0;
 
   constructor(store: Sink, listener: Listener) {
     this.#store = store;
@@ -74,8 +71,6 @@ export class BatchWriter {
     const { line } = rows[0]!;
     try {
       await this.#store.write(rows.map(({ entry }) => entry));
-      this.writtenCount += rows.length;
-      this.#listener.written?.(rows.at(-1)!.line);
     } catch (cause) {
       const error = LatticeError.from(cause);
       // This error says that the store lacks the table. No line is at fault and repeating the command would not help,

@@ -8,12 +8,18 @@ import type { ImportReport } from "./import-report.ts";
 import { RepeatedKeys } from "./repeated-keys.ts";
 import type { RowSource } from "./row-source.ts";
 
-/** For a table, `tableChecker` also sends the rows to the store as a dry run. A key-value store has no such check. */
+interface Check {
+  readonly report: ImportReport;
+  /** Asks the store whether it would take the rows. */
+  readonly checker: BatchWriter;
+  readonly noun: "keys" | "ids";
+}
+
+/** Returns the lines that do not count, because a later one has the same key. */
 export async function checkRows(
   source: RowSource,
-  report: ImportReport,
-  tableChecker?: BatchWriter,
-): Promise<void> {
+  { report, checker, noun }: Check,
+): Promise<ReadonlySet<number>> {
   const keys = new RepeatedKeys();
   for await (const rows of source.rows("checking")) {
     for (const row of rows) {
@@ -23,22 +29,26 @@ export async function checkRows(
         report.addValid(row);
       }
     }
-    await tableChecker?.add(rows.filter((row) => "entry" in row).filter((row) => !row.changesNothing));
+    await checker.add(rows.filter((row) => "entry" in row).filter((row) => !row.changesNothing));
   }
-  await tableChecker?.finish();
+  await checker.finish();
   // This throws if a line is invalid, unless the user has passed `--skip-invalid`.
   report.assertImportable();
 
-  // `rows` is lazy, and `example` starts this second pass only if it suspects a repeated key.
-  const linesWithSameKey = await keys.example(source.rows("checking"));
-  if (linesWithSameKey === undefined) return;
-  const place = `as in lines ${linesWithSameKey.join(" and ")}`;
+  // `rows` is lazy, and `find` starts this second pass only if it suspects a repeated key.
+  const { example, overriddenLines } = await keys.find(source.rows("checking"), (rows) =>
+    report.validOf(rows),
+  );
+  if (example === undefined) return overriddenLines;
+  const place = `as in lines ${example.join(" and ")}`;
   // A repeated key is an error only if `uniqueKey` names its column. It does so if the column holds the ids of a table,
   // or if it was guessed, because a repeat then suggests that the guess is wrong.
-  if (source.uniqueKey === undefined)
-    return report.warn(`keys repeat, ${place}; the last line of each key counts`);
+  if (source.uniqueKey === undefined) {
+    report.warn(`keys repeat, ${place}; the last line of each key counts`);
+    return overriddenLines;
+  }
   throw new LatticeError(
     "invalid-argument",
-    `the column "${source.uniqueKey}" has duplicates, ${place}: choose the column of the ${tableChecker ? "ids" : "keys"} with --key`,
+    `the column "${source.uniqueKey}" has duplicates, ${place}: choose the column of the ${noun} with --key`,
   );
 }

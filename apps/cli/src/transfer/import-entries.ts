@@ -1,85 +1,92 @@
 /**
- * Imports a JSON Lines or CSV file into a key-value store. It checks all lines, and then writes them in batches.
- *
- * After each batch it saves the number of the last line in a `ResumePoint`. If the import is interrupted, the same
- * command continues after that line, or earlier if the store has changed since.
+ * Imports a JSON Lines or CSV file into a key-value store. It checks all lines, and then compares them with the store in
+ * batches. It writes only the keys that differ, so an interrupted import can simply be repeated.
  */
-import { utf8 } from "@lattice/model";
+import { counted, type LatticeError } from "@lattice/model";
+import { KeyImport, type Comparison } from "@lattice/rpc/internal/importing";
+import { decodePrintable } from "../print/text.ts";
 import { BatchWriter } from "./batch-writer.ts";
+import type { ImportChanges } from "./changes/import-changes.ts";
+import { keyChangesOf, keyText, outdatedFileWarning } from "./changes/key-changes.ts";
 import { checkRows } from "./check-rows.ts";
 import { readCsv } from "./csv/read-csv.ts";
-import type { ImportJob, ImportOutcome } from "./import-job.ts";
-import type { KeyValueStore } from "./key-value-store.ts";
+import type { Importer, ImportJob } from "./import-job.ts";
+import type { Entry, KeyValueStore } from "./key-value-store.ts";
 import { readJsonLines } from "./read-json-lines.ts";
-import { ResumePoint } from "./resume-point.ts";
 import type { RowSource } from "./row-source.ts";
-import { StoredEntries } from "./stored-entries.ts";
+import { isRespelling } from "./tables/spelling/respelling.ts";
 import { openText } from "./text-file.ts";
 
-/**
- * These flags decide how a file is read. With other values, it is another import, which does not resume. A flag that is
- * not listed does no harm, because `lastImportedLine` compares the rows with the store.
- */
-const READING_FLAGS = [
-  "key",
-  "value",
-  "prefix",
-  "encoding",
-  "delimiter",
-  "header",
-  "decimal",
-  "skip-line",
-  "missing",
-];
+export class EntryImporter implements Importer {
+  readonly #job: ImportJob;
+  readonly #store: KeyValueStore;
+  readonly #keys: KeyImport;
+  #isSheetExport = false;
+  /** The keys whose cells a spreadsheet has only spelled in another way. */
+  #respelled: { readonly example: string; count: number } | undefined;
 
-interface Transfer {
-  readonly source: RowSource;
-  readonly store: KeyValueStore;
-  readonly resume: ResumePoint;
-}
+  constructor(job: ImportJob, store: KeyValueStore) {
+    this.#job = job;
+    this.#store = store;
+    this.#keys = new KeyImport({
+      compare: (entries) => this.#compare(entries),
+      write: job.args.has("dry-run") ? undefined : (entries) => store.write(entries),
+    });
+  }
 
-export async function importEntries(job: ImportJob, store: KeyValueStore): Promise<ImportOutcome> {
-  const { context, args, file, format, report } = job;
-  const text = await openText(file, args.value("encoding"));
-  const source = await (format === "jsonl" ? readJsonLines(text, args) : readCsv(text, args, format));
-  for (const note of [...text.notes, ...source.notes]) report.note(note);
+  get changes(): ImportChanges {
+    return keyChangesOf(this.#keys);
+  }
 
-  // This throws if a line is invalid, unless the user has passed `--skip-invalid`.
-  await checkRows(source, report);
-  if (args.has("dry-run")) return { writtenCount: 0 };
+  get replacesData(): boolean {
+    return this.#keys.changedCount + this.#keys.counts.revived > 0;
+  }
 
-  const identity = [store.id, text.digest, format, ...READING_FLAGS.map((flag) => args.values(flag))];
-  const resume = new ResumePoint(context.session.options.dataDirectory, identity);
-  return writeEntries(job, { source, store, resume });
-}
+  async run(): Promise<void> {
+    const { args, file, format, report } = this.#job;
+    const text = await openText(file, args.value("encoding"));
+    const source = await (format === "jsonl" ? readJsonLines(text, args) : readCsv(text, args, format));
+    for (const note of [...text.notes, ...source.notes]) report.note(note);
+    this.#isSheetExport = source.isSheetExport === true;
 
-async function writeEntries(job: ImportJob, transfer: Transfer): Promise<ImportOutcome> {
-  const { report } = job;
-  const { source, store, resume } = transfer;
-  const doneLine = await lastImportedLine(job, transfer);
-  if (doneLine > 0) report.note(`resuming after line ${doneLine}; --restart imports all lines again`);
+    const refused = (line: number, { message }: LatticeError): void => report.invalidate(line, message);
+    const checker = new BatchWriter({ write: (entries) => this.#store.check(entries) }, { refused });
+    // This throws if a line is invalid, unless the user has passed `--skip-invalid`.
+    const overriddenLines = await checkRows(source, { report, checker, noun: "keys" });
+    await this.#write(source, overriddenLines);
 
-  const writer = new BatchWriter(store, {
-    written: (line) => resume.write(line),
-    // This ends the import too, unless invalid lines are skipped.
-    refused: (line, error) => report.refusedInWrite(line, error),
-  });
-  // A row without an entry is an invalid line, which the check has reported. "importing" labels the progress line.
-  for await (const rows of source.rows("importing"))
-    await writer.add(rows.filter((row) => "entry" in row).filter(({ line }) => line > doneLine));
-  await writer.finish();
-  resume.remove();
-  return { writtenCount: writer.writtenCount };
-}
+    if (this.#respelled !== undefined)
+      report.note(
+        `${counted(this.#respelled.count, "key keeps its value", "keys keep their values")}, which a spreadsheet has only spelled in another way, as in ${this.#respelled.example}; to change a spelling, import it as JSON Lines`,
+      );
+    const warning = outdatedFileWarning(this.#keys, { isDone: !args.has("dry-run") });
+    if (warning !== undefined) report.warn(warning);
+  }
 
-/**
- * Returns the line after which the import continues, or 0. It compares the file with the store, because any later
- * write may have replaced imported entries, even one from an earlier file of the same command.
- */
-async function lastImportedLine({ args }: ImportJob, { source, store, resume }: Transfer): Promise<number> {
-  const savedLine = args.has("restart") ? 0 : resume.read();
-  if (savedLine === 0) return 0;
-  const prefix = utf8(args.value("prefix") ?? "");
-  const stored = await StoredEntries.read(store.pages(prefix));
-  return stored.lastMatchingLine(source.rows("comparing"), savedLine);
+  async #write(source: RowSource, overriddenLines: ReadonlySet<number>): Promise<void> {
+    const { args, report } = this.#job;
+    // A refusal ends the import, unless invalid lines are skipped.
+    const writer = new BatchWriter(this.#keys, {
+      refused: (line, error) => report.refusedInWrite(line, error),
+    });
+    for await (const rows of source.rows(args.has("dry-run") ? "comparing" : "importing"))
+      await writer.add(report.validOf(rows).filter(({ line }) => !overriddenLines.has(line)));
+    await writer.finish();
+  }
+
+  async #compare(entries: readonly Entry[]): Promise<readonly Comparison[]> {
+    const comparisons = await this.#store.compare(entries);
+    if (!this.#isSheetExport) return comparisons;
+    return comparisons.map((each, at) => (this.#notesRespelling(entries[at]!, each) ? { same: true } : each));
+  }
+
+  #notesRespelling({ key, value }: Entry, comparison: Comparison): boolean {
+    const stored = comparison.value && decodePrintable(comparison.value);
+    const cell = decodePrintable(value);
+    if (stored === undefined || cell === undefined || cell === stored) return false;
+    if (!isRespelling(cell, stored)) return false;
+    this.#respelled ??= { example: `${keyText(key)}: "${cell}" for "${stored}"`, count: 0 };
+    this.#respelled.count += 1;
+    return true;
+  }
 }

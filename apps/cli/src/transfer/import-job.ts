@@ -4,6 +4,7 @@
  */
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../line/context.ts";
+import type { ImportChanges } from "./changes/import-changes.ts";
 import type { PlainFormat } from "./format.ts";
 import type { ImportReport } from "./import-report.ts";
 import type { InputFile } from "./input-file.ts";
@@ -18,11 +19,13 @@ export interface ImportJob {
   readonly report: ImportReport;
 }
 
-export interface ImportOutcome {
-  /** The entries or rows that this run has written. It is 0 in a dry run. */
-  readonly writtenCount: number;
-  /** The rows of a table that `--delete-others` has deleted, or would delete in a dry run. */
-  readonly deletedCount?: number;
+export interface Importer {
+  /** Writes nothing in a dry run. */
+  run(): Promise<void>;
+  /** Also valid after `run` has failed, for what it has written until then. */
+  readonly changes: ImportChanges;
+  /** Whether the changes do more than add something new, so that the user may want them back. */
+  readonly replacesData: boolean;
   /** The changes of an edited export that were left out. */
   readonly conflicts?: readonly Conflict[];
 }

@@ -7,7 +7,7 @@
 import { LatticeError } from "@lattice/model";
 import type { Context } from "../line/context.ts";
 import { escapeText } from "../print/text.ts";
-import type { EntryRow } from "./entry-fields.ts";
+import type { EntryRow, Row } from "./entry-fields.ts";
 
 /** A failing import lists this many invalid lines. With `--skip-invalid`, all are listed. */
 const LISTED_COUNT_MAX = 20;
@@ -17,6 +17,7 @@ export class ImportReport {
   readonly #fileName: string;
   readonly #skipsInvalid: boolean;
   readonly #shownCaveats = new Set<string>();
+  readonly #refusedLines = new Set<number>();
   #firstInvalidLine = Infinity;
   #validCount = 0;
   #invalidCount = 0;
@@ -53,7 +54,13 @@ export class ImportReport {
   /** Counts a line as invalid that was counted as valid before. */
   invalidate(line: number, problem: string): void {
     this.#validCount--;
+    this.#refusedLines.add(line);
     this.addInvalid(line, problem);
+  }
+
+  /** Leaves out the lines that are reported as invalid: those without an entry, and those that the store has refused. */
+  validOf(rows: readonly Row[]): EntryRow[] {
+    return rows.filter((row) => "entry" in row).filter(({ line }) => !this.#refusedLines.has(line));
   }
 
   /** Called if the store refuses a line after the writing has begun. Throws unless invalid lines are skipped. */

@@ -39,6 +39,10 @@ export async function importFiles(context: Context, args: CommandArguments): Pro
       await importSigned(context, signed, phrase);
     }
 
+    if (args.has("dry-run") && files.length > 1 && files.length > signed.length)
+      context.output.noteMore(
+        "a dry run compares each file with the store as it is now, without the other files",
+      );
     // A conflict fails the command only at its end, so that the later files are imported too.
     let conflicts: readonly Conflict[] = [];
     for (const [at, format] of formats.entries())

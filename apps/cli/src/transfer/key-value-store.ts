@@ -3,10 +3,11 @@
  *
  * The command knows no store type by name. So any type counts as a key-value store if it has one query that
  * lists entries page by page, and one command that writes a batch of them. The functions at the end recognize
- * these methods by the fields of their messages.
+ * these methods, and an optional one that compares entries, by the fields of their messages.
  */
 import { isBytes } from "@lattice/rpc/reflecting";
-import { LatticeError } from "@lattice/model";
+import { bytesKey, equalBytes, LatticeError } from "@lattice/model";
+import type { Comparison } from "@lattice/rpc/internal/importing";
 import type { MessageType } from "../fields/message.ts";
 import type { StoreMethod } from "../session/store-methods.ts";
 import type { StoreCalls } from "./store-calls.ts";
@@ -21,6 +22,7 @@ export interface Entry {
 interface Methods {
   readonly list: StoreMethod;
   readonly batch: StoreMethod;
+  readonly compare: StoreMethod | undefined;
 }
 
 export class KeyValueStore {
@@ -29,6 +31,8 @@ export class KeyValueStore {
   fileCount = 0;
   readonly #calls: StoreCalls;
   readonly #methods: Methods;
+  /** By `bytesKey`. Only for a store that cannot compare. */
+  #allEntries: Map<string, Entry> | undefined;
 
   /** Throws if the store has no such methods. */
   constructor(calls: StoreCalls) {
@@ -41,7 +45,7 @@ export class KeyValueStore {
       );
     this.id = calls.id;
     this.#calls = calls;
-    this.#methods = { list, batch };
+    this.#methods = { list, batch, compare: calls.find(comparesEntries) };
   }
 
   /** Yields the entries whose keys start with the prefix. The last page has an empty cursor. */
@@ -59,9 +63,35 @@ export class KeyValueStore {
     } while (cursor.length > 0);
   }
 
+  /** Throws if the store would refuse one of the entries. A store that cannot compare says that only when it writes. */
+  async check(entries: readonly Entry[]): Promise<void> {
+    if (this.#methods.compare !== undefined) await this.compare(entries);
+  }
+
+  /** Says what each entry would change. An old node, or a store type without that method, is listed once instead. */
+  async compare(entries: readonly Entry[]): Promise<readonly Comparison[]> {
+    const { compare } = this.#methods;
+    if (compare !== undefined)
+      return ((await this.#calls.call(compare, { pairs: entries })) as { comparisons: Comparison[] })
+        .comparisons;
+    const all = (this.#allEntries ??= await this.#listAll());
+    return entries.map(({ key, value }) => {
+      const stored = all.get(bytesKey(key));
+      const same = stored !== undefined && stored.conflicted !== true && equalBytes(stored.value, value);
+      return { ...stored, same };
+    });
+  }
+
   /** Writes all entries or none, and resolves when they are on disk. */
   async write(entries: readonly Entry[]): Promise<void> {
     await this.#calls.call(this.#methods.batch, { writes: entries });
+  }
+
+  async #listAll(): Promise<Map<string, Entry>> {
+    const all = new Map<string, Entry>();
+    for await (const entries of this.pages(new Uint8Array()))
+      for (const entry of entries) all.set(bytesKey(entry.key), entry);
+    return all;
   }
 }
 
@@ -72,6 +102,14 @@ function listsEntries({ kind, request, reply }: StoreMethod): boolean {
 
 function writesEntries({ kind, request }: StoreMethod): boolean {
   return kind === "command" && hasEntries(request, "writes");
+}
+
+function comparesEntries({ kind, request, reply }: StoreMethod): boolean {
+  return (
+    kind === "query" &&
+    hasEntries(request, "pairs") &&
+    reply.fields.some(({ name }) => name === "comparisons")
+  );
 }
 
 function hasEntries(type: MessageType, listName: string): boolean {

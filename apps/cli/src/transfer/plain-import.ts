@@ -1,20 +1,23 @@
 /**
- * Imports one *plain* file, which is JSON Lines or CSV and not a signed export, into the selected store, and prints the
- * summary. In a store with tables, the lines become rows of one table. Otherwise they become keys and values. Both
+ * Imports one *plain* file, which is JSON Lines or CSV and not a signed export, into the selected store, and prints what
+ * it changes. In a store with tables, the lines become rows of one table. Otherwise they become keys and values. Both
  * check all lines before they write the first.
  */
 import { counted } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../line/context.ts";
 import { escapeText } from "../print/text.ts";
+import type { ImportChanges } from "./changes/import-changes.ts";
+import { changeLines, keyChangeJson, rowChangeJson } from "./changes/show-changes.ts";
+import { tellWayBack } from "./changes/way-back.ts";
 import type { PlainFormat } from "./format.ts";
-import { importEntries } from "./import-entries.ts";
-import type { ImportJob } from "./import-job.ts";
+import { EntryImporter } from "./import-entries.ts";
+import type { Importer, ImportJob } from "./import-job.ts";
 import { ImportReport } from "./import-report.ts";
 import type { InputFile } from "./input-file.ts";
 import { KeyValueStore } from "./key-value-store.ts";
 import { StoreCalls } from "./store-calls.ts";
-import { importRows } from "./tables/import-rows.ts";
+import { RowImporter } from "./tables/import-rows.ts";
 import { jsonOfConflict, type Conflict } from "./tables/merge/conflicts.ts";
 import { Table } from "./tables/table.ts";
 
@@ -32,24 +35,44 @@ export async function importPlain(
   const report = new ImportReport(output, { fileName: file.name, skipsInvalid: args.has("skip-invalid") });
   const job = { context, args, file, format, report };
 
-  const importing =
-    table === undefined ? importEntries(job, new KeyValueStore(calls)) : importRows(job, table);
-  // `named` puts the file's name before the message of an error. Only an import of rows returns a `deletedCount`.
-  const { writtenCount, deletedCount = 0, conflicts = [] } = await file.named(importing);
+  const importer: Importer =
+    table === undefined ? new EntryImporter(job, new KeyValueStore(calls)) : new RowImporter(job, table);
+  const isDryRun = args.has("dry-run");
+  const offerWayBack = async (what: string): Promise<string | undefined> =>
+    !isDryRun && importer.replacesData ? await tellWayBack(job, calls, what) : undefined;
 
-  if (!output.json) output.line(escapeText(summaryOf(job, table, deletedCount)));
-  else
+  try {
+    // `named` puts the file's name before the message of an error.
+    await file.named(importer.run());
+  } catch (error) {
+    const command = await offerWayBack("the finished batches");
+    // `--json` hides the note, and a failure has no document.
+    if (command !== undefined && output.json)
+      report.warn(`to take the finished batches back, run: ${command}`);
+    throw error;
+  }
+
+  const { changes, conflicts = [] } = importer;
+  if (!output.json)
+    output.lines([escapeText(summaryOf(job, table, changes)), ...(isDryRun ? changeLines(changes) : [])]);
+  const revertCommand = await offerWayBack("this import");
+  if (output.json)
     output.document({
       file: file.path,
       format,
       store: calls.id,
-      // The total leaves out the invalid lines. After a dry run, `written_count` is 0.
+      // The total leaves out the invalid lines.
       total_count: report.validCount,
-      written_count: writtenCount,
+      written_count: isDryRun ? 0 : changes.counts.added + changes.counts.changed,
       invalid_count: report.invalidCount,
       ...(table && { table: table.name }),
-      ...(args.has("delete-others") && { deleted_count: deletedCount }),
+      added_count: changes.counts.added,
+      changed_count: changes.counts.changed,
+      unchanged_count: changes.counts.unchanged,
+      ...(args.has("delete-others") && { deleted_count: changes.counts.deleted }),
+      changes: changes.listed.map(table ? rowChangeJson : keyChangeJson),
       ...(conflicts.length > 0 && { conflicts: conflicts.map(jsonOfConflict) }),
+      ...(revertCommand !== undefined && { revert_command: revertCommand }),
     });
   return conflicts;
 }
@@ -57,20 +80,18 @@ export async function importPlain(
 function summaryOf(
   { args, file, report }: ImportJob,
   table: Table | undefined,
-  deletedCount: number,
+  { counts }: ImportChanges,
 ): string {
-  // The summary counts all valid lines, even those that needed no write or that an interrupted run has imported.
+  // The summary counts all valid lines, even those that needed no write.
   const { validCount, invalidCount } = report;
+  const { added, changed, unchanged, deleted } = counts;
   const isDryRun = args.has("dry-run");
   const verb = isDryRun ? "would import" : "imported";
   const what = table ? counted(validCount, "row") : counted(validCount, "entry", "entries");
-  const place = table ? ` into ${table.name}${changesText(table.counts)}` : "";
+  const place = table ? ` into ${table.name}` : "";
+  const isAllNew = changed + unchanged === 0;
+  const details = isAllNew && !isDryRun ? "" : ` (${added} new, ${changed} changed, ${unchanged} unchanged)`;
   const skipped = invalidCount === 0 ? "" : `, without ${counted(invalidCount, "invalid line")}`;
-  const deletion = `, and ${isDryRun ? "delete" : "deleted"} ${counted(deletedCount, "other row")}`;
-  return `${verb} ${what} from ${file.name}${place}${skipped}${args.has("delete-others") ? deletion : ""}`;
-}
-
-/** Says nothing if all rows are new, or after a dry run, which counts nothing. */
-function changesText({ inserted, updated, unchanged }: Table["counts"]): string {
-  return updated + unchanged === 0 ? "" : ` (${inserted} new, ${updated} changed, ${unchanged} unchanged)`;
+  const deletion = `, and ${isDryRun ? "delete" : "deleted"} ${counted(deleted, "other row")}`;
+  return `${verb} ${what} from ${file.name}${place}${details}${skipped}${args.has("delete-others") ? deletion : ""}`;
 }

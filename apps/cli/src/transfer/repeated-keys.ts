@@ -1,14 +1,18 @@
 /**
- * Finds a key that occurs twice in an imported file, so that the import can warn or stop.
+ * Finds the keys that occur twice in an imported file, so that the import can warn or stop.
  *
  * A file may have more keys than fit into memory, so the first pass keeps only an 8-byte hash of each. If two
  * hashes are equal, a second pass compares the keys that have them in full, and finds their lines.
  */
 import { bytesKey, crc32 } from "@lattice/model";
-import type { Row } from "./entry-fields.ts";
+import type { EntryRow, Row } from "./entry-fields.ts";
 
-/** Bounds the repeated hashes whose keys the second pass keeps. One example is enough. */
-const SUSPECT_COUNT_MAX = 1_000;
+interface Repeats {
+  /** The numbers of the first two lines with the same key. */
+  readonly example: readonly [number, number] | undefined;
+  /** The lines whose key a later line has too. */
+  readonly overriddenLines: ReadonlySet<number>;
+}
 
 export class RepeatedKeys {
   #hashes = new Float64Array(1024);
@@ -24,26 +28,33 @@ export class RepeatedKeys {
     this.#count++;
   }
 
-  /** Returns the numbers of two lines with the same key. Reads `rows` only if some hashes are equal. */
-  async example(rows: AsyncIterable<readonly Row[]>): Promise<readonly [number, number] | undefined> {
+  /** Reads `rows` only if some hashes are equal. */
+  async find(
+    rows: AsyncIterable<readonly Row[]>,
+    validOf: (rows: readonly Row[]) => EntryRow[],
+  ): Promise<Repeats> {
     // A typed array sorts by number, and in place, so equal hashes become neighbours without a copy.
     const repeated = this.#hashes
       .subarray(0, this.#count)
       .sort()
       .filter((hash, at, all) => hash === all[at - 1]);
-    const suspects = new Set(repeated.subarray(0, SUSPECT_COUNT_MAX));
-    if (suspects.size === 0) return undefined;
+    const suspects = new Set(repeated);
+    const overriddenLines = new Set<number>();
+    let example: Repeats["example"];
+    if (suspects.size === 0) return { example, overriddenLines };
 
     const lineByKey = new Map<string, number>();
     for await (const part of rows) {
-      for (const row of part) {
-        if ("problem" in row || !suspects.has(hashOf(row.entry.key))) continue;
-        const first = lineByKey.get(bytesKey(row.entry.key));
-        if (first !== undefined) return [first, row.line];
-        lineByKey.set(bytesKey(row.entry.key), row.line);
+      for (const { line, entry } of validOf(part)) {
+        if (!suspects.has(hashOf(entry.key))) continue;
+        const earlier = lineByKey.get(bytesKey(entry.key));
+        lineByKey.set(bytesKey(entry.key), line);
+        if (earlier === undefined) continue;
+        overriddenLines.add(earlier);
+        example ??= [earlier, line];
       }
     }
-    return undefined;
+    return { example, overriddenLines };
   }
 }
 

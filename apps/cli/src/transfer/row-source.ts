@@ -13,6 +13,8 @@ export interface RowSource {
    * column was only guessed, or holds the ids of a table's rows.
    */
   readonly uniqueKey?: string | undefined;
+  /** Whether the file is a CSV export of keys, which a spreadsheet may have saved. */
+  readonly isSheetExport?: boolean;
   /**
    * Reads the file from its start, and yields the rows of each part. `activity` names the pass in the
    * progress line.

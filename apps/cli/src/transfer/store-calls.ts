@@ -4,6 +4,7 @@
  * The command knows no store type by name. The node describes the methods of the store, `KeyValueStore` and
  * `Table` pick those that they need with `find`, and `call` encodes and decodes their messages.
  */
+import { ImportWrites } from "@lattice/rpc/internal/importing";
 import type { Context } from "../line/context.ts";
 import { dataStore } from "../session/data-store.ts";
 import { storeKey } from "../session/store-key.ts";
@@ -12,6 +13,8 @@ import type { StoreMethod } from "../session/store-methods.ts";
 export class StoreCalls {
   readonly id: string;
   readonly type: string;
+  /** The writes that the calls have made so far. */
+  readonly writes = new ImportWrites();
   readonly #context: Context;
   readonly #methods: readonly StoreMethod[];
   #hasWarned = false;
@@ -62,7 +65,8 @@ export class StoreCalls {
       // With `--stale`, a store that needs newer software can still be read, and shows its old data.
       stale,
     };
-    const { message, warnings } = await (await client()).dynamic.call(call, { signal });
+    const { message, warnings, writes } = await (await client()).dynamic.call(call, { signal });
+    this.writes.add(writes);
     if (!this.#hasWarned) for (const text of warnings) output.warn(text);
     this.#hasWarned ||= warnings.length > 0;
     return reply.fromBinary(message);

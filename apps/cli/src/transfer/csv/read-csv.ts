@@ -38,6 +38,7 @@ export async function readCsv(
   };
   return {
     notes: file.notes,
+    isSheetExport: names.includes("value_base64"),
     // If the first column is only a guess, repeated keys show that the guess is wrong.
     uniqueKey: namedKey === undefined ? key : undefined,
     async *rows(activity) {

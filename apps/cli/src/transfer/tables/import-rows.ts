@@ -2,68 +2,98 @@
  * Imports a JSON Lines or CSV file into a table. It sends all rows to the store twice: as a dry run, and then for real.
  * So the user hears of the rows that the store refuses before anything is written.
  *
- * A table does not write a row that it already has. So an interrupted import can simply be repeated, and
- * needs no resume point. The store refuses a new table, field or kind of value unless the user passes
+ * A table does not write a row that it already has. So an interrupted import can simply be repeated.
+ * The store refuses a new table, field or kind of value unless the user passes
  * `--new`. Its error then has the detail `unknown`, which is "table", "field" or "kind".
  */
-import { LatticeError } from "@lattice/model";
+import { equalBytes, LatticeError, utf8 } from "@lattice/model";
+import { LISTED_COUNT_MAX } from "@lattice/rpc/internal/importing";
 import { quoteWord } from "../../line/quote.ts";
 import { BatchWriter } from "../batch-writer.ts";
+import { RowChanges } from "../changes/row-changes.ts";
 import { checkRows } from "../check-rows.ts";
-import type { ImportJob, ImportOutcome } from "../import-job.ts";
+import type { Row } from "../entry-fields.ts";
+import type { Importer, ImportJob } from "../import-job.ts";
+import type { Entry } from "../key-value-store.ts";
 import type { RowSource } from "../row-source.ts";
 import { openText } from "../text-file.ts";
 import { rememberColumns } from "./column-order.ts";
-import { warnOfConflicts } from "./merge/conflicts.ts";
-import { readRows } from "./read-rows.ts";
+import { warnOfConflicts, type Conflict } from "./merge/conflicts.ts";
+import { readRows, type TableSource } from "./read-rows.ts";
 import type { Table } from "./table.ts";
 
 /** Browsers and file managers number the copies of a file, as in `people (2)`. */
 const NUMBERED_COPY = /^(.+?) ?\(\d+\)$/;
 
-export async function importRows(job: ImportJob, table: Table): Promise<ImportOutcome> {
-  const { args, file, format, report } = job;
-  const text = await openText(file, args.value("encoding"));
-  const source = await readRows({ text, args, table }, format);
-  for (const note of [...text.notes, ...source.notes]) report.note(note);
+export class RowImporter implements Importer {
+  readonly #job: ImportJob;
+  readonly #table: Table;
+  readonly changes = new RowChanges();
+  conflicts: readonly Conflict[] = [];
 
-  const refusedLines = await checkWithStore(job, table, source);
-  const deletedCount = source.obsolete.length;
-  const { conflicts } = source;
-  warnOfConflicts(report, conflicts);
-  if (args.has("dry-run")) return { writtenCount: 0, deletedCount, conflicts };
-
-  const writer = new BatchWriter(table, { refused: (line, error) => report.refusedInWrite(line, error) });
-  // With `--skip-invalid`, this leaves out the lines that the check has reported: those without an entry, and those
-  // that the store has refused.
-  for await (const rows of source.rows("importing")) {
-    const valid = rows.filter((row) => "entry" in row).filter(({ line }) => !refusedLines.has(line));
-    const changing = valid.filter((row) => !row.changesNothing);
-    table.counts.unchanged += valid.length - changing.length;
-    await writer.add(changing);
+  constructor(job: ImportJob, table: Table) {
+    this.#job = job;
+    this.#table = table;
   }
-  await writer.finish();
 
-  // Only CSV has an order of columns. `rememberColumns` compares it with the table's fields, so the rows come first.
-  if (source.columns !== undefined) await rememberColumns(table, source.columns);
-  // `obsolete` has the rows for `--delete-others`. They go last, so that a failed import deletes nothing.
-  await table.delete(source.obsolete);
-  // The writer's own count would include the unchanged rows.
-  return { writtenCount: table.counts.inserted + table.counts.updated, deletedCount, conflicts };
+  get replacesData(): boolean {
+    return this.changes.counts.changed + this.changes.counts.deleted > 0;
+  }
+
+  async run(): Promise<void> {
+    const { args, file, format, report } = this.#job;
+    const table = this.#table;
+    const text = await openText(file, args.value("encoding"));
+    const source = await readRows({ text, args, table }, format);
+    for (const note of [...text.notes, ...source.notes]) report.note(note);
+
+    // A real run counts what it writes, because others may change the table after the check.
+    const isDryRun = args.has("dry-run");
+    await checkWithStore(this.#job, { table, source, changes: isDryRun ? this.changes : undefined });
+    this.conflicts = source.conflicts;
+    warnOfConflicts(report, source.conflicts);
+    if (!isDryRun) await this.#write(source);
+    this.changes.countUnchanged(report.validCount);
+
+    // `obsolete` has the rows for `--delete-others`. They go last, so that a failed import deletes nothing.
+    await this.#countDeleted(source.obsolete);
+    if (!isDryRun) await table.delete(source.obsolete);
+  }
+
+  async #write(source: TableSource): Promise<void> {
+    const { report } = this.#job;
+    const writer = new BatchWriter(
+      { write: async (entries) => this.changes.addLoaded(await this.#table.write(entries)) },
+      { refused: (line, error) => report.refusedInWrite(line, error) },
+    );
+    for await (const rows of source.rows("importing"))
+      await writer.add(report.validOf(rows).filter((row) => !row.changesNothing));
+    await writer.finish();
+    // Only CSV has an order of columns. `rememberColumns` compares it with the table's fields, so the rows come first.
+    if (source.columns !== undefined) await rememberColumns(this.#table, source.columns);
+  }
+
+  async #countDeleted(ids: readonly string[]): Promise<void> {
+    if (ids.length === 0) return;
+    const listedIds = ids.slice(0, LISTED_COUNT_MAX);
+    const rows = await this.#table.rows(listedIds);
+    this.changes.addDeleted(
+      ids.length,
+      listedIds.map((id) => rows.get(id) ?? { id }),
+    );
+  }
 }
 
-/** Throws if the import should not start. Returns the lines that the store refuses, for `--skip-invalid`. */
+/** Throws if the import should not start. `changes` gets what the rows would do. */
 async function checkWithStore(
   { args, report }: ImportJob,
-  table: Table,
-  source: RowSource,
-): Promise<ReadonlySet<number>> {
+  { table, source, changes }: { table: Table; source: RowSource; changes: RowChanges | undefined },
+): Promise<void> {
   const isNamedLikeFile = args.value("table") === undefined;
   const original = isNamedLikeFile ? NUMBERED_COPY.exec(table.name)?.[1] : undefined;
   if (original !== undefined)
     report.note(`the table is named like the file; for "${original}", pass --table ${quoteWord(original)}`);
 
-  const refusedLines = new Set<number>();
   const refused = (line: number, error: LatticeError): void => {
     // The refused row was alone in its batch, so the store calls it row 1.
     const message = error.message.replace(/^row 1: /, "");
@@ -71,16 +101,16 @@ async function checkWithStore(
       throw new LatticeError(error.code, `nothing was imported: line ${line}: ${message}`, {
         details: error.details,
       });
-    refusedLines.add(line);
     report.invalidate(line, message);
   };
-  const checker = new BatchWriter(
-    { write: (entries) => table.check(entries, { allowsNew: args.has("new") }) },
-    { refused },
-  );
+  const check = async (entries: readonly Entry[]): Promise<void> => {
+    const reply = await table.check(entries, { allowsNew: args.has("new") });
+    changes?.addLoaded(reply);
+  };
+  const checker = new BatchWriter({ write: check }, { refused });
 
   try {
-    await checkRows(source, report, checker);
+    await checkRows(withoutPrefix(source, await table.ownPrefix()), { report, checker, noun: "ids" });
   } catch (error) {
     const lacksTable = LatticeError.from(error).details["unknown"] === "table";
     // For a numbered copy, the note above has already said this.
@@ -88,7 +118,25 @@ async function checkWithStore(
       report.note("the table is named like the file; --table chooses another");
     throw error;
   }
-  return refusedLines;
+}
+
+/**
+ * An id means the same row with and without the prefix of its author, so the search for repeated ids must not see that
+ * prefix. The store gets the id in the entry's value, which stays as it is.
+ */
+function withoutPrefix(source: RowSource, ownPrefix: string): RowSource {
+  if (ownPrefix === "") return source;
+  const prefix = utf8(ownPrefix);
+  const shortened = (row: Row): Row =>
+    "entry" in row && equalBytes(row.entry.key.subarray(0, prefix.length), prefix)
+      ? { ...row, entry: { ...row.entry, key: row.entry.key.subarray(prefix.length) } }
+      : row;
+  return {
+    ...source,
+    async *rows(activity) {
+      for await (const rows of source.rows(activity)) yield rows.map(shortened);
+    },
+  };
 }
 
 /**

@@ -9,6 +9,7 @@
  * node before release 0.6, it reads the whole table once, and holds it in memory.
  */
 import { basename, extname } from "node:path";
+import { LISTED_COUNT_MAX } from "@lattice/rpc/internal/importing";
 import { isRepeated, jsonFormOf } from "@lattice/rpc/reflecting";
 import { LatticeError, toHex } from "@lattice/model";
 import type { CommandArguments } from "../../commands/command.ts";
@@ -16,6 +17,7 @@ import { explainOldLoad } from "../../compat/old-load.ts";
 import { UsageError } from "../../errors.ts";
 import type { MessageType } from "../../fields/message.ts";
 import type { StoreMethod } from "../../session/store-methods.ts";
+import type { LoadReply } from "../changes/row-changes.ts";
 import type { Entry } from "../key-value-store.ts";
 import type { StoreCalls } from "../store-calls.ts";
 import type { StoredRow } from "./row-lines.ts";
@@ -94,8 +96,6 @@ export class Table {
   readonly #rows = new Map<string, StoredRow>();
   readonly #askedIds = new Set<string>();
   #hasAllRows = false;
-  /** What the writes so far have done. */
-  readonly counts = { inserted: 0, updated: 0, unchanged: 0 };
 
   private constructor(calls: StoreCalls, name: string, methods: Methods) {
     this.id = calls.id;
@@ -179,7 +179,7 @@ export class Table {
     for await (const { rows } of this.pages(choice)) for (const row of rows) this.keep(row);
   }
 
-  /** Adds a row that `search` has found to those of `rows`. Returns the version that was read first. */
+  /** Adds a row that a search has found to those of `rows`. Returns the version that was read first. */
   keep(row: StoredRow): StoredRow {
     const id = row["id"] as string;
     if (!this.#rows.has(id)) this.#rows.set(id, row);
@@ -248,8 +248,8 @@ export class Table {
   }
 
   /** Throws if the store would refuse one of the rows. `allowsNew` permits a new table, field or kind of value. */
-  async check(entries: readonly Entry[], { allowsNew }: { allowsNew: boolean }): Promise<void> {
-    await this.#load(entries, { new: allowsNew, dryRun: true });
+  async check(entries: readonly Entry[], { allowsNew }: { allowsNew: boolean }): Promise<LoadReply> {
+    return await this.#load(entries, { new: allowsNew, dryRun: true });
   }
 
   /**
@@ -257,9 +257,8 @@ export class Table {
    * always permitted: an earlier batch may have removed the last value of one, and the store would then take it for
    * new.
    */
-  async write(entries: readonly Entry[]): Promise<void> {
-    const counts = await this.#load(entries, { new: true, dryRun: false });
-    for (const name of ["inserted", "updated", "unchanged"] as const) this.counts[name] += counts[name];
+  async write(entries: readonly Entry[]): Promise<LoadReply> {
+    return await this.#load(entries, { new: true, dryRun: false });
   }
 
   async delete(ids: readonly string[]): Promise<void> {
@@ -274,15 +273,12 @@ export class Table {
     }
   }
 
-  async #load(
-    entries: readonly Entry[],
-    options: { new: boolean; dryRun: boolean },
-  ): Promise<Table["counts"]> {
+  async #load(entries: readonly Entry[], options: { new: boolean; dryRun: boolean }): Promise<LoadReply> {
     // The value is the whole row with its id, so the key is not sent.
     const rows = entries.map(({ value }) => Buffer.from(value).toString());
-    const request = { table: this.name, rows, ...options };
+    const request = { table: this.name, rows, show: LISTED_COUNT_MAX, ...options };
     // An old node refuses `$unset` as the name of a field, and `explainOldLoad` turns that into advice.
-    return (await this.#calls.call(this.#methods.load, request).catch(explainOldLoad)) as Table["counts"];
+    return (await this.#calls.call(this.#methods.load, request).catch(explainOldLoad)) as LoadReply;
   }
 }
 

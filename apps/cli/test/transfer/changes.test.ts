@@ -1,0 +1,342 @@
+/** What an import says that it changes, and the command that takes it back. */
+import { LatticeError } from "@lattice/model";
+import type { LatticeClient } from "@lattice/rpc";
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { until } from "../../../../test/harness/until.ts";
+import { splitWords } from "../../src/line/tokenizer.ts";
+import type { Result } from "../harness.ts";
+import { RealNode } from "../real-node.ts";
+
+type Call = LatticeClient["dynamic"]["call"];
+
+let node: RealNode;
+let store: string;
+
+beforeAll(async () => {
+  node = await RealNode.open();
+  await node.answer("store create main --root");
+});
+afterAll(() => node[Symbol.asyncDispose]());
+
+const jsonLines = (...lines: object[]): string => lines.map((line) => `${JSON.stringify(line)}\n`).join("");
+const pairs = (values: Record<string, string>): string =>
+  jsonLines(...Object.entries(values).map(([key, value]) => ({ key, value })));
+const manyKeys = (count: number, value: string): Record<string, string> =>
+  Object.fromEntries(Array.from({ length: count }, (_, at) => [`k${1000 + at}`, value]));
+
+async function answer(line: string, on = node): Promise<string> {
+  const { code, out, err } = await on.run([...splitWords(line).words, "--store", store]);
+  expect(code, err).toBe(0);
+  return out.trimEnd();
+}
+
+function take(input: string, flags = "", call?: Call): Promise<Result> {
+  return node.run(`--store ${store} store import - ${flags}`.trim(), {
+    input,
+    ...(call && { dynamic: { call } }),
+  });
+}
+
+/** Runs the command that an import has printed, while another store is selected. */
+async function follow({ err }: Result, ...flags: string[]): Promise<string> {
+  const [program, ...words] = splitWords(/back.*, run: (.*)/.exec(err)![1]!).words;
+  const result = await node.run([...words, ...flags]);
+  expect([program, result.code], result.err).toEqual(["lattice", 0]);
+  return result.out.trimEnd();
+}
+
+/** Imports for real, and checks that a dry run has written nothing and has predicted the same. */
+async function takeAsPredicted(input: string, flags = ""): Promise<Record<string, unknown>> {
+  const before = await writeCount();
+  const predicted = JSON.parse((await take(input, `--json --dry-run ${flags}`)).out);
+  expect([await writeCount(), predicted.written_count]).toEqual([before, 0]);
+  const done = JSON.parse((await take(input, `--json ${flags}`)).out);
+  expect({ ...done, written_count: 0, revert_command: undefined }).toEqual(predicted);
+  return done;
+}
+
+async function writeCount(): Promise<bigint> {
+  return BigInt((await node.client.store.status({ store })).intentionCount);
+}
+
+/** `sync` waits until both nodes have the same writes. */
+async function secondMember(): Promise<{ ben: RealNode; sync: () => Promise<unknown> }> {
+  const ben = await RealNode.open("ben");
+  onTestFinished(() => ben[Symbol.asyncDispose]());
+  await ben.answer(`join ${await answer("peer invite")}`);
+  return {
+    ben,
+    sync: () =>
+      until(async () => {
+        const [own, other] = await Promise.all([node, ben].map((on) => on.client.store.status({ store })));
+        return own!.intentionCount === other!.intentionCount;
+      }),
+  };
+}
+
+describe("an import of keys", () => {
+  beforeEach(async () => {
+    store = await node.answer("store create --root");
+  });
+
+  async function values(): Promise<Record<string, string>> {
+    const lines = (await answer("store export - --format jsonl")).split("\n").filter(Boolean);
+    return Object.fromEntries(lines.map((line) => Object.values(JSON.parse(line))));
+  }
+
+  test("shows its changes in a dry run, and writes no unchanged key", async () => {
+    await take(pairs({ a: "1", b: "2", long: `${"x".repeat(500)}old` }));
+    const file = pairs({ a: "1", b: "\u001b", c: "4", long: `${"x".repeat(500)}new` });
+    expect((await take(file, "--dry-run")).out.split("\n")).toEqual([
+      "would import 4 entries from standard input (1 new, 2 changed, 1 unchanged)",
+      expect.stringMatching(/^change {2}b {5}2 -> \\\w/),
+      `change  long  …${"x".repeat(20)}old -> …${"x".repeat(20)}new`,
+      "add     c     4",
+      "",
+    ]);
+    expect(await takeAsPredicted(file)).toMatchObject({
+      total_count: 4,
+      written_count: 3,
+      added_count: 1,
+      changed_count: 2,
+      unchanged_count: 1,
+      changes: [
+        { action: "changed", key: "b", old: "2", new: "\u001b" },
+        { action: "added", key: "c", new: "4" },
+        {},
+      ],
+      revert_command: expect.stringContaining("store revert"),
+    });
+    expect(JSON.parse(await answer("history a --json")).writes).toHaveLength(1);
+    const before = await writeCount();
+    expect([(await take(file)).err, await writeCount()]).toEqual(["", before]);
+  });
+
+  test("predicts repeated keys in several batches and lines that the store refuses, and bounds its list", async () => {
+    await take(pairs({ a: "1", ...manyKeys(450, "old") }));
+    const file = pairs({ a: "2", ...manyKeys(450, "new"), ["k".repeat(5000)]: "" }) + pairs({ a: "1" });
+    expect((await take(file, "--dry-run")).err).toContain("line 452 is invalid, so nothing was imported");
+    expect((await take(file, "--dry-run --skip-invalid")).out).toMatch(
+      /k1019 +old -> new\nchange +and 430 more\n$/,
+    );
+    const done = await takeAsPredicted(file, "--skip-invalid");
+    expect(done).toMatchObject({ changed_count: 450, unchanged_count: 1, invalid_count: 1 });
+    expect(done["changes"]).toHaveLength(20);
+  });
+
+  test("is taken back without the writes before, during and after it", async () => {
+    await take(pairs({ ...manyKeys(900, "old"), gone: "1" }));
+    await answer("delete gone");
+    let batchCount = 0;
+    const call: Call = async (request) => {
+      if (request.method === "Batch" && ++batchCount === 3) {
+        await answer("put during 1");
+        await answer("put k1850 during");
+      }
+      return await node.client.dynamic.call(request);
+    };
+    const result = await take(
+      pairs({ ...manyKeys(900, "new"), gone: "2", added: "1", edited: "1" }),
+      "",
+      call,
+    );
+    expect(result.err).toMatch(/store revert \w{12}\.\.\w{12} \w{12} --store/);
+    for (const line of ["put k1001 later", "delete k1002", "put edited 2", "put after 1"]) await answer(line);
+
+    const summary = "change 898 keys, delete 2 keys; 3 keys keep a later change";
+    expect(await follow(result, "--dry-run")).toContain(`would ${summary}`);
+    expect(await follow(result)).toMatch(/kept +k1001 .*changed 898 keys, deleted 2 keys; 3 keys keep/s);
+    const { k1002: _deleted, ...old } = manyKeys(900, "old");
+    expect(await values()).toEqual({
+      ...old,
+      k1001: "later",
+      k1850: "during",
+      during: "1",
+      edited: "2",
+      after: "1",
+    });
+    expect(await follow(result)).toContain("nothing to revert");
+  });
+
+  test("is taken back after a later one was, but not if somebody else has written the same value", async () => {
+    await take(pairs({ a: "0", b: "0" }));
+    const { ben, sync } = await secondMember();
+    const first = await take(pairs({ a: "1", b: "1" }));
+    await follow(await take(pairs({ a: "2" })));
+    await sync();
+    await answer("put b 1", ben);
+    await sync();
+    await follow(first);
+    expect(await values()).toEqual({ a: "0", b: "1" });
+  });
+
+  test("says how to take back its finished batches if it is interrupted", async () => {
+    await take(pairs(manyKeys(410, "old")));
+    let batchCount = 0;
+    const call: Call = (request) =>
+      request.method === "Batch" && ++batchCount === 2
+        ? Promise.reject(new LatticeError("unavailable", "gone"))
+        : node.client.dynamic.call(request);
+    const result = await take(pairs(manyKeys(410, "new")), "", call);
+    expect([result.code, await follow(result)]).toEqual([1, expect.stringContaining("changed 400 keys")]);
+    expect(await values()).toEqual(manyKeys(410, "old"));
+  });
+
+  test("warns if an export undoes later changes, and keeps what a spreadsheet has only respelled", async () => {
+    await take(pairs({ code: "007", gone: "1", name: "Tea", price: "1", sold: "true" }));
+    const exported = await answer("store export - --format csv");
+    await answer("put price 2");
+    await answer("delete gone");
+    const file = exported.replace("Tea", "Chai").replace("007", "7").replace("true", "TRUE");
+    expect((await take(file, "--format csv --dry-run")).out).toMatch(
+      /1 {2}\(an earlier value\).*\(was deleted\)/s,
+    );
+    const result = await take(file, "--format csv");
+    expect(result.err).toContain(
+      "has set 1 key back to an earlier value (price), and brought back 1 deleted key (gone)",
+    );
+    expect(result.err).toContain(
+      '2 keys keep their values, which a spreadsheet has only spelled in another way, as in code: "7"',
+    );
+    expect(await values()).toEqual({ code: "007", gone: "1", name: "Chai", price: "1", sold: "true" });
+    await follow(result);
+    expect(await values()).toEqual({ code: "007", name: "Tea", price: "2", sold: "true" });
+  });
+
+  test("names the window as its limit, or says that the window is too short", async () => {
+    const changedWithin = async (window: string): Promise<string> => {
+      store = await node.answer(`store create --parent main --window ${window}`);
+      await take(pairs({ a: "1" }));
+      return (await take(pairs({ a: "2" }))).err;
+    };
+    expect(await changedWithin("30d")).toContain("to take this import back within 30 days, run: lattice");
+    expect(await changedWithin("10s")).toMatch(/^warning: .*cannot be taken back.* only 10 seconds\n$/);
+  });
+
+  test("is taken back to a value that only a checkpoint has, but not once a checkpoint has replaced it", async () => {
+    store = await node.answer("store create --parent main --window 30d");
+    await take(pairs({ a: "1", secret: "x" }));
+    const replaced = await take(pairs({ a: "2" }));
+    await answer("store erase secret --yes");
+    await follow(await take(pairs({ a: "3" })));
+    expect(await values()).toEqual({ a: "2" });
+    await expect(follow(replaced)).rejects.toThrow("if a checkpoint has replaced it, it cannot be reverted");
+  });
+
+  test.each([
+    ["abc", "invalid name of a write"],
+    ["0123456789a", "no write starts with 0123456789a"],
+    ["SECOND..FIRST", "is not a range"],
+  ])("has a revert that refuses %s", async (name, text) => {
+    const first = JSON.parse(await answer("put a 1 --json")).hash;
+    const second = JSON.parse(await answer("put a 2 --json")).hash;
+    const write = name.replace("FIRST", first).replace("SECOND", second);
+    expect(await node.refusal(`store revert ${write} --store ${store}`)).toContain(text);
+  });
+});
+
+describe("an import of rows", () => {
+  const $kinds = { tags: "set", note: "text" };
+  const SHOP = [
+    { id: "a", name: "Tea", price: 1, tags: ["hot", "new"], note: "green", $kinds },
+    { id: "b", name: "Jam", price: 2 },
+    { id: "c", name: "Rye", price: 3 },
+    { id: "d", name: "Oil", price: 4 },
+  ];
+  const EDITED = jsonLines(
+    { id: "a", name: "Tea", price: 5, tags: ["hot", "sale"], note: "black" },
+    { id: "b", price: 6, $unset: ["name"] },
+    { id: "c", name: "Rye" },
+    { id: "e", name: "Egg" },
+    { id: "f", name: "Fig" },
+  );
+
+  beforeEach(async () => {
+    store = await node.answer("store create --root --type rows");
+    await take(jsonLines(...SHOP), "--table t --new");
+  });
+
+  async function rows(): Promise<object[]> {
+    const dumped = JSON.parse(await answer("dump t --all --json")).rows as Record<string, unknown>[];
+    return dumped.map(({ $created: _created, ...row }) => row);
+  }
+
+  test("shows its changes in a dry run", async () => {
+    const flags = "--table t --delete-others";
+    expect((await take(EDITED, `${flags} --dry-run`)).out.split("\n")).toEqual([
+      "would import 5 rows from standard input into t (2 new, 2 changed, 1 unchanged), and delete 1 other row",
+      "change  a  price: 1 -> 5",
+      'change  a  tags: ["hot","new"] -> ["hot","sale"]',
+      'change  a  note: "green" -> "black"',
+      'change  b  name: "Jam" -> (none)',
+      "change  b  price: 2 -> 6",
+      'delete  d  name: "Oil", price: 4',
+      'add     e  name: "Egg"',
+      'add     f  name: "Fig"',
+      "",
+    ]);
+    const done = await takeAsPredicted(EDITED, flags);
+    expect(done).toMatchObject({ written_count: 4, added_count: 2, changed_count: 2, deleted_count: 1 });
+    expect(done["changes"]).toContainEqual({
+      action: "changed",
+      id: "b",
+      fields: [
+        { name: "name", old: "Jam" },
+        { name: "price", old: 2, new: 6 },
+      ],
+    });
+  });
+
+  test("predicts several batches, and bounds its list", async () => {
+    const file = jsonLines(...Array.from({ length: 700 }, (_, at) => ({ id: `n${at}`, price: at })));
+    const done = await takeAsPredicted(file, "--table t");
+    expect([done["added_count"], (done["changes"] as object[]).length, done["revert_command"]]).toEqual([
+      700,
+      20,
+      undefined,
+    ]);
+  });
+
+  test("is taken back whole", async () => {
+    const before = await answer("dump t --all --json");
+    await follow(await take(EDITED, "--table t --delete-others"));
+    expect(await answer("dump t --all --json")).toBe(before);
+  });
+
+  test("is taken back without later changes, even those to the same rows", async () => {
+    const { ben, sync } = await secondMember();
+    const result = await take(EDITED, "--table t --delete-others");
+    await sync();
+    await answer("update t b price=7", ben);
+    await answer("update t f price=8", ben);
+    await sync();
+    await answer(`update t a name=Chai note=oolong 'tags=["hot","sale","rare"]'`);
+    await answer("insert t id=g name=Gin");
+    expect(await follow(result)).toContain(
+      "added 1 key, changed 2 keys, deleted 1 key; 3 keys keep a later change",
+    );
+    expect(await rows()).toEqual([
+      { ...SHOP[0], name: "Chai", note: "oolong", tags: ["hot", "new", "rare"] },
+      { ...SHOP[1], price: 7 },
+      ...SHOP.slice(2),
+      { id: "f", name: "Fig", price: 8 },
+      { id: "g", name: "Gin" },
+    ]);
+  });
+
+  test("that has replaced a deleted row, or a set by a value, is taken back", async () => {
+    await answer("delete t d");
+    const file = jsonLines({ id: "d", name: "Ale" }, { id: "a", tags: "none", $kinds: { tags: "value" } });
+    await follow(await take(file, "--table t --new"));
+    expect(await rows()).toEqual(SHOP.slice(0, 3));
+    await answer("restore t d");
+    expect(await rows()).toEqual(SHOP);
+  });
+
+  test("refuses an id that repeats with its author's prefix", async () => {
+    await take(jsonLines({ id: "x", n: 1 }), "--table p@author --new");
+    const [{ id }] = JSON.parse(await answer("dump p@author --json")).rows;
+    const { code, err } = await take(jsonLines({ id: "x", n: 2 }, { id, n: 3 }), "--table p@author");
+    expect([code, err]).toEqual([1, expect.stringContaining("has duplicates, as in lines 1 and 2")]);
+  });
+});
