@@ -8,6 +8,7 @@ export type SoakReason = typeof TOO_LONG | typeof NO_TIME | `needs ${string}`;
 
 /** In alphabetical order. */
 export const SOAK_ONLY: Readonly<Record<string, SoakReason>> = {
+  "apps/cli/test/spreadsheets/libreoffice.test.ts": "needs LibreOffice",
   "packages/proof/sim/test/mutants/mutants.test.ts": TOO_LONG,
   "test/bindings/expo.test.ts": TOO_LONG,
   "test/bindings/native.test.ts": "needs Swift and Kotlin",

@@ -24,15 +24,19 @@ async function save({ csv, sitting }: OpenedExport): Promise<string> {
   const rows = (await cellsOf(csv, ",")).map((cells) => cells.map((cell) => valueOf(cell, sitting)));
   for (const { row, column, text } of sitting.typed) {
     const cells = (rows[row] ??= rows[0]!.map(() => ""));
-    const before = cells[column];
-    const value = valueOf(text, { locale, detectsDates: true });
-    // A cell keeps its format when another date is typed into it.
-    cells[column] =
-      typeof value === "object" && typeof before === "object" ? { ...value, isIso: before.isIso } : value;
+    cells[column] = valueTypedOver(cells[column]!, text, locale);
   }
   const textsOf = (values: Value[]): string[] =>
     values.map((value, at) => textOf(value, locale, formats.get(at)));
   return rows.map((values) => csvLine(textsOf(values), delimiter)).join("");
+}
+
+/** A cell keeps its format. A text that could have been a value has got the format for texts. */
+function valueTypedOver(before: Value, text: string, locale: Locale): Value {
+  const typing = { locale, detectsDates: true };
+  if (typeof before === "string" && valueOf(before, typing) !== before) return text;
+  const value = valueOf(text, typing);
+  return typeof value === "object" && typeof before === "object" ? { ...value, isIso: before.isIso } : value;
 }
 
 function valueOf(text: string, { locale, detectsDates }: Pick<Sitting, "locale" | "detectsDates">): Value {

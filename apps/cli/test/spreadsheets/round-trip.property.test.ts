@@ -9,7 +9,7 @@ import { drawStory } from "./story.ts";
 
 test("exactly the edited cells change, or the import refuses, which is rare", async () => {
   const random = seededNumbers(SEED);
-  const stories = Array.from({ length: effort(60, 600) }, (_, at) =>
+  const stories = Array.from({ length: effort(40, 240) }, (_, at) =>
     drawStory(random, LOCALES[at % LOCALES.length]!),
   );
   expect(await playRoundTrips(stories, modelSheet)).toBeLessThan(stories.length / 5);

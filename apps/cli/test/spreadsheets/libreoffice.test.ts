@@ -1,0 +1,30 @@
+/** Needs Debian's `libreoffice-calc`. */
+import { expect, test } from "vitest";
+import { versionOf } from "../../../../packages/proof/testkit/src/clusters/index.ts";
+import { SEED } from "../../../../test/harness/effort.ts";
+import { seededNumbers } from "../../../../test/seeded-numbers.ts";
+import { libreOffice } from "./libreoffice.ts";
+import { cellsOf, modelSheet } from "./model-sheet.ts";
+import { playRoundTrips } from "./round-trips.ts";
+import { LOCALES, type Spreadsheet } from "./sitting.ts";
+import { drawStory } from "./story.ts";
+
+const STORY_COUNT = 30;
+
+/** CI has only the model, so it must save the same cells. */
+const besideModel: Spreadsheet = async (exports) => {
+  const saved = await libreOffice(exports);
+  const modelled = await modelSheet(exports);
+  for (const [at, { sitting }] of exports.entries()) {
+    const { delimiter } = sitting;
+    expect.soft(await cellsOf(modelled[at]!, delimiter)).toEqual(await cellsOf(saved[at]!, delimiter));
+  }
+  return saved;
+};
+
+test.for(LOCALES)("LibreOffice in $tag changes exactly the edited cells", async (locale, { skip }) => {
+  skip(versionOf("soffice", "--version") === undefined, "LibreOffice is not installed");
+  const random = seededNumbers(SEED + LOCALES.indexOf(locale));
+  const stories = Array.from({ length: STORY_COUNT }, () => drawStory(random, locale));
+  expect(await playRoundTrips(stories, besideModel)).toBeLessThan(STORY_COUNT / 2);
+});
