@@ -27,13 +27,14 @@ export interface SavedPreview {
   readonly holdings: Holding[];
   /** The rows of each query, encoded and in hex. `keyOf` makes the keys. */
   readonly queries: Readonly<Record<string, readonly string[]>>;
-  /** The position of the rows, in hex. Release 0.4 saves neither this nor `extents`. */
+  /** The position of the rows, in hex. Release 0.4 saves neither this nor any extents. */
   readonly position?: string;
   /**
    * The extent of each query that can continue from `position`. A release whose queries select or sort differently must
-   * rename this field, so that no release continues from rows that it would not have selected.
+   * rename this field, so that no release continues from rows that it would not have selected. Release 0.5,
+   * whose searches find less, calls it `extents`.
    */
-  readonly extents?: Readonly<Record<string, Extent>>;
+  readonly extents2?: Readonly<Record<string, Extent>>;
 }
 
 /** What a slice needs, besides its rows, to continue without loading them again. */
@@ -58,7 +59,7 @@ export interface PreviewPlace {
 }
 
 /** The state of an open team from which a preview is made. */
-interface TeamState extends Omit<SavedPreview, "queries" | "extents"> {
+interface TeamState extends Omit<SavedPreview, "queries" | "extents2"> {
   /** Undefined if the team cannot be read now. It then gets no preview. */
   readonly slices: readonly RowSlice[] | undefined;
 }
@@ -78,7 +79,7 @@ export function parsePreview(text: string | null | undefined): SavedPreview | un
 
 /** Returns the saved rows for the query of a new slice. Missing or damaged rows give undefined. */
 export function savedSlice(
-  { queries, position, extents }: SavedPreview,
+  { queries, position, extents2: extents }: SavedPreview,
   slice: RowSlice,
 ): SavedSlice | undefined {
   try {
@@ -136,12 +137,15 @@ function encodePreview(team: TeamState): string | undefined {
     holdings,
     queries,
     position,
-    extents,
+    extents2: extents,
   });
 }
 
 /** A query is saved with all rows that it shows, or not at all, because a part of a list would pass for all of it. */
-function encodeSlices(slices: readonly RowSlice[]): Required<Pick<SavedPreview, "queries" | "extents">> {
+function encodeSlices(slices: readonly RowSlice[]): {
+  queries: SavedPreview["queries"];
+  extents: Record<string, Extent>;
+} {
   const queries: Record<string, string[]> = {};
   const extents: Record<string, Extent> = {};
   let freeLength = PREVIEW_LENGTH_MAX;

@@ -181,11 +181,19 @@ describe("a reload", () => {
     const { ann, saved, reload } = await scene();
     await reload();
     for (const [at, position] of [undefined, "", "no hex", "00".repeat(16)].entries()) {
-      const { position: _position, extents: _extents, ...released } = saved.preview!;
+      const { position: _position, extents2: _extents, ...released } = saved.preview!;
       saved.preview = position === undefined ? released : { ...saved.preview!, position };
       await ann.tables.tasks.delete(`r${10 + at}`);
       expect(await reload()).toEqual({ first: `r${11 + at}`, hasScanned: true });
     }
+  });
+
+  it("loads again after a preview of release 0.5, whose searches found less", async () => {
+    const { saved, reload } = await scene();
+    await reload();
+    const { extents2: extents, ...rest } = saved.preview!;
+    saved.preview = Object.assign(rest, { extents });
+    expect(await reload()).toEqual({ first: "r10", hasScanned: true });
   });
 
   it("continues a query that begins late only if it has missed nothing", async () => {
