@@ -17,6 +17,7 @@ it("keeps the end and the match of a long key, and the match of a value", () => 
   expect(keyLabel(bytes(long), "needle")).toMatch(/^…a{10}Needle…b+end$/);
   expect(excerptLine(`one\r\n${long}`, "needle")).toMatch(/^…a{10}Needle/);
   expect(splitAtMatches("a.(b) A.(B)", "a.(")).toEqual(["", "a.(", "b) ", "A.(", "B)"]);
+  expect(splitAtMatches("Zürich’s lake", "zurich's")).toEqual(["", "Zürich’s", " lake"]);
 });
 
 it("fills a page from short replies, and stops when it is cancelled", async () => {

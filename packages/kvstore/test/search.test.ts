@@ -46,7 +46,8 @@ describe("compared with a simple search", () => {
     folders: fc.boolean(),
     limit: fc.integer({ min: 1, max: 4 }),
   });
-  const fold = (given: string) => Array.from(given, (each) => each.toUpperCase().toLowerCase()).join("");
+  const fold = (given: string) =>
+    Array.from(given, (each) => each.toUpperCase().toLowerCase().replace("ä", "a")).join("");
 
   test("the pages together have the same keys, folders and counts", async () => {
     const steps = fc.array(step, { maxLength: 40, size: "max" });
@@ -105,6 +106,17 @@ test("an excerpt is short, well formed and contains the match", async () => {
       expect(excerpt.includes("…")).toBe(excerpt !== value);
     }),
   );
+});
+
+test("a search ignores accents and typography on both sides, and still finds an invisible character", async () => {
+  const on = replica("alice");
+  await put(on, "It’s", "");
+  await put(on, "plain", "it's");
+  await put(on, "text", `${"ü".repeat(500)} I\u00adt’s`);
+  for (const typed of ["it's", "ÍT’S"])
+    expect((await searchAll(on, { text: typed })).keys).toEqual(["It’s", "plain", "text"]);
+  expect((await searchAll(on, { text: "it's" })).found[2]!.excerpt).toMatch(/^…ü+ I\u00adt’s$/);
+  expect((await searchAll(on, { text: "\u00ad" })).keys).toEqual(["text"]);
 });
 
 test("results describe files, binary values and who deleted a key", async () => {

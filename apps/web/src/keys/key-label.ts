@@ -1,5 +1,6 @@
 /** Shortens keys and values for a row, so that the part that matters stays visible. */
 import { toHex } from "@lattice/model/internal/bytes";
+import { findFolded } from "@lattice/model/internal/fold-for-search";
 import { printableText } from "../text/bytes-text.ts";
 import { shownText } from "../text/shown-text.ts";
 
@@ -16,9 +17,9 @@ export function keyLabel(key: Uint8Array, sought = ""): string {
   const end = characters.length - END_CHARACTERS;
   if (end <= START_CHARACTERS + 1) return whole;
   const part = (from: number, to?: number): string => characters.slice(from, to).join("");
-  const [before = "", match] = splitAtMatches(whole, sought);
-  const from = Array.from(before).length;
-  const to = from + Array.from(match ?? "").length;
+  const match = findFolded(whole, sought);
+  const from = Array.from(whole.slice(0, match?.from)).length;
+  const to = Array.from(whole.slice(0, match?.to)).length;
   if (match === undefined || to <= START_CHARACTERS || from >= end)
     return `${part(0, START_CHARACTERS)}…${part(end)}`;
   const start = Math.max(0, from - CONTEXT_CHARACTERS);
@@ -31,14 +32,19 @@ export function keyLabel(key: Uint8Array, sought = ""): string {
 /** Returns a value as one line that starts shortly before the first match. */
 export function excerptLine(excerpt: string, sought: string): string {
   const line = shownText(excerpt.replace(/\s+/g, " "));
-  const [before = "", match] = splitAtMatches(line, sought);
+  const before = line.slice(0, findFolded(line, sought)?.from ?? 0);
   const characters = Array.from(before);
-  if (match === undefined || characters.length <= CONTEXT_CHARACTERS + 1) return line;
+  if (characters.length <= CONTEXT_CHARACTERS + 1) return line;
   return `…${characters.slice(-CONTEXT_CHARACTERS).join("")}${line.slice(before.length)}`;
 }
 
-/** The parts at odd positions are the matches. Case is ignored. */
+/** The parts at odd positions are the matches. They are found as the node finds them. */
 export function splitAtMatches(text: string, sought: string): string[] {
-  if (sought === "") return [text];
-  return text.split(new RegExp(`(${sought.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&")})`, "iu"));
+  const parts: string[] = [];
+  let rest = text;
+  for (let match = findFolded(rest, sought); match !== undefined; match = findFolded(rest, sought)) {
+    parts.push(rest.slice(0, match.from), rest.slice(match.from, match.to));
+    rest = rest.slice(match.to);
+  }
+  return [...parts, rest];
 }

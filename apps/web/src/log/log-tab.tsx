@@ -3,6 +3,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState, type FormEvent, type ReactNode } from "react";
 import { toHex } from "@lattice/model/internal/bytes";
+import { foldForSearch } from "@lattice/model/internal/fold-for-search";
 import { keys, useMemberNames } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import type { StoreMethods } from "../data/store-methods.ts";
@@ -81,9 +82,9 @@ export function LogTab({ store, id, methods }: StoreTabProps): ReactNode {
 }
 
 function matching(entries: readonly LogEntry[], filter: string): readonly LogEntry[] {
-  const wanted = filter.trim().toLowerCase();
+  const wanted = foldForSearch(filter.trim());
   if (wanted === "") return entries;
-  return entries.filter(({ content }) => contentText(content).toLowerCase().includes(wanted));
+  return entries.filter(({ content }) => foldForSearch(contentText(content)).includes(wanted));
 }
 
 function contentText(content: Uint8Array): string {

@@ -1,6 +1,7 @@
 /** Finds what the palette offers for a text: stores, pages and commands at once, and members and keys as they arrive. */
 import { useQuery } from "@tanstack/react-query";
 import { toHex } from "@lattice/model/internal/bytes";
+import { foldForSearch } from "@lattice/model/internal/fold-for-search";
 import { lattice } from "../connection/lattice.ts";
 import { useStores } from "../data/queries.ts";
 import { navigate, useRoute } from "../routing/navigation.tsx";
@@ -101,8 +102,7 @@ async function findStoreKeys(
 }
 
 function matches(name: string, text: string): boolean {
-  return text
-    .toLowerCase()
+  return foldForSearch(text)
     .split(/\s+/)
-    .every((word) => name.toLowerCase().includes(word));
+    .every((word) => foldForSearch(name).includes(word));
 }

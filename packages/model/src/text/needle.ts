@@ -1,6 +1,7 @@
-/** The text of a search. It ignores case as Unicode's simple case folding does. Core; no I/O. */
+/** The text of a search in keys and values. It ignores case, and all that `foldForSearch` removes. Core; no I/O. */
 import { utf8 } from "../bytes.ts";
 import { LatticeError } from "../errors.ts";
+import { findFolded, foldForSearch } from "./fold-for-search.ts";
 import { isText } from "./text-input.ts";
 
 const TEXT_LENGTH_MAX = 200;
@@ -10,8 +11,11 @@ const LEAD_LENGTH = 24;
 const decoder = /* @__PURE__ */ new TextDecoder();
 
 export class Needle {
+  /** The text as it was typed, in any case. It is faster than folding, and also finds what folding removes. */
   readonly #pattern: RegExp;
-  /** The text as it would appear in lowercase ASCII. */
+  readonly #text: string;
+  readonly #folded: string;
+  /** The folded text in UTF-8, as it would appear in lowercase ASCII. */
   readonly #ascii: Uint8Array;
 
   /** Throws `too-large` for more than 200 characters. */
@@ -19,8 +23,9 @@ export class Needle {
     if (text.length > TEXT_LENGTH_MAX)
       throw new LatticeError("too-large", `search for at most ${TEXT_LENGTH_MAX} characters`);
     this.#pattern = new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"), "iu");
-    // The long s is the only letter that folds to ASCII although its lowercase form is not ASCII.
-    this.#ascii = utf8(text.replaceAll("ſ", "s").toLowerCase());
+    this.#text = text;
+    this.#folded = foldForSearch(text);
+    this.#ascii = utf8(this.#folded);
   }
 
   /** False if the bytes from `start` on cannot contain the text. Much faster than decoding them. */
@@ -43,23 +48,27 @@ export class Needle {
   }
 
   isInKey(key: Uint8Array): boolean {
-    return this.#ascii.length === 0 || this.#pattern.test(decoder.decode(key));
+    return this.#text === "" || this.#isIn(decoder.decode(key));
   }
 
   isInValue(value: Uint8Array): boolean {
     const text = decoder.decode(value);
-    return this.#pattern.test(text) && isText(text);
+    return isText(text) && this.#isIn(text);
   }
 
   /** Returns the part around the first match, or the start. Undefined if the value is not text. */
   excerptOf(value: Uint8Array): string | undefined {
     const text = decoder.decode(value);
     if (!isText(text)) return undefined;
-    const at = text.search(this.#pattern);
+    const at = this.#pattern.exec(text)?.index ?? findFolded(text, this.#text)?.from ?? 0;
     const start = at > 2 * LEAD_LENGTH ? boundary(text, at - LEAD_LENGTH) : 0;
     const rest = (start > 0 ? "…" : "") + text.slice(start, start + EXCERPT_LENGTH_MAX + 1);
     if (rest.length <= EXCERPT_LENGTH_MAX) return rest;
     return `${rest.slice(0, boundary(rest, EXCERPT_LENGTH_MAX - 1))}…`;
+  }
+
+  #isIn(text: string): boolean {
+    return this.#pattern.test(text) || (this.#folded !== "" && foldForSearch(text).includes(this.#folded));
   }
 }
 

@@ -9,7 +9,7 @@
  * The entry `@lattice/rows/client` passes on every export of this file, so all are public. The functions expect
  * conditions that have been checked.
  */
-import { foldForSearch } from "./fold-for-search.ts";
+import { foldForSearch } from "@lattice/model/internal/fold-for-search";
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 export type Scalar = null | boolean | number | string;
@@ -29,7 +29,7 @@ export interface Operators {
   readonly has?: Scalar;
   /** A part of a text, in upper or lower case. */
   readonly contains?: string;
-  /** Like `contains`, and with or without accents: "cafe" finds "Café". */
+  /** Like `contains`, and ignores accents and typography: "cafe" finds "Café", and "it's" finds "It’s". */
   readonly search?: string;
   /** Like `search` for each word, in any order. Without a word, it holds for any value. */
   readonly words?: string;
@@ -114,7 +114,7 @@ function hasWords(value: Json, words: string): boolean {
   return wordsIn(words).every((word) => text.includes(word));
 }
 
-/** Returns the words that the operator `words` looks for, in lower case and without accents. */
+/** Returns the words that the operator `words` looks for, folded for a search. */
 export function wordsIn(text: string): string[] {
   return foldForSearch(text).match(/\S+/g) ?? [];
 }

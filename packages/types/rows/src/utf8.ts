@@ -4,8 +4,8 @@
  * The limits of tables are in bytes, and keys and values are stored as UTF-8. So these functions run for each cell of
  * an import and each row of a scan. All their special cases are for speed, and give the same result as the general way.
  */
-import { BEYOND_ASCII } from "./fold-for-search.ts";
 
+const BEYOND_ASCII = /[^\0-\x7f]/;
 /** A UTF-16 code unit takes at most this many bytes in UTF-8. */
 const BYTES_PER_UNIT_MAX = 3;
 /** Up to this many code units, a loop is faster than calling a regular expression. */

@@ -324,14 +324,32 @@ test.each([
   ["ΟΔΟΣ", ["οδός"]],
   ["कल", ["कल"]],
   ["ㅎ", []],
-])("a search for %s ignores accents, but no letters of other scripts", async (search, expected) => {
-  const texts = ["Café", "CAFE\u0301", "cafe", "Straße", "Łódź", "ﬁve", "οδός", "कल", "कुल", "한"];
-  const { ids } = readerOf(await tableOf(texts.length, (n) => ({ text: texts[n] })));
-  const found = async (text: object) =>
-    (await ids({ where: { text } })).match(/\d+/g)?.map((n) => texts[Number(n)]) ?? [];
-  expect(await found({ search })).toEqual(expected);
-  expect(await found({ contains: "café" })).toEqual(["Café"]);
-});
+  ["it's", ["It’s"]],
+  ["محمد", ["مُحَمَّد"]],
+])(
+  "a search for %s ignores accents and typography, but no letters of other scripts",
+  async (search, expected) => {
+    const texts = [
+      "Café",
+      "CAFE\u0301",
+      "cafe",
+      "Straße",
+      "Łódź",
+      "ﬁve",
+      "οδός",
+      "कल",
+      "कुल",
+      "한",
+      "It’s",
+      "مُحَمَّد",
+    ];
+    const { ids } = readerOf(await tableOf(texts.length, (n) => ({ text: texts[n] })));
+    const found = async (text: object) =>
+      (await ids({ where: { text } })).match(/\d+/g)?.map((n) => texts[Number(n)]) ?? [];
+    expect(await found({ search })).toEqual(expected);
+    expect(await found({ contains: "café" })).toEqual(["Café"]);
+  },
+);
 
 test("a caller may take more rows than its limit", async () => {
   const { ids } = readerOf(await tableOf(7, (n) => ({ n, same: 1 })));

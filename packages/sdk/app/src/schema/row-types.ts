@@ -176,7 +176,7 @@ export interface Operators<Value> {
   readonly has?: (Value extends readonly (infer Element)[] ? Scalar<Element> : never) | undefined;
   /** The field has this text as a part, in upper or lower case. */
   readonly contains?: Extract<Bound<Value>, string> | undefined;
-  /** Like `contains`, with or without accents: "cafe" finds "Café". */
+  /** Like `contains`, and ignores accents and typography: "cafe" finds "Café", and "it's" finds "It’s". */
   readonly search?: Extract<Bound<Value>, string> | undefined;
   /** Like `search` for each word, in any order. A text without words selects all rows. */
   readonly words?: Extract<Bound<Value>, string> | undefined;

@@ -10,6 +10,7 @@ it("selects the same rows with $or and words before and after the node has them"
   const { issues } = await alone();
   const cases = [
     [{ title: { words: " ROOF  cafe" } }, ["Café roof"]],
+    [{ title: { search: "FE\u00a0ro\u00adof" } }, ["Café roof"]],
     [{ title: { words: " " } }, ["Café roof", "Roof", "Door"]],
     [{ $or: [{ title: { words: "door" } }, { title: { words: "caf" } }] }, ["Café roof", "Door"]],
     [{ $or: [{ status: "done" }, { labels: { has: "bug" } }], title: { words: "roof" } }, ["Roof"]],

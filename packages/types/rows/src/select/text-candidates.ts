@@ -7,8 +7,8 @@
  * picks one piece of text that every matching row must have, and looks for it there. The caller then checks each row
  * against the whole query.
  */
+import { foldForSearch } from "@lattice/model/internal/fold-for-search";
 import type { Cache } from "@lattice/store";
-import { foldForSearch } from "../fold-for-search.ts";
 import type { RowsOp } from "../gen/lattice/rows/v1/rows.ts";
 import { INDEX_COUNT_MAX, TEXT_COLUMNS_BYTES_MAX } from "../limits.ts";
 import { alternativesIn, holds, requiredConditions, wordsIn } from "../query.ts";
