@@ -47,7 +47,8 @@ export function useRowFilter(table: Table): RowFilter {
     { value: "", label: "id" },
     ...[...kinds]
       .filter(([name, kind]) => name !== "id" && OPERATORS[kind] !== HAS)
-      .flatMap(([name]) => [
+      .flatMap(([name, kind]) => [
+        ...(kind === "string" ? alphabeticalOrders(name) : []),
         { value: name, label: `${shownText(name)}, ascending` },
         { value: `-${name}`, label: `${shownText(name)}, descending` },
       ]),
@@ -82,6 +83,15 @@ export function useRowFilter(table: Table): RowFilter {
       </div>
     ),
   };
+}
+
+/** Sorts by the rules of the browser's language. */
+function alphabeticalOrders(name: string): { value: string; label: string }[] {
+  const [language] = new Intl.Collator().resolvedOptions().locale.split("-");
+  return [
+    { value: `${name}@${language}`, label: `${shownText(name)}, A to Z` },
+    { value: `-${name}@${language}`, label: `${shownText(name)}, Z to A` },
+  ];
 }
 
 /** As on the command line, an element is JSON if it looks like that. */

@@ -22,6 +22,7 @@ export {
   WRITE_BYTES_MAX,
 } from "./limits.ts";
 export { checkFieldName, checkRowId, checkTableName } from "./names.ts";
+export { markLanguage, orderTermOf } from "./order-term.ts";
 export * from "./query.ts";
 export { newRowId } from "./row-id.ts";
 export {

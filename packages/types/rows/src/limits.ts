@@ -136,7 +136,9 @@ export const ACTIVITY_START_COUNT_MAX = 200;
 export const TURN_COST_MAX = 4000;
 /** The UTF-16 code units of a text that an index in memory keeps. */
 export const INDEXED_UNIT_COUNT_MAX = 64;
-/** The elements of the largest array or set that such an index keeps. */
+/** The UTF-16 code units of a text that count for an order by a language. An index for such an order keeps them all. */
+export const COLLATED_UNIT_COUNT_MAX = 256;
+/** The elements of the largest array or set that an index keeps. */
 export const INDEXED_ELEMENT_COUNT_MAX = 16;
 /** The conditions of one query that use an index. */
 export const INDEXED_CONDITION_COUNT_MAX = 8;

@@ -10,6 +10,7 @@
  * conditions that have been checked.
  */
 import { foldForSearch } from "@lattice/model/internal/fold-for-search";
+import { orderTermOf, type OrderTerm } from "./order-term.ts";
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 export type Scalar = null | boolean | number | string;
@@ -125,15 +126,14 @@ function compareToBound(value: Json, bound: number | string): number {
 }
 
 /**
- * Negative if `a` comes first. A "-" before a name reverses its order. The id decides last, in the direction of the
- * first name. So the order by "-rank" is exactly the reverse of that by "rank", and a node can walk its index
+ * Negative if `a` comes first. order-term.ts explains the terms. The id decides last, in the direction of the
+ * first term. So the order by "-rank" is exactly the reverse of that by "rank", and a node can walk its index
  * backwards.
  */
 export function compareRows(orderBy: readonly string[], a: FieldReader, b: FieldReader): number {
   for (const each of orderBy) {
-    const isReversed = each.startsWith("-");
-    const name = isReversed ? each.slice(1) : each;
-    const order = compareValues(a(name) ?? null, b(name) ?? null);
+    const { field, isReversed, compareTexts } = orderTermOf(each);
+    const order = compareValues(a(field) ?? null, b(field) ?? null, compareTexts);
     if (order !== 0) return isReversed ? -order : order;
   }
   const order = compareValues(a("id")!, b("id")!);
@@ -142,11 +142,12 @@ export function compareRows(orderBy: readonly string[], a: FieldReader, b: Field
 
 /**
  * Null, then booleans, numbers and texts. Arrays and objects come last, and are all equal. Texts sort by UTF-16 code
- * units.
+ * units, unless there is `compareTexts`.
  */
-export function compareValues(a: Json, b: Json): number {
+export function compareValues(a: Json, b: Json, compareTexts?: OrderTerm["compareTexts"]): number {
   // Two values of the type "object" also go by their rank, which puts null before arrays and objects.
   if (typeof a !== typeof b || typeof a === "object") return rankOfType(a) - rankOfType(b);
+  if (compareTexts && typeof a === "string") return compareTexts(a, b as string);
   if (a < (b as typeof a)) return -1;
   return a > (b as typeof a) ? 1 : 0;
 }

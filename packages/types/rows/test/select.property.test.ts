@@ -5,6 +5,7 @@ import {
   compareRows,
   compareValues,
   matches,
+  orderTermOf,
   type FieldReader,
   type Json,
   type Where,
@@ -29,6 +30,14 @@ const texts = [
   LONG,
   `${LONG}a`,
   `${LONG}b`,
+  "e\u0301",
+  "a2",
+  "a02",
+  "a10",
+  `${LONG.slice(1)}10`,
+  `${LONG.slice(1)}2`,
+  `${LONG.repeat(4)}b`,
+  `${LONG.repeat(4)}a`,
 ];
 const bound = fc.constantFrom<string | number>(...texts, -1e9, -1.5, 0, 1, 2, 256, 1e300);
 const few = fc.constantFrom<string | number>("a", 1);
@@ -75,7 +84,9 @@ const withOr = fc
 const query = fc.record({
   where: fc.oneof(conditions, conditions, conditions, withOr) as fc.Arbitrary<Where>,
   orderBy: fc.array(
-    fc.tuple(fc.constantFrom("", "-"), name).map((parts) => parts.join("")),
+    fc
+      .tuple(fc.constantFrom("", "-"), name, fc.constantFrom("", "", "\x1fen", "\x1fsv"))
+      .map((parts) => parts.join("")),
     { maxLength: 2 },
   ),
   limit: fc.constantFrom(0, 1, 1, 2, 5),
@@ -129,7 +140,7 @@ test("queries, counts and pages give what the plain rules give", async () => {
         expect(result!.rows.map((each) => each.id)).toEqual(ids.slice(0, limit || undefined));
         expect(result!.hasMore).toBe(limit > 0 && ids.length > limit);
         expect((await ann.methods.count(request)).count).toBe(ids.length);
-        const isKnown = (field: string): boolean => plain.some((each) => field.replace("-", "") in each);
+        const isKnown = (field: string): boolean => plain.some((each) => orderTermOf(field).field in each);
         if (!["id", ...allConditions(where).map(([field]) => field), ...orderBy].every(isKnown)) continue;
         // List refuses a condition that fits no value of its field, as a person's mistake.
         const paged = await pagesOf(ann, { ...request, limit: 2 * limit }).catch((error: unknown) => {

@@ -12,6 +12,7 @@ import { later } from "@lattice/model/internal/later";
 import { rowsV1 } from "@lattice/rows/client";
 import { PREVIEW_LENGTH_MAX, PREVIEW_ROW_COUNT_MAX, PREVIEW_SAVE_MS, SPARE_ROW_COUNT } from "../limits.ts";
 import type { RowSlice, SavedSlice } from "../reading/row-slice.ts";
+import { sortsByLanguage } from "../reading/selection.ts";
 import { StoredRow } from "../reading/stored-row.ts";
 
 export type SavedStore = Pick<StoreHandle<unknown>, "id" | "name" | "isEncrypted">;
@@ -168,6 +169,8 @@ function encodeSlices(slices: readonly RowSlice[]): {
     freeLength -= length;
     queries[key] = encoded;
 
+    // An update of the browser can change the rules of a language, so such a query gets no extent and loads again.
+    if (sortsByLanguage(slice.selection)) continue;
     // If rows are left out, the last saved row marks how far the slice is complete. Without any row there is no such
     // mark, so the query gets no extent and loads again.
     const hasMore = slice.hasMore || rows.length < slice.rows.length;

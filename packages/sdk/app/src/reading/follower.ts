@@ -15,7 +15,8 @@
  * An error, or a start without slices, leads to `idle`. `close` leads to `closed`, which is final.
  *
  * In a browser, the node may run in a tab of release 0.4, which lacks `followRelated`. Then only the slices
- * that need that method fail, until a newer tab takes over.
+ * that need that method fail, until a newer tab takes over. Releases up to 0.5 also refuse an order by a language. Such
+ * slices then sort their rows by themselves.
  */
 import { fromHex, LatticeError, toHex } from "@lattice/model";
 import { later } from "@lattice/model/internal/later";
@@ -366,6 +367,11 @@ export class Follower {
     // The next stream is about to begin anyway.
     if (this.#state === "starting") return;
     this.#state = "idle";
+    // The app has checked its queries, so a node that calls one invalid is of an earlier release.
+    const changed =
+      error.code === "invalid-argument" ? this.slices.filter((slice) => slice.takeOverSorting()) : [];
+    if (changed.length > 0) return this.refresh();
+
     if (error.code !== "closed") this.#refreshLater();
     // `retry` marks a temporary error. Queries do not show such an error, and waiters keep waiting.
     if (!error.retry) this.#notify(error, this.#waiters.splice(0));

@@ -16,7 +16,7 @@ import { compareRows, matches, type rowsV1 } from "@lattice/rows/client";
 import { SPARE_ROW_COUNT } from "../limits.ts";
 import type { People } from "../people/people.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
-import { needsNewNode, requestFieldsOf, withDevices, type Selection } from "./selection.ts";
+import { needsNewNode, requestFieldsOf, sortsByLanguage, withDevices, type Selection } from "./selection.ts";
 import type { StoredRow } from "./stored-row.ts";
 
 /** The largest limit that a request can carry. */
@@ -52,6 +52,8 @@ export class RowSlice {
   #state: "empty" | "outdated" | "current" = "empty";
   #saved: SavedSlice | undefined;
   #version = 0;
+  /** Whether the slice loads all matching rows and sorts them, because the node cannot. */
+  #sortsByItself = false;
 
   constructor(schema: TableSchema, selection: Selection, isWatched = (): boolean => false) {
     this.schema = schema;
@@ -105,8 +107,17 @@ export class RowSlice {
 
   /** The query for the next load. */
   get query(): rowsV1.Query {
+    const fields = requestFieldsOf(this.schema, this.selection);
+    if (this.#sortsByItself) return { ...fields, orderBy: [], limit: NO_LIMIT };
     const limit = this.#wantedCount > REQUEST_LIMIT_MAX ? NO_LIMIT : this.#wantedCount;
-    return { ...requestFieldsOf(this.schema, this.selection), orderBy: [...this.selection.orderBy], limit };
+    return { ...fields, orderBy: [...this.selection.orderBy], limit };
+  }
+
+  /** Stops asking the node for an order by a language. Returns whether that changes the query. */
+  takeOverSorting(): boolean {
+    if (this.#sortsByItself || !sortsByLanguage(this.selection)) return false;
+    this.#sortsByItself = true;
+    return true;
   }
 
   get(id: string): StoredRow | undefined {
@@ -127,8 +138,9 @@ export class RowSlice {
     this.#state = "empty";
   }
 
-  /** Takes over the array, which must be sorted. `hasMore` says whether the limit has left rows out. */
+  /** Takes over the array, in the order of `query`. `hasMore` says whether the limit has left rows out. */
   load(rows: StoredRow[], hasMore: boolean): void {
+    if (this.#sortsByItself) rows.sort((a, b) => this.#compare(a, b));
     this.#saved = undefined;
     this.#version += 1;
     this.#edge = hasMore ? rows.at(-1) : undefined;
@@ -197,6 +209,10 @@ export class RowSlice {
   }
 
   #isAfter(row: StoredRow, other: StoredRow): boolean {
-    return compareRows(this.selection.orderBy, row.readToSort, other.readToSort) > 0;
+    return this.#compare(row, other) > 0;
+  }
+
+  #compare(a: StoredRow, b: StoredRow): number {
+    return compareRows(this.selection.orderBy, a.readToSort, b.readToSort);
   }
 }

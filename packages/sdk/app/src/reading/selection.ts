@@ -12,7 +12,9 @@ import {
   CHOICE_COUNT_MAX,
   CONDITION_COUNT_MAX,
   isAuthor,
+  markLanguage,
   ORDER_COUNT_MAX,
+  orderTermOf,
   withAuthors,
   type Condition,
   type Where,
@@ -26,7 +28,7 @@ import { isPlainObject } from "../schema/validate.ts";
 /** A query without its `filter` function. Equal queries give the same JSON, which serves as their key. */
 export interface Selection {
   readonly where: Where;
-  /** Names of fields. A `-` before a name reverses its order. */
+  /** Names of fields. A `-` before a name reverses its order, and a language may follow it, after U+001F. */
   readonly orderBy: readonly string[];
   /** Undefined: all rows. */
   readonly limit: number | undefined;
@@ -65,7 +67,7 @@ export function selectionOf(schema: TableSchema, query: Query<Fields>): Selectio
     throw invalid(`${what}: limit must be a whole number from 0 up, not ${limit}`);
 
   // `String` is for a caller without types: a term of another type then fails as an unknown field.
-  const order = [orderBy].flat().map(String);
+  const order = [orderBy].flat().map((term) => markLanguage(String(term), (name) => schema.fields.has(name)));
   for (const term of order) checkComparable(schema, fieldOfOrderTerm(term), ["value"]);
   const conditions = whereOf(schema, where);
   // The node has the same limits. It counts the alternatives of `$or` too, because those may have no conditions.
@@ -77,17 +79,13 @@ export function selectionOf(schema: TableSchema, query: Query<Fields>): Selectio
   return { where: conditions, orderBy: order.map((term) => storedOrderTerm(schema, term)), limit };
 }
 
-/** A term of an order is the name of a field, with a `-` before it if the order is reversed. */
 function fieldOfOrderTerm(term: string): string {
-  return term.replace(/^-/, "");
+  return orderTermOf(term).field;
 }
 
-/**
- * Replaces the name in a term by the stored one, and keeps the `-`. The flag `s` makes the match reach the end of any
- * name.
- */
+/** Replaces the name in a term by the stored one, and keeps the `-` and the language. */
 function storedOrderTerm(schema: TableSchema, term: string): string {
-  return term.replace(/[^-].*/s, (name) => schema.storedField(name));
+  return term.replace(fieldOfOrderTerm(term), (name) => schema.storedField(name));
 }
 
 export function checkOptionNames(what: string, options: object, names: readonly string[]): void {
@@ -107,6 +105,10 @@ export function needsNewNode({ relations }: TableSchema, { where }: Selection): 
     "$author" in where ||
     Object.values(where).some((each) => isPlainObject(each) && "words" in each)
   );
+}
+
+export function sortsByLanguage({ orderBy }: Selection): boolean {
+  return orderBy.some((term) => orderTermOf(term).language);
 }
 
 /**

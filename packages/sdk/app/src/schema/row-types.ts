@@ -204,8 +204,11 @@ type Conditions<Own extends Fields> = {
 
 type OrderName<Own> = NamesOf<Own, StandardSchemaV1> | "id" | "$created" | "$updated";
 
-/** The name of a field to sort by. A "-" before it reverses the order, as in `"-$updated"`. */
-export type Order<Own extends Fields> = OrderName<Own> | `-${OrderName<Own>}`;
+/**
+ * The name of a field to sort by. A "-" before it reverses the order, as in `"-$updated"`. With a language, as in
+ * `"title@en"`, texts sort alphabetically, and the numbers in them by value.
+ */
+export type Order<Own extends Fields> = `${"" | "-"}${OrderName<Own>}${"" | `@${string}`}`;
 
 /** The argument of `query` and `list`: which rows, in which order, and how many. */
 export interface Query<Own extends Fields> {

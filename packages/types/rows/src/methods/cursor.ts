@@ -8,17 +8,17 @@
 import { LatticeError, utf8 } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import { isCanonical } from "../json.ts";
+import { COLLATED_UNIT_COUNT_MAX } from "../limits.ts";
 import { idProblem } from "../names.ts";
 import type { FieldReader, Json } from "../query.ts";
 import { orderedField, readerOf, type Selection } from "../select/selection.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { decodeUtf8 } from "../utf8.ts";
 
-/** A cursor has only this many code units of a text, so that it stays small. */
-const TEXT_LENGTH_MAX = 256;
+/** A cursor has only this many code units of a text, so that it stays small. A language compares no more. */
+const TEXT_LENGTH_MAX = COLLATED_UNIT_COUNT_MAX;
 
 export function encodeCursor(row: StoredRow, selection: Selection): Uint8Array {
-  // `orderedField` drops the "-" that reverses an order.
   const values = selection.orderBy.map(orderedField).map(readerOf(row, selection));
   return utf8(JSON.stringify([row.id, ...values.map(shortened)]));
 }

@@ -12,7 +12,7 @@
  */
 import { advice, didYouMean, LatticeError, reason } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
-import { checkStoredName } from "../names.ts";
+import { checkStoredName, fieldProblem } from "../names.ts";
 import { allConditions, type Condition, type Scalar } from "../query.ts";
 import { shownName, splitName } from "../rules.ts";
 import { BUILT_IN_FIELDS, orderedField, type Selection } from "../select/selection.ts";
@@ -42,12 +42,18 @@ export function assertTable(read: StateReader, table: string, { mayCreate = fals
 }
 
 /** A table without rows has no fields to compare with, so it accepts any. */
+export function isField(read: StateReader, table: string, name: string): boolean {
+  // An invalid name is not looked up, because it may be too long for a key.
+  const isKnown = fieldProblem(name) === undefined && kindsOf(read, table, name).size > 0;
+  return isKnown || rowCount(read, table) === 0;
+}
+
 export function assertField(
   read: StateReader,
   table: string,
   { field, mayCreate = false }: { field: string; mayCreate?: boolean },
 ): void {
-  if (kindsOf(read, table, field).size > 0 || rowCount(read, table) === 0) return;
+  if (isField(read, table, field)) return;
 
   const knownFields = fieldsOf(read, table).map(({ name }) => name);
   const guess = didYouMean(field, knownFields);

@@ -22,6 +22,7 @@ import {
   TURN_COST_MAX,
 } from "../limits.ts";
 import { checkFieldName, checkRowId } from "../names.ts";
+import { markLanguage } from "../order-term.ts";
 import { withoutHidden } from "../parents/hidden.ts";
 import { countRows, selectRows } from "../select/select.ts";
 import { selectionOf } from "../select/selection.ts";
@@ -34,7 +35,7 @@ import { StoredRow } from "../state/stored-row.ts";
 import { decodeUtf8 } from "../utf8.ts";
 import { RowDraft } from "../write/row-draft.ts";
 import { decodeCursor, encodeCursor, invalidCursor } from "./cursor.ts";
-import { assertField, assertSelectable, assertTable } from "./known-names.ts";
+import { assertField, assertSelectable, assertTable, isField } from "./known-names.ts";
 import { plainRow } from "./plain-row.ts";
 import { storedTableName, typedTableName } from "./table-names.ts";
 
@@ -90,7 +91,11 @@ export function fields({ read }: Context, { table, prefix }: v1.FieldsRequest): 
 
 export async function list(context: Context, request: v1.ListRequest): Promise<v1.ListReply> {
   const { read } = context;
-  const selection = selectionOf({ ...request, limit: pageSize(request.limit) });
+  assertTable(read, request.table);
+  const orderBy = request.orderBy.map((typed) =>
+    markLanguage(typed, (name) => isField(read, request.table, name)),
+  );
+  const selection = selectionOf({ ...request, orderBy, limit: pageSize(request.limit) });
   assertSelectable(read, selection);
   const after = request.cursor.length === 0 ? undefined : decodeCursor(read, selection, request.cursor);
 

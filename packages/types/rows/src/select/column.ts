@@ -9,11 +9,15 @@
  *   keys    7    2    7
  *   order   1    0    2     so the rows with the key 7 are in the interval { from: 1, to: 3 }
  *
+ * A column for an order by a language sorts texts by its rules, and keeps as much of them as those compare. It serves
+ * only that order, and no condition.
+ *
  * The table's index fills in the keys. Sorting is done on demand, in steps between which a search can pause.
  */
 import { partitionPoint } from "@lattice/model/internal/partition-point";
 import type { StateRange } from "@lattice/store";
-import { INDEXED_ELEMENT_COUNT_MAX, INDEXED_UNIT_COUNT_MAX } from "../limits.ts";
+import { COLLATED_UNIT_COUNT_MAX, INDEXED_ELEMENT_COUNT_MAX, INDEXED_UNIT_COUNT_MAX } from "../limits.ts";
+import type { OrderTerm } from "../order-term.ts";
 import { compareValues, type Condition, type Json, type Operators } from "../query.ts";
 import type { StoredRow } from "../state/stored-row.ts";
 
@@ -21,6 +25,15 @@ import type { StoredRow } from "../state/stored-row.ts";
 export interface Interval {
   readonly from: number;
   readonly to: number;
+}
+
+interface ColumnOptions {
+  readonly field: string;
+  /** The value that counts for the rows that lack the field. */
+  readonly fallback: Json;
+  readonly compareTexts?: OrderTerm["compareTexts"];
+  readonly ids: readonly string[];
+  readonly unread: StateRange;
 }
 
 /** The key of any object, and of an array that is too large to keep. `isExact` recognizes it by its identity. */
@@ -33,10 +46,7 @@ const LOWEST_TEXT = "";
 
 /** What a column keeps of a value. Keys sort as their values do, but several values can share one. */
 export function keyOf(value: Json): Json {
-  if (typeof value === "string") {
-    // The engine would let a slice share, and so keep alive, the memory of the whole text. `structuredClone` copies it.
-    return isExact(value) ? value : structuredClone(value.slice(0, INDEXED_UNIT_COUNT_MAX));
-  }
+  if (typeof value === "string") return startOf(value, INDEXED_UNIT_COUNT_MAX);
   if (typeof value !== "object" || value === null) return value;
   // A short, flat array is kept whole, so that the operator `has` need not read the row.
   const isSmallArray =
@@ -44,6 +54,11 @@ export function keyOf(value: Json): Json {
     value.length <= INDEXED_ELEMENT_COUNT_MAX &&
     (value as Json[]).every((each) => typeof each !== "object" && isExact(each));
   return isSmallArray ? value : LARGE;
+}
+
+function startOf(text: string, unitCount: number): string {
+  // The engine would let a slice share, and so keep alive, the memory of the whole text. `structuredClone` copies it.
+  return text.length < unitCount ? text : structuredClone(text.slice(0, unitCount));
 }
 
 /** Whether a key is certainly the whole value. A text of the full length may have been shortened. */
@@ -64,6 +79,7 @@ export function isNarrow(condition: Condition): boolean {
 export class Column {
   readonly field: string;
   readonly #fallback: Json;
+  readonly #compareTexts: OrderTerm["compareTexts"];
   /** The id of each slot. The table's index shares this array with all its columns, and appends to it. */
   readonly #ids: readonly string[];
   /** The key of each slot. Once it is filled in, it stays, because a row whose value changes gets a new slot. */
@@ -81,10 +97,10 @@ export class Column {
    */
   #hasRisingIds = true;
 
-  /** `fallback` is the value that counts for the rows that lack the field. */
-  constructor(options: { field: string; fallback: Json; ids: readonly string[]; unread: StateRange }) {
+  constructor(options: ColumnOptions) {
     this.field = options.field;
     this.#fallback = options.fallback;
+    this.#compareTexts = options.compareTexts;
     this.#ids = options.ids;
     this.unread = options.unread;
   }
@@ -92,7 +108,21 @@ export class Column {
   /** A stored null is a value, so only a missing field gets the fallback. */
   keyIn(row: Pick<StoredRow, "value">): Json {
     const value = row.value(this.field);
-    return keyOf(value === undefined ? this.#fallback : value);
+    return this.keyOf(value === undefined ? this.#fallback : value);
+  }
+
+  keyOf(value: Json): Json {
+    if (this.#compareTexts === undefined || typeof value !== "string") return keyOf(value);
+    return startOf(value, COLLATED_UNIT_COUNT_MAX);
+  }
+
+  /** Whether a key has all of its value that the order compares. */
+  decidesOrder(key: Json): boolean {
+    return this.#compareTexts !== undefined || typeof key !== "string" || isExact(key);
+  }
+
+  compareKeys(a: Json, b: Json): number {
+    return compareValues(a, b, this.#compareTexts);
   }
 
   set(slot: number, key: Json): void {
@@ -162,7 +192,7 @@ export class Column {
    */
   intervalOf(key: Json, id?: string): Interval {
     const orderOf = (slot: number): number =>
-      compareValues(this.keys[slot]!, key) || (id === undefined ? 0 : compareValues(this.#ids[slot]!, id));
+      this.compareKeys(this.keys[slot]!, key) || (id === undefined ? 0 : compareValues(this.#ids[slot]!, id));
     const from = firstWhere(this.order, (slot) => orderOf(slot) >= 0, 0);
     return { from, to: firstWhere(this.order, (slot) => orderOf(slot) > 0, from) };
   }
@@ -172,13 +202,15 @@ export class Column {
    *
    * Longer runs are only for speed. A scan adds slots in the order of their ids. So the new slots with one key are
    * sorted already, come after all older ones with that key, and form one run. Only the distinct keys then need
-   * sorting, and most fields have few. This holds only while all ids rise.
+   * sorting, and most fields have few. This holds only while all ids rise, and not for a language, in which
+   * distinct keys can be equal.
    */
   #sortedRuns(firstSlot: number, length: number): number[][] {
     const slots = Array.from({ length }, (_, at) => firstSlot + at);
     const ids = this.#ids;
     this.#hasRisingIds &&= slots.every((slot) => slot === 0 || ids[slot - 1]! < ids[slot]!);
-    if (!this.#hasRisingIds) return slots.sort((a, b) => this.#compare(a, b)).map((slot) => [slot]);
+    if (!this.#hasRisingIds || this.#compareTexts !== undefined)
+      return slots.sort((a, b) => this.#compare(a, b)).map((slot) => [slot]);
 
     // Arrays and objects all sort the same, so they share one run.
     const runs = Map.groupBy(slots, (slot) => (Array.isArray(this.keys[slot]) ? LARGE : this.keys[slot]!));
@@ -191,7 +223,7 @@ export class Column {
   }
 
   #compare(a: number, b: number): number {
-    return compareValues(this.keys[a]!, this.keys[b]!) || compareValues(this.#ids[a]!, this.#ids[b]!);
+    return this.compareKeys(this.keys[a]!, this.keys[b]!) || compareValues(this.#ids[a]!, this.#ids[b]!);
   }
 }
 

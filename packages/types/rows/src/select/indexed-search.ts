@@ -15,6 +15,7 @@
  * from its start. A *cost* is an estimate of work, which a `Turn` adds up to know when to pause.
  */
 import { INDEXED_CONDITION_COUNT_MAX } from "../limits.ts";
+import { orderTermOf } from "../order-term.ts";
 import {
   compareRows,
   compareValues,
@@ -91,25 +92,27 @@ export function* indexedSearch(
   const neededFields = [...orderFields, ...conditions.map(([field]) => field)];
   // The other columns are only looked up by slot, so they need no order.
   const narrowFields = conditions.filter(([, condition]) => isNarrow(condition)).map(([field]) => field);
-  const sortedFields = [...orderFields.slice(0, 1), ...narrowFields];
+  const firstTerm = isOrdered ? orderTermOf(selection.orderBy[0]!) : undefined;
+  const fallbackOf = (field: string): Json => selection.defaults.get(field) ?? null;
 
   // A dropped column comes back as a new object, so the size of this set counts the builds.
   const startedColumns = new Set<Column>();
   for (;;) {
     // The index learns of the writes during a pause only in this call, so it is inside the loop.
     const index = indexOf(context, selection.table);
-    const columns = new Map(
-      neededFields.map((field) => [field, index.column(field, selection.defaults.get(field) ?? null)]),
-    );
-    for (const column of columns.values()) startedColumns.add(column);
-    if (startedColumns.size > columns.size * BUILD_COUNT_MAX) return undefined;
+    const columns = new Map(neededFields.map((field) => [field, index.column(field, fallbackOf(field))]));
+    const orderColumn = firstTerm && index.column(firstTerm.field, fallbackOf(firstTerm.field), firstTerm);
+    const narrowColumns = narrowFields.map((field) => columns.get(field)!);
+    const sortedColumns = orderColumn ? [orderColumn, ...narrowColumns] : narrowColumns;
+    const allColumns = [...new Set([...columns.values(), ...sortedColumns])];
+    for (const column of allColumns) startedColumns.add(column);
+    if (startedColumns.size > allColumns.length * BUILD_COUNT_MAX) return undefined;
 
-    const sortedColumns = sortedFields.map((field) => columns.get(field)!);
     let cost: number;
     do {
       // Each returns 0 if it has nothing left to do, so all columns are filled before one is sorted.
-      cost = index.fillSome([...columns.values()]) || sortSome(sortedColumns);
-      if (cost === 0) return new IndexedSearch({ context, selection, turn, index, columns });
+      cost = index.fillSome(allColumns) || sortSome(sortedColumns);
+      if (cost === 0) return new IndexedSearch({ context, selection, turn, index, columns, orderColumn });
     } while (!turn.isOverAfter(cost));
     yield;
   }
@@ -131,6 +134,8 @@ interface IndexedSearchOptions {
   readonly index: TableIndex;
   /** By field. */
   readonly columns: ReadonlyMap<string, Column>;
+  /** The column that is sorted by the first term of the order. Unless that has a language, it is one of `columns`. */
+  readonly orderColumn: Column | undefined;
 }
 
 class IndexedSearch {
@@ -180,8 +185,7 @@ class IndexedSearch {
    * order.
    */
   candidates(): Steps<FieldReader> {
-    const { selection, columns } = this.#options;
-    const column = columns.get(orderedField(selection.orderBy[0]!))!;
+    const column = this.#options.orderColumn!;
     const [smallest] = this.#narrowParts;
     // If the smallest part is in the order's own column, it is sorted already, and the walk below takes just that part.
     if (smallest !== undefined && smallest.column !== column && this.#isCheaperToSort(sizeOf(smallest)))
@@ -217,12 +221,12 @@ class IndexedSearch {
     for (const { from, to } of intervalsInOrder) {
       for (let at = isReversed ? to - 1 : from; at >= from && at < to; at += step) {
         const key = column.keys[order[at]!]!;
-        if (!this.#isOrderedById(key)) {
+        if (!this.#isOrderedById(column, key)) {
           // The column does not know the order of the rows with this key. So go to the last of them, and sort them all.
           // Going there only compares keys, so it does not pause.
           const start = at;
           const hasSameKey = (next: number): boolean =>
-            next >= from && next < to && compareValues(column.keys[order[next]!]!, key) === 0;
+            next >= from && next < to && column.compareKeys(column.keys[order[next]!]!, key) === 0;
           while (hasSameKey(at + step)) at += step;
           const ties = { from: Math.min(start, at), to: Math.max(start, at) + 1 };
           yield* this.#sorted({ column, order, intervals: [ties] });
@@ -258,8 +262,8 @@ class IndexedSearch {
   #intervalAfterCursor(column: Column): Interval {
     const { after } = this.#options.selection;
     if (after === undefined) return { from: 0, to: Infinity };
-    const key = keyOf(after(column.field) ?? null);
-    const id = this.#isOrderedById(key) ? (after("id") as string) : undefined;
+    const key = column.keyOf(after(column.field) ?? null);
+    const id = this.#isOrderedById(column, key) ? (after("id") as string) : undefined;
     const { from, to } = column.intervalOf(key, id);
     return this.#isReversed ? { from: 0, to } : { from, to: Infinity };
   }
@@ -306,8 +310,8 @@ class IndexedSearch {
    * Whether the query orders the rows with this key by id, as the column does. It does not if it sorts by a further
    * field, or if the key is a shortened text, whose rest decides.
    */
-  #isOrderedById(key: Json): boolean {
-    return this.#options.selection.orderBy.length === 1 && (typeof key !== "string" || isExact(key));
+  #isOrderedById(column: Column, key: Json): boolean {
+    return this.#options.selection.orderBy.length === 1 && column.decidesOrder(key);
   }
 
   get #isReversed(): boolean {

@@ -16,6 +16,7 @@
  */
 import type { StateRange } from "@lattice/store";
 import { idProblem } from "../names.ts";
+import { orderTermOf } from "../order-term.ts";
 import { compareRows, matches, type FieldReader } from "../query.ts";
 import { kindsOf, rowCount, WIDE_IDS } from "../state/catalog.ts";
 import { rangeUnder, rowKey } from "../state/keys.ts";
@@ -140,7 +141,8 @@ export class Search {
   }
 
   get #isOrderedById(): boolean {
-    return orderedField(this.#selection.orderBy[0]!) === "id";
+    const { field, language } = orderTermOf(this.#selection.orderBy[0]!);
+    return field === "id" && language === undefined;
   }
 
   /**

@@ -9,6 +9,7 @@ import type { Query } from "../gen/lattice/rows/v1/rows.ts";
 import { isObject, parseObject } from "../json.ts";
 import { CHOICE_COUNT_MAX, CONDITION_COUNT_MAX, ORDER_COUNT_MAX } from "../limits.ts";
 import { checkFieldName, checkStoredName } from "../names.ts";
+import { orderTermOf } from "../order-term.ts";
 import { allConditions, withAuthors, type FieldReader, type Json, type Where } from "../query.ts";
 import { isAuthor, shortAuthor } from "../rules.ts";
 import type { StoredRow } from "../state/stored-row.ts";
@@ -16,7 +17,7 @@ import type { StoredRow } from "../state/stored-row.ts";
 export interface Selection {
   readonly table: string;
   readonly where: Where;
-  /** The fields to sort by. A "-" before a name reverses its order. Never empty. */
+  /** The terms to sort by, which order-term.ts explains. Never empty. */
   readonly orderBy: readonly string[];
   /** Infinity if there is none. */
   readonly limit: number;
@@ -105,9 +106,9 @@ export function selectionOf(query: Partial<Query> & Pick<Query, "table">): Selec
   };
 }
 
-/** Returns the field of an entry in `orderBy`, without the "-" that reverses it. */
+/** Returns the field of an entry in `orderBy`, without its direction and its language. */
 export function orderedField(order: string): string {
-  return order.startsWith("-") ? order.slice(1) : order;
+  return orderTermOf(order).field;
 }
 
 /** Returns a row as the query sees it, with its defaults. A stored null is a value, so it gets no default. */

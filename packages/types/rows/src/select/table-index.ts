@@ -12,6 +12,7 @@
 import type { Cache, QueryContext, StateReader } from "@lattice/store";
 import type { RowsOp } from "../gen/lattice/rows/v1/rows.ts";
 import { INDEX_COUNT_MAX } from "../limits.ts";
+import type { OrderTerm } from "../order-term.ts";
 import type { Json } from "../query.ts";
 import { rangeUnder } from "../state/keys.ts";
 import { scanBatch } from "../state/scan.ts";
@@ -64,7 +65,7 @@ export class TableIndex {
   readonly slots: Slots = new Slots();
   /** The ids of the rows that were written, and not yet read again. */
   readonly #touched = new Set<string>();
-  /** By field and fallback. The most recently used one comes last. */
+  /** By field, fallback and language. The most recently used one comes last. */
   readonly #columns = new Map<string, Column>();
 
   constructor(read: StateReader, table: string) {
@@ -85,13 +86,13 @@ export class TableIndex {
 
   /**
    * Returns the column of a field. A new one is empty until `fillSome` fills it. `fallback` is the key of the rows that
-   * lack the field, so a query with another fallback needs another column.
+   * lack the field, so a query with another fallback needs another column. So does a term with another language.
    */
-  column(field: string, fallback: Json): Column {
-    const name = `${field}\0${JSON.stringify(fallback)}`;
+  column(field: string, fallback: Json, { language = "", compareTexts }: Partial<OrderTerm> = {}): Column {
+    const name = `${field}\0${JSON.stringify(fallback)}\0${language}`;
     const column =
       this.#columns.get(name) ??
-      new Column({ field, fallback, ids: this.slots.ids, unread: rangeUnder(this.#table) });
+      new Column({ field, fallback, compareTexts, ids: this.slots.ids, unread: rangeUnder(this.#table) });
 
     // A map keeps the order of insertion. So this moves the column to the end, and drops the one that was used longest
     // ago.

@@ -733,6 +733,7 @@ export interface Query {
     where: string;
     /**
      * Fields to sort by. A "-" before a name reverses its order. The id decides last.
+     * After a name, the character U+001F and a language tag sort its texts by the rules of that language.
      *
      * @generated from protobuf field: repeated string order_by = 3
      */
@@ -2275,7 +2276,7 @@ class ListRequest$Type extends MessageType<ListRequest> {
         super("lattice.rows.v1.ListRequest", [
             { no: 1, name: "table", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.values": "Tables prefix tables.name" } },
             { no: 2, name: "where", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "conditions, such as status=todo or rank.gte=2, or a JSON object", "lattice.options.v1.named": true, "lattice.options.v1.values": "Fields prefix fields.name", "lattice.options.v1.json": "object" } },
-            { no: 3, name: "order_by", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "a field to sort by; a - before it reverses the order", "lattice.options.v1.named": true, "lattice.options.v1.values": "Fields prefix fields.name" } },
+            { no: 3, name: "order_by", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "a field to sort by; a - before it reverses the order, and title@en sorts alphabetically in that language", "lattice.options.v1.named": true, "lattice.options.v1.values": "Fields prefix fields.name" } },
             { no: 4, name: "limit", kind: "scalar", T: 13 /*ScalarType.UINT32*/, options: { "lattice.options.v1.help": "default: 1000", "lattice.options.v1.named": true } },
             { no: 5, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true } }
         ]);
