@@ -94,6 +94,9 @@ describe("beside an app of release 0.4", () => {
       const tab = await browser.open(latestSite.url());
       await run(tab, `team = await app.resume(); await team.tables.columns.delete("x")`);
       for (const page of [tab, leader, next]) await shows(page, TASKS, ["b3"]);
+      await run(tab, `for (const name of ["Z", "ä"]) await team.tables.columns.insert({ id: name, name })`);
+      const alphabetical = `team.tables.columns.list({ orderBy: "name@de", limit: 2 })`;
+      await shows(tab, `(await ${alphabetical}).map(({ id }) => id)`, ["ä", "y"]);
       expect(browser.errors).toEqual([]);
     });
   });
