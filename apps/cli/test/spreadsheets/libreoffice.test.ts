@@ -1,8 +1,8 @@
 /** Needs Debian's `libreoffice-calc`. */
+import { seededRandom } from "@lattice/testkit";
+import { versionOf } from "@lattice/testkit/clusters";
 import { expect, test } from "vitest";
-import { versionOf } from "../../../../packages/proof/testkit/src/clusters/index.ts";
 import { SEED } from "../../../../test/harness/effort.ts";
-import { seededNumbers } from "../../../../test/seeded-numbers.ts";
 import { libreOffice } from "./libreoffice.ts";
 import { cellsOf, modelSheet } from "./model-sheet.ts";
 import { playRoundTrips } from "./round-trips.ts";
@@ -24,7 +24,7 @@ const besideModel: Spreadsheet = async (exports) => {
 
 test.for(LOCALES)("LibreOffice in $tag changes exactly the edited cells", async (locale, { skip }) => {
   skip(versionOf("soffice", "--version") === undefined, "LibreOffice is not installed");
-  const random = seededNumbers(SEED + LOCALES.indexOf(locale));
+  const random = seededRandom(SEED + LOCALES.indexOf(locale));
   const stories = Array.from({ length: STORY_COUNT }, () => drawStory(random, locale));
   expect(await playRoundTrips(stories, besideModel)).toBeLessThan(STORY_COUNT / 2);
 });

@@ -1,5 +1,5 @@
 /** Makes up a table, what a person does with its export, and what others change in the table meanwhile. */
-import type { RandomNumber } from "../../../../packages/proof/testkit/src/fakes/seeded-random.ts";
+import type { RandomNumber } from "@lattice/testkit";
 import type { Format, Locale, Sitting } from "./sitting.ts";
 
 type Value = string | number | boolean;
