@@ -87,7 +87,7 @@ export const transferCommands: readonly Command[] = [
       {
         name: "date-order",
         value: "ORDER",
-        help: "CSV: in an edited export, dmy reads 5/2/26 as 5 February, and mdy as May 2; also ymd and ydm",
+        help: "CSV: for a column of dates in a table, dmy reads 5/2/26 as 5 February, and mdy as May 2; also ymd and ydm",
       },
       {
         name: "skip-line",

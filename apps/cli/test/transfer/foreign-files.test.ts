@@ -189,6 +189,55 @@ describe("a column that the table has as numbers", () => {
   });
 });
 
+describe("a column that the table has as dates", () => {
+  const withRow = (stored: string): Promise<string> => take(`k,n\nfirst,${stored}\n`, "--new");
+
+  test.each([
+    [
+      "2026-01-31",
+      "05.02.2026|5.2.26|2026/2/6|7 Feb 2026|Pending",
+      "2026-02-05|2026-02-05|2026-02-06|2026-02-07|Pending",
+    ],
+    ["2026-01-31", "2/5/2026|2/13/2026", "2026-02-05|2026-02-13"],
+    ["31/01/2026", "02/05/2026|02/13/2026", "05/02/2026|13/02/2026"],
+    ["1/31/26", "2026-02-05", "2/5/26"],
+    ["2026-01-31 09:00", "05.02.2026 10:30", "2026-02-05 10:30"],
+  ])("like %s gives its form to %s", async (stored, cells, dates) => {
+    await withRow(stored);
+    expect(await take(csv(cells))).toContain("gets the table's form of dates");
+    expect(await take(csv(cells))).toContain("0 new, 0 changed");
+    expect(await column()).toEqual([stored, ...dates.split("|")]);
+  });
+
+  test("takes dates that look like its own in its order, without a note", async () => {
+    await withRow("31/01/2026");
+    expect(await take(csv("05/02/2026"))).not.toContain("dates");
+    expect(await column()).toEqual(["31/01/2026", "05/02/2026"]);
+  });
+
+  test.each([
+    ["--date-order dmy", "2026-02-05"],
+    ["--date-order mdy", "2026-05-02"],
+    ["--text 'n'", "5/2/2026"],
+  ])("refuses an open order of day and month without %s", async (flag, date) => {
+    await withRow("2026-01-31");
+    expect(await attempt(csv("5/2/2026"))).toMatchObject({ code: 1, err: expect.stringContaining(flag) });
+    await take(csv("5/2/2026"), flag);
+    expect(await column()).toEqual(["2026-01-31", date]);
+  });
+
+  test.each([
+    ["2026-01-31", "05.02.65"],
+    ["2026-01-31", "05.02.2026 10:30"],
+    ["2026-01-31", "5 févr. 2026"],
+    ["01/02/2026", "2026-02-05"],
+  ])("like %s says that %s stays as written", async (stored, cell) => {
+    await withRow(stored);
+    expect(await take(csv(cell))).toContain(`"${cell}" in line 2 stays as written`);
+    expect(await column()).toEqual([stored, cell]);
+  });
+});
+
 describe("a file with one column", () => {
   test.each([
     ["5\n6\n", "--header 0", "1", [5, 6]],

@@ -204,9 +204,9 @@ describe("a file without ids", () => {
     expect(await values()).toEqual([
       { day: "2026-01-02", payee: "Café", tag: "food" },
       { day: "2026-01-31", payee: "rent" },
-      { day: "2/1/26", payee: "Café" },
+      { day: "2026-02-01", payee: "Café" },
     ]);
-    expect(await take("day,payee\n01/02/2026,Café\n")).toContain("is a new row");
+    expect(await take("day,payee\n01/02/2026,Café\n", "--text day")).toContain("is a new row");
   });
 
   test("is corrected by other flags", async () => {

@@ -8,15 +8,19 @@
  *   3. The table has numbers in it or `--number` names it, and the file has few texts there: as in rule 2.
  *   4. All its cells are JSON values or amounts, and `AmountColumn` finds one way to read them: as in rule 2.
  *   5. Otherwise, it stays text.
+ *
+ * Dates are text too. They get the form that the table has for them (fit-dates.ts).
  */
 import type { CommandArguments } from "../../commands/command.ts";
 import { UsageError } from "../../errors.ts";
 import type { Json } from "../../fields/json.ts";
 import type { CsvFile, CsvLine } from "../csv/csv-file.ts";
 import { isUnread, notesOnRead, notesOnUnread } from "./columns/column-notes.ts";
+import { fitDates } from "./columns/fit-dates.ts";
 import { hasAmounts, judgeColumns, valueOf, type Column } from "./columns/judge-columns.ts";
 import { judgeCorrection } from "./columns/judge-correction.ts";
 import type { StoredColumns } from "./columns/stored-columns.ts";
+import { dateOrderOf } from "./spelling/date-order.ts";
 
 export interface Columns {
   /** The columns to judge: those that neither have the ids, nor are declared with `--text`. */
@@ -63,12 +67,13 @@ export async function findColumnTypes(
       "to correct this table, repeat the import with such a flag and --new; a corrected file needs another --table",
     );
 
+  const dates = await fitDates(file, { ...task, order: dateOrderOf(args) });
   const byName = new Map(open.map((column) => [column.name, column]));
   return ({ written }, name) => {
     const cell = written[name]!;
     const column = byName.get(name);
     if (cell === "" || (column !== undefined && file.isMissing(cell))) return undefined;
-    return column?.isTyped ? valueOf(cell, column, task) : cell;
+    return column?.isTyped ? valueOf(cell, column, task) : (dates.get(name)?.get(cell.trim()) ?? cell);
   };
 }
 

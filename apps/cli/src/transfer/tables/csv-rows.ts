@@ -86,8 +86,6 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
   const reader = await (isExport
     ? ExportReader.open(file, args, target)
     : findColumnTypes(file, args, { ...target, stored: new StoredColumns(table, key) }));
-  if (!isExport && args.value("date-order") !== undefined)
-    file.notes.push("--date-order works only for an edited export, so the dates stay as written");
   const plan = { isExport, firstColumn: names[0]!, dataColumns, textColumns, reader, idOf, storedRows };
 
   // `isField` is false for "id" and for names that start with `$`, which describe the row itself. Such cells stay in a

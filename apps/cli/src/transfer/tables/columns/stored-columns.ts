@@ -21,9 +21,9 @@ export class StoredColumns {
     this.#key = key;
   }
 
-  /** Returns the values of a column in the first rows. The table must exist. */
+  /** Returns the values of a column in the first rows. */
   async sample(name: string): Promise<Json[]> {
-    this.#firstRows ??= (await this.#table.pages().next()).value?.rows ?? [];
+    this.#firstRows ??= (await this.#table.search().next()).value?.rows ?? [];
     return this.#firstRows!.map((row) => fieldOf(row, nameOfCell(name))).filter(
       (value) => value !== undefined,
     );
@@ -43,7 +43,7 @@ export class StoredColumns {
     const fields = compared.map((each) => (each === this.#key ? "id" : nameOfCell(each)));
     const isInFile = (row: StoredRow): boolean =>
       digests.has(digestOf(fields.map((each) => fieldOf(row, each))));
-    for await (const { rows } of this.#table.pages())
+    for await (const { rows } of this.#table.search())
       if (!rows.filter((row) => fieldOf(row, nameOfCell(name)) !== undefined).every(isInFile)) return false;
     return true;
   }

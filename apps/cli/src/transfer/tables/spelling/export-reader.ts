@@ -12,7 +12,6 @@
  * field's entry in `$kinds`.
  */
 import type { CommandArguments } from "../../../commands/command.ts";
-import { UsageError } from "../../../errors.ts";
 import type { Json } from "../../../fields/json.ts";
 import type { CsvFile, CsvLine } from "../../csv/csv-file.ts";
 import { amountOf } from "../amounts.ts";
@@ -21,7 +20,7 @@ import { holdsOnlyText, isTextKind, type Columns } from "../column-types.ts";
 import { kindsOfCell, valueOfExported } from "../export-cells.ts";
 import { fieldOf, type StoredRow } from "../row-lines.ts";
 import { DateColumn, FileDates } from "./date-column.ts";
-import { DATE_ORDERS, type DateOrder } from "./moments.ts";
+import { dateOrderOf } from "./date-order.ts";
 import { FileNumbers, NumberColumn } from "./number-column.ts";
 import { AS_WRITTEN, respelled, type Reading } from "./reading.ts";
 import { isRespelling } from "./respelling.ts";
@@ -142,14 +141,6 @@ export class ExportReader {
     const hasComma = COMMA_FRACTION.test(text) && this.#numbers.suggestsCommas;
     return (hasComma ? amountOf(text)?.comma : undefined) ?? valueOfExported(text, undefined);
   }
-}
-
-function dateOrderOf(args: CommandArguments): DateOrder | undefined {
-  const word = args.value("date-order");
-  const order = DATE_ORDERS.find((each) => each === word);
-  if (word !== undefined && order === undefined)
-    throw new UsageError(`--date-order: "${word}" is not one of: ${DATE_ORDERS.join(", ")}`);
-  return order;
 }
 
 /** In a column that may hold texts, `$5` is a number only if it replaces one. */
