@@ -139,6 +139,11 @@ test("a column learns from the others", async () => {
   expect(values).toEqual(["2026-05-02"]);
 });
 
+test("an id with groups of thousands still names its row", async () => {
+  const { values } = await roundTrip({ id: ["1234"], v: ["old"] }, { id: ["1.234"], v: ["new"] });
+  expect(values).toEqual(["new"]);
+});
+
 test("a note names the flag that makes edits of cells which look untouched", async () => {
   const table = { v: [1234, 2345] };
   const saved = { v: ["1.234", "2.345"] };

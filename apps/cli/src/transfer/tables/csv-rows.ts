@@ -67,7 +67,10 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
 
   const idOf = ({ cells }: CsvLine): string => {
     const cell = cells[key] ?? "";
-    return isExport ? idOfExported(cell, kindsOfCell(cells["$kinds"])?.["id"]) : cell;
+    if (!isExport) return cell;
+    // A short number has no hint, but a format may still turn it into `1.234`.
+    const exported = kindsOfCell(cells["$kinds"])?.["id"] ?? decodeBase(cells[BASE_COLUMN])?.id;
+    return idOfExported(cell, exported);
   };
   const storedRows = await table.rows(names.includes(key) ? idsIn(file, idOf) : []);
   // The reader gets the columns that it must interpret, and what the table already has for them.
