@@ -15,8 +15,10 @@ type Value = string | number | Day;
 export const modelSheet: Spreadsheet = (exports) => Promise.all(exports.map(save));
 
 export async function cellsOf(csv: string, delimiter: string): Promise<string[][]> {
-  const parts = await Array.fromAsync(csvRecords([csv.replace(/^\ufeff/, "")], { delimiter, trim: false }));
-  return parts.flat().map(({ cells }) => [...cells]);
+  const rows: string[][] = [];
+  for await (const records of csvRecords([csv.replace(/^\ufeff/, "")], { delimiter, trim: false }))
+    rows.push(...records.map(({ cells }) => [...cells]));
+  return rows;
 }
 
 async function save({ csv, sitting }: OpenedExport): Promise<string> {
