@@ -4,7 +4,7 @@
  *
  * That needs two orders of day and month: the column's own, and the one in which the sheet has saved the cell. The
  * column learns them from the cells that still give the exported date, and refuses a cell whose value depends on what
- * it could not learn. Pass all cells to `learn` before the first `read`. `shown` is the text that the export had.
+ * it could not learn. `learn` must see all cells before one is read. `shown` is the text that the export had.
  */
 import { formOf, writeMoment } from "./date-form.ts";
 import { Evidence, narrow, prefer, type Fit } from "./evidence.ts";

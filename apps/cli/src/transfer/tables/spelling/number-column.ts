@@ -3,7 +3,7 @@
  * than a thousand in German. The column learns the spelling from the cells that still give the exported value, and
  * refuses a cell whose value depends on what it could not learn.
  *
- * Pass all cells to `learn` before the first `read`. `shown` is the number that the export had in the cell.
+ * `learn` must see all cells before one is read. `shown` is the number that the export had in the cell.
  */
 import { jsonOfWord } from "../../../fields/json-words.ts";
 import { Evidence, narrow, prefer, type Fit } from "./evidence.ts";
