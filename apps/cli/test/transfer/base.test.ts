@@ -6,7 +6,7 @@ import type { StoredRow } from "../../src/transfer/tables/row-lines.ts";
 
 const origin = originOf({ id: "a562a1d2-c431-8562-ae4d-b7141484f4eb", name: "shop" });
 const NOTE = "x".repeat(200);
-const ROWS = [
+const ROWS: readonly StoredRow[] = [
   { id: "a", price: 1.5, note: NOTE, $created: "2026-01-02T00:00:00.000Z" },
   { id: "b", $created: "2026-01-03T00:00:00.000Z" },
 ];
