@@ -9,11 +9,12 @@
 import type { Holding, MemberInfo, StoreHandle } from "@lattice/handle";
 import { fromHex, toHex } from "@lattice/model";
 import { later } from "@lattice/model/internal/later";
-import { rowsV1 } from "@lattice/rows/client";
+import { allConditions, rowsV1 } from "@lattice/rows/client";
 import { PREVIEW_LENGTH_MAX, PREVIEW_ROW_COUNT_MAX, PREVIEW_SAVE_MS, SPARE_ROW_COUNT } from "../limits.ts";
 import type { RowSlice, SavedSlice } from "../reading/row-slice.ts";
 import { sortsByLanguage } from "../reading/selection.ts";
 import { StoredRow } from "../reading/stored-row.ts";
+import { isPlainObject } from "../schema/validate.ts";
 
 export type SavedStore = Pick<StoreHandle<unknown>, "id" | "name" | "isEncrypted">;
 
@@ -171,12 +172,20 @@ function encodeSlices(slices: readonly RowSlice[]): {
 
     // An update of the browser can change the rules of a language, so such a query gets no extent and loads again.
     if (sortsByLanguage(slice.selection)) continue;
+    // The node may run in a tab of release 0.5, whose searches find less. So a search loads again too.
+    if (hasSearch(slice)) continue;
     // If rows are left out, the last saved row marks how far the slice is complete. Without any row there is no such
     // mark, so the query gets no extent and loads again.
     const hasMore = slice.hasMore || rows.length < slice.rows.length;
     if (rows.length > 0 || !hasMore) extents[key] = { hasMore, defaults: slice.query.defaults };
   }
   return { queries, extents };
+}
+
+function hasSearch({ selection }: RowSlice): boolean {
+  return allConditions(selection.where).some(
+    ([, each]) => isPlainObject(each) && ("search" in each || "words" in each),
+  );
 }
 
 /** The argument is a whole handle, of which only these fields may be saved. */

@@ -196,6 +196,18 @@ describe("a reload", () => {
     expect(await reload()).toEqual({ first: "r10", hasScanned: true });
   });
 
+  it("loads a search again, which a node of release 0.5 may have answered", async () => {
+    const { open } = await scene();
+    const visit = async () => {
+      await using opened = await open();
+      await opened.notes.query({ where: { text: { search: "a" } } }).ready();
+      await opened.notes.query({ where: { $or: [{ text: { words: "a" } }] } }).ready();
+      return opened.loaded();
+    };
+    await visit();
+    expect(await visit()).toEqual(["notes", "notes"]);
+  });
+
   it("continues a query that begins late only if it has missed nothing", async () => {
     const { ann, open } = await scene();
     const visit = async (isDuringLoad: boolean) => {
