@@ -1,6 +1,7 @@
 /** What an import says that it changes, and the command that takes it back. */
-import { LatticeError } from "@lattice/model";
+import { LatticeError, utf8 } from "@lattice/model";
 import type { LatticeClient } from "@lattice/rpc";
+import { KeyImport } from "@lattice/rpc/internal/importing";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { until } from "../../../../test/harness/until.ts";
 import { splitWords } from "../../src/line/tokenizer.ts";
@@ -170,6 +171,32 @@ describe("an import of keys", () => {
     expect(await values()).toEqual({ a: "0", b: "1" });
   });
 
+  test("is taken back by the name of its team", async () => {
+    await node.answer("team create flat");
+    await node.answer("put rent 900 --team flat");
+    const { hash } = JSON.parse(await node.answer("put rent 0 --json --team flat"));
+    await node.client.store.revert({ store: "flat", writes: [hash] });
+    expect(await node.answer("get rent --team flat")).toBe("900");
+  });
+
+  test("has a revert that keeps a deletion between two of its writes", async () => {
+    await answer("put k x");
+    const first = JSON.parse(await answer("put k 1 --json")).hash;
+    await answer("delete k");
+    const last = JSON.parse(await answer("put k 3 --json")).hash;
+    await answer(`store revert ${first} ${last}`);
+    expect(await values()).toEqual({});
+  });
+
+  test("does not write the shown value of a conflict, which no revert could bring back", async () => {
+    const keys = new KeyImport({
+      compare: async (given) => given.map(() => ({ same: false, conflicted: true, value: utf8("1") })),
+      write: undefined,
+    });
+    await keys.write(["1", "5"].map((value) => ({ key: utf8(value), value: utf8(value) })));
+    expect([keys.counts.unchanged, keys.listed]).toMatchObject([1, [{ after: "5", endsConflict: true }]]);
+  });
+
   test("says how to take back its finished batches if it is interrupted", async () => {
     await take(pairs(manyKeys(410, "old")));
     let batchCount = 0;
@@ -331,6 +358,25 @@ describe("an import of rows", () => {
     expect(await rows()).toEqual(SHOP.slice(0, 3));
     await answer("restore t d");
     expect(await rows()).toEqual(SHOP);
+  });
+
+  test("that has deleted a row is taken back after a later one that has added it again", async () => {
+    const before = await answer("dump t --all --json");
+    const first = await take(jsonLines(...SHOP.slice(1)), "--table t --delete-others");
+    const again = jsonLines({ id: "a", note: "red", $kinds: { note: "text" } }, { id: "b", price: 9 });
+    await follow(await take(again, "--table t --new"));
+    await follow(first);
+    expect(await answer("dump t --all --json")).toBe(before);
+  });
+
+  test("is taken back with an earlier one, without the removals between them", async () => {
+    const change = (...lines: object[]): Promise<Result> => take(jsonLines(...lines), "--table t");
+    const first = await change({ id: "b", price: 8 }, { id: "c", price: 8 });
+    await change({ id: "b", $unset: ["price"] });
+    await answer("delete t c");
+    const last = await change({ id: "b", price: 9 }, { id: "c", price: 9 });
+    await follow(last, /store revert (\w+)/.exec(first.err)![1]!);
+    expect(await rows()).toEqual([SHOP[0], { id: "b", name: "Jam" }, SHOP[3]]);
   });
 
   test("refuses an id that repeats with its author's prefix", async () => {

@@ -4,7 +4,7 @@ import type { Entry, Node } from "@lattice/node";
 import type { CallContext, Handlers, ServiceHandlers } from "@lattice/rpc";
 
 const ABOUT_DATA = [
-  ["describe", "call", "subscribe", "pipeline", "callAt", "restore", "explain", "holders"],
+  ["describe", "call", "subscribe", "pipeline", "callAt", "restore", "revert", "explain", "holders"],
   ["putChunk", "putFile", "readFile", "listFiles", "freeFiles", "dropFiles", "checkFiles"],
   ["prune", "erase", "keepArchives"],
 ].flat();

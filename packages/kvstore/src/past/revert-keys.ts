@@ -5,14 +5,17 @@
  * same write: so after reverting a later write, one can revert the one before it too. The new write replaces only those
  * heads. If somebody else has written the key at the same time, their value wins.
  */
-import { bytesKey, equalBytes, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { CommandContext, RestoredItem, RevertTask, StateReader } from "@lattice/store";
 import { writeBytes } from "../check-request.ts";
+import { areEqual } from "../choose-head.ts";
 import { isSameContent, REMOVAL, type Content } from "../content.ts";
 import type { KvOp, KvWrite } from "../gen/lattice/kvstore/v1/kvstore.ts";
+import { pastWrite } from "../history-walk.ts";
 import { KEYS, latestWrites } from "../kv-op.ts";
-import { RESTORE_STEP_BYTES_MAX, RESTORE_STEP_COUNT_MAX } from "../limits.ts";
-import { isConflicted, readRegister } from "../registers/read-registers.ts";
+import { HEAD_COUNT_MAX, RESTORE_STEP_BYTES_MAX, RESTORE_STEP_COUNT_MAX } from "../limits.ts";
+import type { Head } from "../registers/head.ts";
+import { readHeads, readRegister } from "../registers/read-registers.ts";
 import { readRegisters } from "../registers/register-tables.ts";
 import { headsOf, replace, submit } from "../submit-writes.ts";
 import { actionOf } from "./restore-keys.ts";
@@ -23,6 +26,7 @@ type Context = CommandContext<KvOp>;
 interface Reverted extends Content {
   readonly key: Uint8Array;
   readonly author: PubKey;
+  readonly supersedes: readonly Uint8Array[];
 }
 
 interface Plan {
@@ -80,9 +84,9 @@ async function revertSome(
 
 function plan(context: Context, past: StateReader, reverted: Reverted): Plan {
   const { key, author } = reverted;
-  const before = readRegister(readRegisters(past, KEYS), key);
+  const before = earlierHeads(context, past, reverted);
   const now = readRegister(readRegisters(context.read, KEYS), key);
-  const earlier = before?.shown ?? REMOVAL;
+  const earlier = before[0] ?? REMOVAL;
   const heads = headsOf(context, key);
   const own = heads.filter((head) => equalBytes(head.author, author) && isSameContent(head, reverted));
   const concurrent = heads.find((head) => !own.includes(head));
@@ -92,9 +96,32 @@ function plan(context: Context, past: StateReader, reverted: Reverted): Plan {
     const keepsLaterChange = !isSameContent(earlier, now?.shown ?? REMOVAL);
     return { item: { subject: key, action: "unchanged", keepsLaterChange } };
   }
-  const hadConflict = concurrent === undefined && isConflicted(before);
+  const hadConflict = concurrent === undefined && !areEqual(before);
   return {
     item: { subject: key, action: actionOf(content, now), hadConflict },
     write: replace(key, own, content),
   };
+}
+
+/**
+ * Returns the heads that the key would have had, the shown one first. If a write that stays lies between two reverted
+ * ones, the past also has the head before all three, because it lacks the write that has replaced that head. So only the
+ * nearest heads behind the latest reverted write count.
+ */
+function earlierHeads(context: Context, past: StateReader, { key, supersedes }: Reverted): readonly Head[] {
+  const heads = readHeads(readRegisters(past, KEYS), key, HEAD_COUNT_MAX);
+  if (heads.length <= 1) return heads;
+  // The loop also visits what it adds to the map.
+  const reached = new Map(supersedes.map((id) => [bytesKey(id), id as IntentionId]));
+  for (const id of reached.values()) {
+    if (heads.some((head) => equalBytes(head.id, id))) continue;
+    for (const older of pastWrite(context, id, key)?.supersedes ?? []) reached.set(bytesKey(older), older);
+  }
+  const nearest = heads.filter(({ id }) => reached.has(bytesKey(id)));
+  return nearest.length === 0 ? heads : shownFirst(nearest);
+}
+
+/** A value wins over a concurrent deletion. */
+function shownFirst(heads: readonly Head[]): Head[] {
+  return heads.toSorted((a, b) => Number(a.value === undefined) - Number(b.value === undefined));
 }

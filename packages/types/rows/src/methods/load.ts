@@ -8,8 +8,10 @@
  */
 import { counted, LatticeError } from "@lattice/model";
 import type { LoadedRows, LoadReply, LoadRequest, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
+import type { JsonObject } from "../json.ts";
 import { BATCH_ROW_COUNT_MAX, SHOWN_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "../limits.ts";
 import { checkStoredName } from "../names.ts";
+import { contentsOf } from "../write/contents.ts";
 import { RowDraft } from "../write/row-draft.ts";
 import { assertAllowed, checkSize, opOf, rowBytes, type Context } from "../write/submit.ts";
 import { loadedRow } from "./loaded-row.ts";
@@ -156,7 +158,7 @@ class Loader {
     const { id, createdMs, ...given } = this.#rows[index]!;
     const draft = new RowDraft(this.#context.read, { table: this.#table, id });
     if (!draft.exists) draft.insert(createdMs);
-    this.#editor.edit(draft, given);
+    this.#editor.edit(draft, { ...given, values: withoutShownVersions(draft, given) });
 
     const write = draft.write();
     if (write === undefined) return undefined;
@@ -166,6 +168,20 @@ class Loader {
     assertAllowed(this.#context, write);
     return write;
   }
+}
+
+/** Writing the shown version of a conflict would drop the others, which a revert cannot bring back. */
+function withoutShownVersions(
+  { stored }: RowDraft,
+  { values, forms }: Pick<RowInput, "values" | "forms">,
+): JsonObject {
+  const isShownVersion = (field: string): boolean =>
+    stored.fields.get(field)?.register.conflicted === true &&
+    (forms.get(field) ?? "value") === "value" &&
+    !stored.sets.has(field) &&
+    contentsOf({ values }).get(field) === stored.fields.get(field)!.content;
+  if (!stored.exists) return values;
+  return Object.fromEntries(Object.entries(values).filter(([field]) => !isShownVersion(field)));
 }
 
 /**

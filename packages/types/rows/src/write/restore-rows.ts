@@ -115,7 +115,7 @@ function missingFile(name: RowName): Outcome {
 }
 
 /** Compares one row in both states. */
-function planRestore(name: RowName, task: Task): Plan {
+export function planRestore(name: RowName, task: Task): Plan {
   const earlier = new StoredRow(task.past, name);
   const draft = new RowDraft(task.context.read, name);
   if (earlier.exists) {
@@ -131,7 +131,7 @@ function planRestore(name: RowName, task: Task): Plan {
   return { item: { subject: subjectOf(name), action, hadConflict }, draft, write };
 }
 
-export function actionOf(earlier: StoredRow, now: StoredRow): RestoredItem["action"] {
+function actionOf(earlier: StoredRow, now: StoredRow): RestoredItem["action"] {
   if (!earlier.exists) return "deleted";
   return now.exists ? "changed" : "added";
 }

@@ -2,10 +2,13 @@
 import { expect, test } from "vitest";
 import { rows } from "../../src/index.ts";
 import {
+  changeOf,
   DELETE,
   fieldsOf,
   fileNamed,
+  INSERT,
   pair,
+  RESTORE,
   rowOf,
   sync,
   write,
@@ -14,9 +17,12 @@ import {
 } from "../replicas.ts";
 
 /** Makes a write, and returns a function that reverts it. */
-async function revertible(on: Replica, change: Draft): Promise<(holdsFiles?: boolean) => Promise<object[]>> {
+async function revertible(
+  on: Replica,
+  change: Draft | (() => Promise<unknown>),
+): Promise<(holdsFiles?: boolean) => Promise<object[]>> {
   const past = on.reopen().state.reader;
-  await write(on, change);
+  await (typeof change === "function" ? change() : write(on, change));
   const op = on.log.at(-1)!.op;
   return async (holdsFiles = true) => {
     const context = { ...on.commandContext(), holdFile: async () => holdsFiles };
@@ -51,4 +57,70 @@ test("a replaced file comes back once its content is available", async () => {
   expect(await revert(false)).toMatchObject([{ action: "missing-file" }]);
   await revert();
   expect((await rowOf(ann))!.files).toEqual([fileNamed("a.png", 1)]);
+});
+
+function load(on: Replica, row: object): Promise<unknown> {
+  return on.methods.load({ table: "t", new: true, rows: [JSON.stringify({ id: "a", ...row })] });
+}
+
+test.each([
+  [{ add: ['"c"'] }, ["a", "c", "z"]],
+  [{ remove: ['"a"'] }, ["z"]],
+  [undefined, ["z", "a"]],
+])("an array that has become a set gets its items back, beside the change %j", async (change, tags) => {
+  const [ann, ben] = await pair({ tags: ["z", "a"] });
+  const revert = await revertible(ann, () => load(ann, { tags: ["a", "b"], $kinds: { tags: "set" } }));
+  sync(ann, ben);
+  if (change !== undefined) await write(ben, { sets: [{ field: "tags", ...change }] });
+  sync(ann, ben);
+  await revert();
+  expect(await fieldsOf(ann)).toEqual({ tags });
+});
+
+test("a deleted row stays deleted if another row has had its id since", async () => {
+  const [ann] = await pair({ n: 1 });
+  const revert = await revertible(ann, { kind: DELETE });
+  await write(ann, { kind: INSERT, fields: { n: 2 } });
+  await write(ann, { kind: DELETE });
+  expect([await revert(), await rowOf(ann)]).toMatchObject([[{ keepsLaterChange: true }], undefined]);
+});
+
+test.each([
+  [undefined, undefined],
+  [{ fields: { n: 2 } }, { n: 2, m: 1 }],
+  [{ unset: ["n"] }, { m: 1 }],
+])("a restored row is deleted again unless it was edited: %j", async (edit, fields) => {
+  const [ann] = await pair({ n: 1, m: 1 });
+  await load(ann, { note: "hi", $kinds: { note: "text" } });
+  await write(ann, { kind: DELETE });
+  const revert = await revertible(ann, { kind: RESTORE });
+  if (edit !== undefined) await write(ann, edit);
+  expect(await revert()).toMatchObject([{ keepsLaterChange: edit !== undefined }]);
+  expect(await fieldsOf(ann)).toEqual(fields);
+});
+
+test.each([INSERT, RESTORE])(
+  "a parent that is deleted again hides its child rows again: %i",
+  async (kind) => {
+    const relations = [{ table: "t", field: "in", parent: "t" }];
+    const [ann] = await pair();
+    await write(ann, { kind: INSERT, id: "child", fields: { in: "a" } });
+    await ann.methods.writeRelated({ changes: [changeOf({ kind: DELETE })], relations });
+    const revert = await revertible(ann, { kind });
+    await revert();
+    expect(await rowOf(ann)).toBeUndefined();
+    for await (const { orphans } of ann.methods.followOrphans({ relations })) {
+      expect(orphans).toEqual([]);
+      break;
+    }
+  },
+);
+
+test("an import of a shown value keeps its conflict, which no revert could bring back", async () => {
+  const [ann, ben] = await pair({ n: 0 });
+  await write(ann, { fields: { n: 1 } });
+  await write(ben, { fields: { n: 5 } });
+  sync(ann, ben);
+  expect(await load(ann, (await fieldsOf(ann)) as object)).toMatchObject({ updated: 0, unchanged: 1 });
+  expect((await rowOf(ann))!.conflicts).toHaveLength(1);
 });

@@ -2,7 +2,7 @@
  * Imports keys batch by batch: it compares each batch with the store, writes only what differs, and counts. A dry run
  * takes the same steps without the write, so it counts the same. The caller passes each key only once.
  */
-import { toHex } from "@lattice/model/internal/bytes";
+import { equalBytes, toHex } from "@lattice/model/internal/bytes";
 import { excerptsOf } from "@lattice/model/internal/excerpts";
 
 /** An import lists this many changes of each kind, and counts all. */
@@ -64,7 +64,9 @@ export class KeyImport {
 
   /** Counts nothing if it fails, so the caller may try the pairs again. */
   async write(pairs: readonly Pair[]): Promise<void> {
-    const comparisons = await this.#target.compare(pairs);
+    const compared = await this.#target.compare(pairs);
+    // Writing the shown value of a conflict would drop its other values, which a revert cannot bring back.
+    const comparisons = compared.map((each, at) => (isShown(pairs[at]!, each) ? { same: true } : each));
     const differing = pairs.filter((_, at) => !comparisons[at]!.same);
     if (differing.length > 0) await this.#target.write?.(differing);
     for (const [at, pair] of pairs.entries()) this.#count(pair, comparisons[at]!);
@@ -79,6 +81,12 @@ export class KeyImport {
     const { before, after } = excerptsOf(old, textOf(pair.value));
     this.listed.push({ kind, key: pair.key, before: value && before, after, endsConflict: conflicted });
   }
+}
+
+/** False for a long value, because the comparison may have only its start. */
+function isShown(pair: Pair, { value, file }: Comparison): boolean {
+  if (value === undefined || file !== undefined) return false;
+  return value.length < COMPARED_BYTES_MAX && equalBytes(value, pair.value);
 }
 
 function kindOf({ same, value, deleted, earlier }: Comparison): KeyChange["kind"] | "unchanged" {
