@@ -208,6 +208,7 @@ export class FakeNode {
       erase: async () => (this.eraseFailure ? Promise.reject(this.eraseFailure) : {}),
       keepArchives: async () => ({}),
       restore: async () => (this.isOld ? unimplemented() : {}),
+      revert: async () => ({}),
       listFiles: async () => ({}),
       checkFiles: async () => ({}),
       copy: async ({ name }: daemon.CopyStoreRequest) => this.create({ name }),

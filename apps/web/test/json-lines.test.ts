@@ -17,8 +17,8 @@ it("reads text and base64, with any line ends", async () => {
     '\ufeff{"key":"größe","value":""}\r\n\n{"key_base64":"/wA=","value_base64":"AQ=="}',
   );
   expect(batch!.entries).toEqual([
-    { key: new TextEncoder().encode("größe"), value: Uint8Array.of() },
-    { key: Uint8Array.of(255, 0), value: Uint8Array.of(1) },
+    { line: 1, key: new TextEncoder().encode("größe"), value: Uint8Array.of() },
+    { line: 3, key: Uint8Array.of(255, 0), value: Uint8Array.of(1) },
   ]);
 });
 

@@ -24,6 +24,7 @@ const WORDS: Readonly<Record<string, string>> = {
   prefix: "44",
   duration: "1y",
   time: "2h",
+  write: "6f1c2a9b",
 };
 
 const ofNode = COMMANDS.filter(({ group }) => group !== "cluster");
