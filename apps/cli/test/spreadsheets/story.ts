@@ -11,6 +11,8 @@ export interface Edit {
   readonly field: string;
   /** Undefined empties the cell. */
   readonly value: Value | undefined;
+  /** The date that the sheet has understood, if the person has typed it in the column's order and not in the sheet's. */
+  readonly misread?: string;
 }
 
 export interface Story {
@@ -29,6 +31,8 @@ interface ColumnKind {
   /** What a person types for the value. The default is the value itself. */
   readonly type?: (value: Value, locale: Locale, random: RandomNumber) => string;
   readonly formats?: readonly Format[];
+  /** The order of a column whose dates have slashes. */
+  readonly order?: Locale["order"];
 }
 
 function pick<Item>(random: RandomNumber, items: readonly Item[]): Item {
@@ -73,7 +77,7 @@ const KINDS: Readonly<Record<string, ColumnKind>> = {
   count: { draw: whole, type: typeNumber, formats: ["thousands", "currency"] },
   day: { draw: dateIn("Y-m-d"), type: typeDate(/(?<y>.+)-(?<m>.+)-(?<d>.+)/), formats: ["date"] },
   dotted: { draw: dateIn("d.m.y"), type: typeDate(/(?<d>.+)\.(?<m>.+)\.(?<y>.+)/) },
-  english: { draw: dateIn("d/m/Y") },
+  english: { draw: dateIn("d/m/Y"), order: "dmy" },
   huge: {
     draw: (random) => 1.234_567_890_123_456_7e19 * (1 + random(8)),
     drawEdit: whole,
@@ -87,9 +91,15 @@ const KINDS: Readonly<Record<string, ColumnKind>> = {
     drawEdit: (random) => 20 + random(9),
     formats: ["currency"],
   },
-  usa: { draw: dateIn("m/d/Y") },
+  usa: { draw: dateIn("m/d/Y"), order: "mdy" },
   weight: { draw: (random) => random(5000) / 1000, type: typeNumber },
 };
+
+/** Whether a format may show the old value as the new one. No import can tell that from an edit. */
+function mayShow(before: Value | undefined, value: Value | undefined): boolean {
+  if (typeof before !== "number") return value === before;
+  return value === before || [0, 1, 2].some((count) => value === Number(before.toFixed(count)));
+}
 
 export function drawStory(random: RandomNumber, locale: Locale): Story {
   const fields = Object.keys(KINDS).filter((field) => field === "name" || random(3) === 0);
@@ -102,15 +112,17 @@ export function drawStory(random: RandomNumber, locale: Locale): Story {
   });
   const drawEdits = (row: number, isEdited: () => boolean): Edit[] =>
     fields.filter(isEdited).map((field) => {
-      const { draw, drawEdit = draw } = KINDS[field]!;
-      return { row, field, value: drawEdit(random) };
+      const { draw, drawEdit = draw, order = locale.order } = KINDS[field]!;
+      const value = drawEdit(random);
+      if (order === locale.order) return { row, field, value };
+      return { row, field, value, misread: String(value).replace(/^(..)\/(..)/, "$2/$1") };
     });
 
   const changes = rows.flatMap((_row, at) => drawEdits(at, () => random(8) === 0));
   const edits = [
     ...changes.map((edit) => (random(10) === 0 ? { ...edit, value: undefined } : edit)),
     ...(random(3) === 0 ? drawEdits(rows.length, () => true) : []),
-  ].filter(({ row, field, value }) => value !== rows[row]?.[field]);
+  ].filter(({ row, field, value }) => !mayShow(rows[row]?.[field], value));
   const typed = edits.map(({ row, field, value }) => ({
     row: 1 + row,
     column: 1 + fields.indexOf(field),
