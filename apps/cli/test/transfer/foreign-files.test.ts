@@ -182,6 +182,31 @@ describe("a column that the table has as numbers", () => {
     expect(await column()).toEqual([7, number]);
   });
 
+  test.each(["", "c,12.5\n"])(
+    "keeps the numbers that a file spells with thousands, beside %j",
+    async (rest) => {
+      await take("id,n\na,1234\nb,12000\nc,12.5\n", "--new");
+      expect(await take(`id,n\na,1.234\nb,12.000\n${rest}`)).toContain("--decimal comma as 1234");
+      expect(await column()).toEqual([1234, 12_000, 12.5]);
+    },
+  );
+
+  test.each(["", "--new"])("replaces no number with a guess or a text, with %j", async (flags) => {
+    await take("id,n\na,1234\nb,12.5\n", "--new");
+    expect(await attempt("id,n\na,1.235\n", flags)).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('line 2: "1.235" in column "n" would replace the number 1234 with a text'),
+    });
+    await take("id,n\na,1.235\n", "--decimal comma");
+    expect(await column()).toEqual([1235, 12.5]);
+  });
+
+  test("takes 1.234 as a fraction in a row with a small whole number", async () => {
+    await take("id,n\na,2\n", "--new");
+    expect(await take("id,n\na,1.234\n")).toContain("--decimal comma");
+    expect(await column()).toEqual([1.234]);
+  });
+
   test("takes 1.125 as a fraction among fractions", async () => {
     await take("id,n\na,1.5\n", "--new");
     await take("id,n\na,1.125\n");

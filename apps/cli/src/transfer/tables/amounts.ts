@@ -44,6 +44,11 @@ export interface Amount extends Readonly<Record<DecimalSign, number | undefined>
   readonly unit: string;
 }
 
+/** Whether the value depends on the decimal sign, as that of `1.234` does. */
+export function isAmbiguous({ point, comma }: Amount): boolean {
+  return point !== undefined && comma !== undefined && point !== comma;
+}
+
 /** Reads a cell in a column of numbers. Besides amounts, it takes exponents, and zeros that pad a fraction. */
 export function numberOf(cell: string): Amount | undefined {
   if (!/\d/.test(cell)) return undefined;

@@ -30,6 +30,7 @@ export class RowImporter implements Importer {
   readonly #table: Table;
   readonly changes = new RowChanges();
   conflicts: readonly Conflict[] = [];
+  #mayRestoreRows = false;
 
   constructor(job: ImportJob, table: Table) {
     this.#job = job;
@@ -37,7 +38,8 @@ export class RowImporter implements Importer {
   }
 
   get replacesData(): boolean {
-    return this.changes.counts.changed + this.changes.counts.deleted > 0;
+    const { added, changed, deleted } = this.changes.counts;
+    return changed + deleted > 0 || (this.#mayRestoreRows && added > 0);
   }
 
   async run(): Promise<void> {
@@ -51,6 +53,7 @@ export class RowImporter implements Importer {
     const isDryRun = args.has("dry-run");
     await checkWithStore(this.#job, { table, source, changes: isDryRun ? this.changes : undefined });
     this.conflicts = source.conflicts;
+    this.#mayRestoreRows = source.mayRestoreRows;
     warnOfConflicts(report, source.conflicts);
     if (!isDryRun) await this.#write(source);
     this.changes.countUnchanged(report.validCount);

@@ -13,7 +13,7 @@
 import { counted, utf8 } from "@lattice/model";
 import type { CommandArguments } from "../../commands/command.ts";
 import { CsvFile } from "../csv/csv-file.ts";
-import { withDecimalPoint } from "../csv/decimal-commas.ts";
+import { hasOnePoint, withDecimalPoint } from "../csv/decimal-commas.ts";
 import type { Fields, Problem, Row } from "../entry-fields.ts";
 import type { PlainFormat } from "../format.ts";
 import { digitsOf, jsonLines, type JsonLine } from "../read-json-lines.ts";
@@ -21,6 +21,7 @@ import type { RowSource } from "../row-source.ts";
 import type { TextFile } from "../text-file.ts";
 import { numberOf } from "./amounts.ts";
 import { valueOfTypedCell } from "./cells.ts";
+import { flagFor, quoted } from "./columns/cell-notes.ts";
 import { csvRows } from "./csv-rows.ts";
 import { fingerprintOf, type LineFingerprint } from "./line-fingerprint.ts";
 import { matchLines } from "./match-lines.ts";
@@ -41,6 +42,8 @@ export interface TableSource extends RowSource {
   /** The ids of the rows to delete. */
   readonly obsolete: readonly string[];
   readonly conflicts: readonly Conflict[];
+  /** Whether some of the new rows may have been deleted after the file was exported. */
+  readonly mayRestoreRows: boolean;
 }
 
 /** What a first pass over the file finds. */
@@ -85,6 +88,7 @@ export async function readRows(input: Input, format: PlainFormat): Promise<Table
     columns: file.columns,
     obsolete,
     conflicts: merge.conflicts,
+    mayRestoreRows: merge.mayRestoreRows,
     async *rows(activity) {
       for await (const lines of file.lines(activity))
         yield lines.map((each) =>
@@ -222,7 +226,9 @@ function importedRow(
   const fields = matched.has(id) ? correctedFields(line, stored!, file.added) : merge.fieldsOf(line, stored);
   if (fields === undefined) return { ...entryOf(line, id, {}), changesNothing: true };
   const removal = file.isExport ? {} : removalOfMissing(line, stored);
-  return entryOf(line, id, { ...withStoredNumbers(fields, stored, file.guessed), ...removal });
+  const values = withStoredNumbers(fields, stored, file.guessed);
+  const problem = unreadAmount(values, stored, file.guessed);
+  return problem === undefined ? entryOf(line, id, { ...values, ...removal }) : { line: line.line, problem };
 }
 
 /** Removes the texts that an earlier import has stored for the very cells that `--missing` now reads as empty. */
@@ -269,6 +275,23 @@ function withStoredNumbers(fields: Fields, row: StoredRow | undefined, guessed: 
     return isSame ? [[name, stored] as const] : [];
   });
   return { ...fields, ...Object.fromEntries(kept) };
+}
+
+/** Returns a problem if an amount that the import could not read would replace a number. Even `--new` does not allow that. */
+function unreadAmount(
+  fields: Fields,
+  row: StoredRow | undefined,
+  guessed: readonly string[],
+): string | undefined {
+  for (const name of guessed) {
+    const text = fieldOf(fields, name);
+    const stored = fieldOf(row, name);
+    if (typeof text !== "string" || typeof stored !== "number" || numberOf(text) === undefined) continue;
+    // A plain number stays text only in a column that has mostly words.
+    if (typeof valueOfTypedCell(text) === "number" && !hasOnePoint(text)) continue;
+    return `${quoted(text)} in column "${name}" would replace the number ${stored} with a text; read it with --decimal or --number, or confirm the text with ${flagFor("text", name)}`;
+  }
+  return undefined;
 }
 
 /** Returns the values that an import can make of a cell, depending on its flags and the rest of the column. */

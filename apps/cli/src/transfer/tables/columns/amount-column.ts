@@ -9,7 +9,7 @@
  * Pass each amount to `add`, and then ask for the `verdict`.
  */
 import { namesQuantity } from "../../csv/decimal-commas.ts";
-import { NO_UNIT, valueWith, type Amount, type DecimalSign } from "../amounts.ts";
+import { isAmbiguous, NO_UNIT, valueWith, type Amount, type DecimalSign } from "../amounts.ts";
 import { flagFor, placeOf, type Cell } from "./cell-notes.ts";
 import { valueOfTypedCell } from "../cells.ts";
 
@@ -25,6 +25,8 @@ export interface Setting {
   readonly holdsNumbers: boolean;
   /** Whether other numbers suggest that `1.234` is a fraction, as it is in JSON. */
   readonly expectsPoints: boolean;
+  /** The signs with which an ambiguous cell gives the very number that its row has. */
+  readonly keepingSigns: readonly DecimalSign[];
 }
 
 export interface Verdict {
@@ -64,7 +66,7 @@ const LOOKALIKES: readonly Lookalike[] = [
   },
   { form: /^[1-9]\d*,[1-9]\d*$/, mayBe: "a list", hasSeparators: true },
 ];
-const SIGNS = ["point", "comma"] as const;
+export const SIGNS = ["point", "comma"] as const;
 
 export class AmountColumn {
   readonly #name: string;
@@ -76,7 +78,6 @@ export class AmountColumn {
   readonly #firstByUnit = new Map<string, Example>();
   /** The first amount that only this decimal sign can read. */
   readonly #proofs = new Map<DecimalSign, Example>();
-  /** The first amount whose value depends on the decimal sign. */
   #ambiguous: Example | undefined;
   /** The first cell of each form that may be something else. */
   readonly #doubtful = new Map<Lookalike, Example>();
@@ -97,8 +98,7 @@ export class AmountColumn {
     if (/^[1-9]\d*$/.test(text)) return;
 
     if (this.spelled === undefined && typeof valueOfTypedCell(text) !== "number") this.spelled = example;
-    const isAmbiguous = point !== undefined && comma !== undefined && point !== comma;
-    if (isAmbiguous) this.#ambiguous ??= example;
+    if (isAmbiguous(amount)) this.#ambiguous ??= example;
     const onlySign = point === undefined ? "comma" : comma === undefined ? "point" : undefined;
     if (onlySign !== undefined && !this.#proofs.has(onlySign)) this.#proofs.set(onlySign, example);
 
@@ -107,8 +107,13 @@ export class AmountColumn {
       if (!this.#doubtful.has(lookalike)) this.#doubtful.set(lookalike, example);
       return;
     }
-    this.hasQuantity ||= !/^\d+\.\d{3}$/.test(text) || !isAmbiguous;
+    this.hasQuantity ||= !/^\d+\.\d{3}$/.test(text) || !isAmbiguous(amount);
     for (const each of LOOKALIKES) if (each.mark?.test(text)) this.#explained.add(each);
+  }
+
+  /** The first amount whose value depends on the decimal sign. */
+  get ambiguous(): Example | undefined {
+    return this.#ambiguous;
   }
 
   /** Whether a value depends on the decimal sign, and no cell shows which one it is. */
@@ -128,8 +133,10 @@ export class AmountColumn {
     return { sign, obstacles: obstacles.filter((each) => each !== undefined) };
   }
 
-  #signOf({ decimal, expectsPoints }: Setting): DecimalSign | undefined {
+  #signOf({ decimal, expectsPoints, keepingSigns }: Setting): DecimalSign | undefined {
     const [sign, otherSign] = SIGNS.filter((each) => each === decimal || this.shows(each));
+    // A spreadsheet with decimal commas passes `12.5` through as a text, and may save 1234 beside it as `1.234`.
+    if (decimal === undefined && keepingSigns.some((each) => each !== (sign ?? "point"))) return undefined;
     if (sign !== undefined) return otherSign === undefined ? sign : undefined;
     return expectsPoints && this.spelled === undefined ? "point" : undefined;
   }

@@ -21,6 +21,12 @@ export function notesOnRead(columns: readonly Column[], task: Task): string[] {
       const value = JSON.stringify(valueOf(text, column, task));
       return `column "${column.name}" is taken as numbers, so ${quoted(text)} is ${value}; ${advice}`;
     }),
+    ...typed
+      .filter(({ isJudgedBySize }) => isJudgedBySize)
+      .map(({ name, amounts }) => {
+        const { text, comma } = amounts.ambiguous!;
+        return `column "${name}" has small numbers, so ${quoted(text)} is a fraction; --decimal comma reads it as ${comma}`;
+      }),
   ];
 }
 

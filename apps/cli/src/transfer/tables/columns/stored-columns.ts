@@ -6,9 +6,17 @@ import { hash } from "node:crypto";
 import type { Json } from "../../../fields/json.ts";
 import type { CsvFile } from "../../csv/csv-file.ts";
 import { withDecimalPoint } from "../../csv/decimal-commas.ts";
+import { isAmbiguous, numberOf, type Amount } from "../amounts.ts";
 import { nameOfCell } from "../cells.ts";
 import { fieldOf, type StoredRow } from "../row-lines.ts";
 import type { Table } from "../table.ts";
+
+/** A cell whose value depends on the decimal sign, and the number that the table has in its place. */
+export interface Replacement {
+  readonly text: string;
+  readonly amount: Amount;
+  readonly stored: number;
+}
 
 export class StoredColumns {
   readonly #table: Table;
@@ -27,6 +35,26 @@ export class StoredColumns {
     return this.#firstRows!.map((row) => fieldOf(row, nameOfCell(name))).filter(
       (value) => value !== undefined,
     );
+  }
+
+  /** Returns the ambiguous amounts of a column that stand for numbers of the table. Only lines with ids count. */
+  async replacements(file: CsvFile, name: string): Promise<Replacement[]> {
+    if (!file.layout.names.includes(this.#key)) return [];
+    const ownPrefix = await this.#table.ownPrefix();
+    const found: Replacement[] = [];
+    for await (const part of file.lines("comparing")) {
+      const lines = part.filter((line) => "written" in line);
+      const rows = await this.#table.rows(lines.flatMap(({ cells }) => cells[this.#key] || []));
+      for (const { cells, written } of lines) {
+        const id = cells[this.#key]!;
+        const stored = fieldOf(rows.get(id) ?? rows.get(ownPrefix + id), nameOfCell(name));
+        const text = written[name]!.trim();
+        const amount = numberOf(text);
+        if (typeof stored === "number" && amount !== undefined && isAmbiguous(amount))
+          found.push({ text, amount, stored });
+      }
+    }
+    return found;
   }
 
   /**

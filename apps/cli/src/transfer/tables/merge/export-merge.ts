@@ -54,6 +54,10 @@ export class ExportMerge {
   readonly #preferred = new Tally();
   /** The values that exported lines without a base replace. */
   readonly #replaced = new Tally();
+  /** The exported lines without a base whose rows the table lacks. */
+  readonly #restored = new Tally();
+  /** A file that fills an empty table is a copy, and brings nothing back. */
+  #isTableEmpty = false;
 
   constructor(table: Table, args: CommandArguments) {
     this.#table = table;
@@ -65,6 +69,11 @@ export class ExportMerge {
   /** The conflicts that stay as the table has them. Like `notes`, they are complete after `review` and `deletable`. */
   get conflicts(): readonly Conflict[] {
     return this.#conflicts;
+  }
+
+  /** Whether the file adds rows that may have been deleted after the export. */
+  get mayRestoreRows(): boolean {
+    return this.#restored.count > 0 && !this.#isTableEmpty;
   }
 
   get notes(): string[] {
@@ -85,6 +94,13 @@ export class ExportMerge {
         (what, example) =>
           `the file replaces ${what} (${example}) that may be newer than the export; only a CSV export of this table, with its column $base, keeps newer values`,
       ),
+      ...(this.mayRestoreRows
+        ? this.#restored.notes(
+            "row",
+            (what, example) =>
+              `the file adds ${what} (${example}) that may have been deleted after the export; only a CSV export of this table, with its column $base, leaves such rows out`,
+          )
+        : []),
       ...this.#deletionNotes,
     ];
   }
@@ -100,6 +116,7 @@ export class ExportMerge {
       for (const line of exported)
         this.#reviewLine(line, line.id === undefined ? undefined : rows.get(line.id));
     }
+    if (this.#restored.count > 0) this.#isTableEmpty = (await this.#table.count()) === 0;
   }
 
   /** Returns the fields to send for a line, or undefined if it changes nothing. */
@@ -132,6 +149,8 @@ export class ExportMerge {
     const merged = this.#merged(line, stored);
     if (merged === undefined) {
       for (const field of replacedFields(line.fields, stored)) this.#replaced.add(line.line, field);
+      const wasExported = line.id !== undefined && line.fields["$created"] !== undefined;
+      if (wasExported && base === undefined && stored === undefined) this.#restored.add(line.line);
       return;
     }
     for (const field of merged.newer) this.#newer.add(line.line, field);
