@@ -50,6 +50,7 @@ async function roundTrip(
 
 const HUGE = 1.234_567_890_123_456_7e19;
 const DAYS = ["2026-01-31", "2026-03-04"];
+const MIXED = ["2026-01-31", "2026-02-01", "2026-02-05 10:30:00"];
 
 describe.each([true, false])("with a base: %s", (hasBase) => {
   test.each<[string, unknown[], string, unknown[]]>([
@@ -120,6 +121,19 @@ test.each<[string, unknown[], string, unknown[]]>([
     "31.01.26|05.02.26 14:00",
     ["2026-01-31T10:30:00.000Z", "2026-02-05T14:00:00.000Z"],
   ],
+  [
+    "days and times, all saved with a time",
+    MIXED,
+    "2026-01-31 00:00:00|2026-02-01 00:00:00|2026-02-05 10:30:00",
+    MIXED,
+  ],
+  [
+    "days and times, all saved as days",
+    MIXED,
+    "2026-01-31|2026-02-02|2026-02-05",
+    MIXED.with(1, "2026-02-02"),
+  ],
+  ["days and times, all saved as American days", MIXED, "1/31/26|2/1/26|2/5/26", MIXED],
   ["a word among dates", DAYS, "2026-01-31|soon", ["2026-01-31", "soon"]],
   ["versions", ["1.2.10", "1.10.12"], "1.2.10|2.1.13", ["1.2.10", "2.1.13"]],
   ["codes with thousands", ["12345", "0.125"], "12.345|125", ["12345", "0.125"]],
@@ -179,8 +193,41 @@ test.each<[unknown[], string, string]>([
   [DAYS, "2026-01-31|31.02.2026", "is not a date"],
   [DAYS, "2026-01-31|13.02.85", "save the year with four digits"],
   [[12.5, 7.25], "13|7", "may be an edit of 12.5, or only its format"],
+  [[2.25, 3.141_59], "2.25|3.14", "may be an edit of 3.14159, or only its format"],
+  [[12.5, 12_000, 5], "12,5|12000|2.345", "--decimal comma as 2345"],
   [[HUGE], "22345678901234567891", "text"],
 ])("%j saved as %s is refused", async (table, saved, message) => {
   const result = await roundTrip({ v: table }, { v: saved.split("|") });
   expect(result).toEqual({ values: table, code: 1, err: expect.stringContaining(message) });
+});
+
+test.each<[string[], string, string[]]>([
+  [[...DAYS, ...DAYS], "1/31/26|3/4/26|Q2 2026|5/2/26", [...DAYS, "Q2 2026", "2026-05-02"]],
+  [["01234", "04321"], "1234|99", ["01234", "99"]],
+])("--text leaves the untouched cells of %j alone", async (table, saved, expected) => {
+  const { values, code } = await roundTrip({ v: table }, { v: saved.split("|") }, { flags: "--text v" });
+  expect([code, values]).toEqual([0, expected]);
+});
+
+test("--date-order reads the edits in a column with another order", async () => {
+  const table = { v: ["25/12/2025", "06/03/2026", "01/01/2026", "01/01/2026"] };
+  const saved = { v: ["25/12/2025", "06/03/26", "5/2/26", "07/03/2026"] };
+  expect(await roundTrip(table, saved, { flags: "--date-order mdy" })).toEqual({
+    values: ["25/12/2025", "06/03/2026", "02/05/2026", "07/03/2026"],
+    code: 0,
+    err: expect.stringContaining('line 4: column "v" is read with --date-order mdy, although'),
+  });
+});
+
+test("--date-order does not override what an untouched date proves", async () => {
+  expect(await roundTrip({ v: DAYS }, { v: ["1/31/26", "3/4/26"] }, { flags: "--date-order dmy" })).toEqual({
+    values: DAYS,
+    code: 0,
+    err: expect.stringContaining('line 3: column "v" is not read with --date-order dmy'),
+  });
+});
+
+test("--decimal does not confirm that rounded numbers are edits", async () => {
+  const result = await roundTrip({ v: [12.4, 7.8] }, { v: ["12", "8"] }, { flags: "--decimal comma" });
+  expect(result).toEqual({ values: [12.4, 7.8], code: 1, err: expect.stringContaining("only its format") });
 });

@@ -173,6 +173,19 @@ describe("an edited export", () => {
     expect(await rows()).toEqual(SHOP);
   });
 
+  test("is refused if it was sorted without its bases", async () => {
+    await load(...SHOP);
+    const sheet = await exported();
+    const [header, a, b] = ["\ufeffid", "a", "b"].map((id) => lineOf(sheet, id));
+    const withBase = (line: string, other: string): string =>
+      line.replace(/b1\..*/, /b1\..*/.exec(other)![0]);
+    await load({ id: "b", price: 9 });
+    const refusal = expect.stringContaining('line 2: the cell "$base" belongs to the row "a"');
+    for (const rest of [withBase(a!, b!), ""])
+      expect(await take(header! + withBase(b!, a!) + rest)).toMatchObject({ code: 1, err: refusal });
+    expect(await rows()).toEqual([TEA, { ...JAM, price: 9 }, RYE]);
+  });
+
   test("is refused if a base was changed", async () => {
     await load(TEA!);
     const { code, err } = await take((await exported()).replace("b1.ey", "b1.eY"));
@@ -188,6 +201,20 @@ test.each([
   expect((await take(content, `--format ${format}`)).err).toContain('replaces 1 value ("name" in line');
   expect(await rows()).toEqual([TEA]);
 });
+
+test.each(["csv", "jsonl"])(
+  "an export without bases says that it may bring rows back: %s",
+  async (format) => {
+    await load(...SHOP);
+    const content = (await exported(`--format ${format}`)).replace(/,(\$base|b1\..*)/g, "");
+    await node.answer(`delete ${table} b`);
+    const { err } = await take(content, `--format ${format}`);
+    expect(err).toMatch(/adds 1 row \(line \d\) that may have been deleted[^]*store revert/);
+    expect(await rows()).toEqual(SHOP);
+    table += "copy";
+    expect((await take(content, `--format ${format} --new`)).err).not.toMatch(/deleted|revert/);
+  },
+);
 
 test("--delete-others keeps the rows of other authors", async () => {
   table = "costs@author";

@@ -115,7 +115,7 @@ describe("an export", () => {
       { n: 2.5, ok: true, day: "2026-02-01", zip: "1,5" },
     ]);
     await take(sheet, "--text zip");
-    expect(await column("zip")).toEqual(["1234", "1,5"]);
+    expect(await column("zip")).toEqual(["01234", "1,5"]);
     nextTable();
     await take(sheet, "--new");
     expect((await rows())[0]).toMatchObject({ id: "007", n: 1.125, $created: "2026-01-02T10:11:12.123Z" });

@@ -18,6 +18,7 @@ import { cellOfName, nameOfCell } from "./cells.ts";
 import { findColumnTypes, type CellReader } from "./column-types.ts";
 import { idOfExported, kindsOfCell, LAST_COLUMNS, withoutHints } from "./export-cells.ts";
 import { BASE_COLUMN, decodeBase, shownRowOf } from "./merge/base.ts";
+import { findStrayBases } from "./merge/stray-bases.ts";
 import { fieldOf, isField, type StoredRow, type RowLine, type RowLines } from "./row-lines.ts";
 import { StoredColumns } from "./columns/stored-columns.ts";
 import { ExportReader } from "./spelling/export-reader.ts";
@@ -35,12 +36,14 @@ interface Plan {
   readonly firstColumn: string;
   /** The columns other than the id, `$created`, `$kinds` and `$base`. */
   readonly dataColumns: readonly string[];
-  /** The columns that `--text` takes as written. Undefined is only in the type, as the result of `CsvFile.column`. */
+  /** The columns that `--text` keeps as text. Undefined is only in the type, as the result of `CsvFile.column`. */
   readonly textColumns: ReadonlySet<string | undefined>;
   readonly reader: ExportReader | CellReader;
   /** Returns an empty text if the line has no id. */
   readonly idOf: (line: CsvLine) => string;
   readonly storedRows: ReadonlyMap<string, StoredRow>;
+  /** The problems of the lines that have the base of another row, by the line's number. */
+  readonly strayBases: ReadonlyMap<number, string>;
 }
 
 /**
@@ -73,9 +76,11 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
     return idOfExported(cell, exported);
   };
   const storedRows = await table.rows(names.includes(key) ? idsIn(file, idOf) : []);
+  const strayBases = hasBaseColumn ? await findStrayBases(file, table, idOf) : new Map<number, string>();
   // The reader gets the columns that it must interpret, and what the table already has for them.
   const target = {
     names: dataColumns.filter((name) => !textColumns.has(name)),
+    textNames: dataColumns.filter((name) => textColumns.has(name)),
     // A null fits any column, and says nothing about its kind.
     kindsOf: (name: string): string[] =>
       (kinds.get(nameOfCell(name)) ?? []).filter((kind) => kind !== "null"),
@@ -89,7 +94,16 @@ export async function csvRows(file: CsvFile, args: CommandArguments, table: Tabl
   const reader = await (isExport
     ? ExportReader.open(file, args, target)
     : findColumnTypes(file, args, { ...target, stored: new StoredColumns(table, key) }));
-  const plan = { isExport, firstColumn: names[0]!, dataColumns, textColumns, reader, idOf, storedRows };
+  const plan = {
+    isExport,
+    firstColumn: names[0]!,
+    dataColumns,
+    textColumns,
+    reader,
+    idOf,
+    storedRows,
+    strayBases,
+  };
 
   // `isField` is false for "id" and for names that start with `$`, which describe the row itself. Such cells stay in a
   // row's `fields`, but are neither columns of the table nor removed when empty.
@@ -129,6 +143,7 @@ function rowOf(line: CsvLine, plan: Plan): RowLine | Problem {
   const stored = plan.storedRows.get(id);
   const base = decodeBase(written[BASE_COLUMN]);
   if (base === undefined && written[BASE_COLUMN]?.trim()) return { line: line.line, problem: DAMAGED_BASE };
+  if (plan.strayBases.has(line.line)) return { line: line.line, problem: plan.strayBases.get(line.line)! };
   const shown = base === undefined ? stored : shownRowOf(base, stored);
   const inTable = { line, shown, hints };
 
@@ -176,9 +191,8 @@ function readCell({ line, shown, hints }: LineInTable, name: string, { textColum
   // An exported text that is unchanged keeps the table's value, even with `--text`. The hint "string" is the exception:
   // it says that the cell is literal, so any quotes in it belong to the text.
   if (kind !== "string" && isExportedText(cell, before)) return { value: before };
-  if (textColumns.has(name)) return { value: cell || undefined };
   if (reader instanceof ExportReader) return reader.read(line, name, { stored: shown, kind });
-  return { value: reader(line, name) };
+  return { value: textColumns.has(name) ? cell || undefined : reader(line, name) };
 }
 
 /**

@@ -17,7 +17,7 @@ import {
   type DateOrder,
   type Moment,
 } from "./moments.ts";
-import { ambiguous, AS_WRITTEN, refused, respelled, type Reading } from "./reading.ts";
+import { ambiguous, EDIT_IN_TABLE, refused, respelled, type Reading } from "./reading.ts";
 import { ownOrdersOf, ShownDates, yearIn, type DateGroup } from "./shown-dates.ts";
 
 /** Cells of different layouts say nothing about each other's order. */
@@ -43,7 +43,8 @@ export class FileDates {
   /** The orders of day and month that the spreadsheet may have. */
   get orders(): readonly DateOrder[] {
     const spellings = spellingsOf("1/1/2000", ["ymd"]);
-    const stated = prefer(spellings, ({ saved }) => saved === this.order);
+    const possible = prefer(spellings, (spelling) => !this.untouched.disproves(spelling));
+    const stated = prefer(possible, ({ saved }) => saved === this.order);
     return narrow(stated, [this.untouched]).map(({ saved }) => saved);
   }
 }
@@ -95,7 +96,12 @@ export class DateColumn {
     return group !== undefined && group === this.#shown.usual;
   }
 
-  /** Returns undefined if the cell is to be stored as it is. `shown` must have the usual form. */
+  /** Whether the text has any form that the column's dates have. */
+  has(text: string): boolean {
+    return this.#shown.groupOf(text) !== undefined;
+  }
+
+  /** Returns undefined if the cell is not a date, or the column is not one of dates. `shown` must be one that it `has`. */
   read(cell: string, shown: string | undefined): Reading | undefined {
     const group = this.#shown.usual;
     if (group === undefined) return undefined;
@@ -104,15 +110,18 @@ export class DateColumn {
       const reading = this.#readingOf(cell, { spelling, group, shown });
       if (reading !== undefined) readings.set(spelling, reading);
     }
-    if (readings.size === 0) return this.#readingOfText(cell, group);
+    if (readings.size === 0) return undefined;
 
     const valuesWith = (order: DateOrder | undefined): Reading[] => {
-      const spellings = this.#remaining(readings, { group, shown, order });
+      const spellings = this.#remaining(readings, { cell, group, shown, order });
       const byValue = new Map(spellings.map((each) => [readings.get(each)!.value, readings.get(each)!]));
       return [...byValue.values()];
     };
     const [reading, other] = valuesWith(this.#file.order);
-    if (other === undefined) return reading;
+    if (other === undefined) {
+      const remark = this.#remarkOnFlag(reading!, { readings, group, unflagged: valuesWith(undefined) });
+      return remark === undefined ? reading : { ...reading!, remark };
+    }
 
     const flags = new Map<string, string>();
     for (const order of DATE_ORDERS) {
@@ -121,6 +130,37 @@ export class DateColumn {
       if (isNew && others.length === 0) flags.set(value, `--date-order ${order}`);
     }
     return ambiguous(this.#name, cell, flags);
+  }
+
+  /** Tells the user if `--date-order` and the column disagree about a cell. `unflagged` are its readings without the flag. */
+  #remarkOnFlag(
+    { value }: Reading,
+    {
+      readings,
+      group,
+      unflagged,
+    }: { readings: ReadonlyMap<DateSpelling, Reading>; group: DateGroup; unflagged: readonly Reading[] },
+  ): string | undefined {
+    const { order } = this.#file;
+    if (order === undefined) return undefined;
+    if (unflagged.every((reading) => reading.value !== value))
+      return `column "${this.#name}" is read with --date-order ${order}, although its other dates suggest another order`;
+    const flagged = [...readings].find(([{ saved }]) => saved === order)?.[1];
+    if (flagged?.value === value || !this.#disproves(order, [...readings.keys()], group)) return undefined;
+    return `column "${this.#name}" is not read with --date-order ${order}, because an untouched date cannot have that order`;
+  }
+
+  /**
+   * Whether an untouched date rules out the order, and leaves another one. In a column like `25/12/2025`, it proves
+   * nothing, because a sheet passes a date that it cannot read through as a text.
+   */
+  #disproves(order: DateOrder | undefined, spellings: readonly DateSpelling[], group: DateGroup): boolean {
+    if (spellings[0]!.layout !== "year last" || ownOrdersOf(group.example).length > 1) return false;
+    const possible = spellings.filter(
+      (each) => !this.#untouched.disproves(each) && !this.#file.untouched.disproves(each),
+    );
+    const isStated = ({ saved }: DateSpelling): boolean => saved === order;
+    return spellings.some(isStated) && possible.length > 0 && !possible.some(isStated);
   }
 
   #possibleSpellings(cell: string, { orders }: DateGroup): DateSpelling[] {
@@ -135,7 +175,12 @@ export class DateColumn {
   /** Chooses among the spellings that can read a cell. `order` is a value of `--date-order`. */
   #remaining(
     readings: ReadonlyMap<DateSpelling, Reading>,
-    { group, shown, order }: { group: DateGroup; shown: string | undefined; order: DateOrder | undefined },
+    {
+      cell,
+      group,
+      shown,
+      order,
+    }: { cell: string; group: DateGroup; shown: string | undefined; order: DateOrder | undefined },
   ): readonly DateSpelling[] {
     const spellings = [...readings.keys()];
     const keepsValue = (spelling: DateSpelling): boolean => readings.get(spelling)!.value === shown;
@@ -147,13 +192,22 @@ export class DateColumn {
     const { layout } = spellings[0]!;
     if (layout === "year first") return stated(narrow(prefer(spellings, keepsValue), [this.#untouched]));
     if (layout === "fixed order") return stated(spellings);
-    if (ownOrdersOf(group.example).length === 1)
-      return narrow(stated(spellings), [this.#untouched, this.#file.untouched, this.#edited]);
+    if (ownOrdersOf(group.example).length === 1) {
+      const candidates = this.#disproves(order, spellings, group)
+        ? spellings.filter(({ saved }) => saved !== order)
+        : stated(spellings);
+      return narrow(candidates, [this.#untouched, this.#file.untouched, this.#edited]);
+    }
 
     // A column like `05/02/2026` usually comes back with its numbers in place, whichever the sheet takes for the month.
     const learned = narrow(spellings, [this.#untouched]);
     const inPlace = prefer(learned, ({ own, saved }) => own === saved);
-    return learned.some(keepsValue) && !inPlace.some(keepsValue) ? stated(learned) : inPlace;
+    if (inPlace.some(keepsValue)) return inPlace;
+    if (learned.some(keepsValue)) return stated(learned);
+    // One flag serves all columns, so it leaves alone an edit that is written exactly as this column writes its dates.
+    const hasOwnForm = inPlace.some((spelling) => readings.get(spelling)!.value === cell);
+    const flagged = [learned, spellings].find((some) => some.some(({ saved }) => saved === order));
+    return hasOwnForm || flagged === undefined ? inPlace : stated(flagged);
   }
 
   #readingOf(
@@ -164,8 +218,7 @@ export class DateColumn {
     const { form } = group;
     const moment = existingMomentOf(cell, saved);
     if (moment === undefined) return undefined;
-    // A column may mix several forms of ISO dates, such as whole days and times.
-    if (this.#shown.groupOf(cell)?.form.startsWithYear && form.startsWithYear) return { value: cell };
+    if (cell === shown) return { value: cell };
 
     const before = shown === undefined ? undefined : existingMomentOf(shown, own);
     if (before !== undefined && (isSameMoment(moment, before) || hidesTime(moment, before))) {
@@ -173,9 +226,12 @@ export class DateColumn {
       return respelled(
         this.#name,
         shown,
-        mayBeSwap ? "if day and month are swapped, pass --date-order" : AS_WRITTEN,
+        mayBeSwap ? "if day and month are swapped, pass --date-order" : EDIT_IN_TABLE,
       );
     }
+
+    // A column may mix several forms of ISO dates, such as whole days and times.
+    if (this.#shown.groupOf(cell)?.form.startsWithYear && form.startsWithYear) return { value: cell };
 
     const isComplete = form.mark === "" ? moment.day === 0 : moment.year !== "";
     if (!isComplete) return undefined;
@@ -184,8 +240,14 @@ export class DateColumn {
     return refused(this.#name, cell, "does not show its century; save the year with four digits");
   }
 
-  /** A cell with digits may be a date in a format that is not known here, such as `46058` or `5 févr. 2026`. */
-  #readingOfText(cell: string, { form, example }: DateGroup): Reading | undefined {
+  /**
+   * Judges a cell that `read` has left. With digits, it may be a date in a format that is not known here, such as `46058`
+   * or `5 févr. 2026`.
+   */
+  refusalOf(cell: string): Reading | undefined {
+    const group = this.#shown.usual;
+    if (group === undefined) return undefined;
+    const { form, example } = group;
     const mayBeDate = form.mark !== "" && this.#shown.hasOnlyDates && /\d/.test(cell) && !ISO_TIME.test(cell);
     if (!mayBeDate) return undefined;
     return refused(this.#name, cell, `is not a date; write it like ${example}, or keep it with --text NAME`);

@@ -15,6 +15,7 @@ const RULING_DOUBT = 2;
 export class Evidence<Candidate> {
   readonly #keyOf: (candidate: Candidate) => unknown;
   readonly #doubts = new Map<unknown, number>();
+  readonly #disproved = new Set<unknown>();
 
   /** Candidates with the same key share their evidence. */
   constructor(keyOf: (candidate: Candidate) => unknown = (candidate) => candidate) {
@@ -25,11 +26,17 @@ export class Evidence<Candidate> {
     for (const [candidate, fit] of fits) {
       const key = this.#keyOf(candidate);
       this.#doubts.set(key, (this.#doubts.get(key) ?? 0) + DOUBT[fit]);
+      if (fit === "unreadable") this.#disproved.add(key);
     }
   }
 
   allows(candidate: Candidate): boolean {
     return (this.#doubts.get(this.#keyOf(candidate)) ?? 0) < RULING_DOUBT;
+  }
+
+  /** Whether the candidate cannot read some cell at all, which no edit explains. */
+  disproves(candidate: Candidate): boolean {
+    return this.#disproved.has(this.#keyOf(candidate));
   }
 }
 

@@ -22,10 +22,12 @@ import { fieldOf, type StoredRow } from "../row-lines.ts";
 import { DateColumn, FileDates } from "./date-column.ts";
 import { dateOrderOf } from "./date-order.ts";
 import { FileNumbers, NumberColumn } from "./number-column.ts";
-import { AS_WRITTEN, respelled, type Reading } from "./reading.ts";
+import { EDIT_IN_TABLE, respelled, type Reading } from "./reading.ts";
 import { isRespelling } from "./respelling.ts";
 
 interface Target extends Columns {
+  /** The columns that `--text` names. They are not among `names`. */
+  readonly textNames: readonly string[];
   /** Returns the values that the export showed in a line. Without `$base`, the table's row of that id stands in. */
   readonly storedRowOf: (line: CsvLine) => StoredRow | undefined;
 }
@@ -67,7 +69,7 @@ export class ExportReader {
       dates: new DateColumn(name, this.#dates),
       kinds: new Set(),
     });
-    this.#columns = new Map(target.names.map((name) => [name, columnOf(name)]));
+    this.#columns = new Map([...target.names, ...target.textNames].map((name) => [name, columnOf(name)]));
   }
 
   static async open(file: CsvFile, args: CommandArguments, target: Target): Promise<ExportReader> {
@@ -90,7 +92,8 @@ export class ExportReader {
       const { text, shown } = cell;
       const exported = cell.isCopy ? cell.value : shown;
       if (exported !== undefined && exported !== null) kinds.add(typeof exported);
-      if (mayBeNumber(cell, this.#target.kindsOf(name))) numbers.learn(text, numberIn(shown));
+      const isText = this.#target.textNames.includes(name);
+      if (!isText && mayBeNumber(cell, this.#target.kindsOf(name))) numbers.learn(text, numberIn(shown));
       dates.learn(text, typeof shown === "string" ? shown : undefined);
     }
   }
@@ -102,14 +105,17 @@ export class ExportReader {
   ): Reading {
     const cell = this.#cellOf(line, name, known);
     const { text, shown, kind, isCopy } = cell;
-    if (shown !== undefined && valueOfExported(text, kind) === shown) return { value: shown };
+    const isText = this.#target.textNames.includes(name);
+    const mayStay = isText ? typeof shown === "string" : shown !== undefined;
+    if (mayStay && valueOfExported(text, kind) === shown) return { value: shown };
 
     const { numbers, dates, kinds: exportedKinds } = this.#columns.get(name)!;
-    const shownDate = typeof shown === "string" && dates.isUsual(shown) ? shown : undefined;
+    const shownDate = typeof shown === "string" && dates.has(shown) ? shown : undefined;
     // `isRespelling` may also accept a cell that equals the text, for which the remark would be false.
-    const isOtherText = typeof shown === "string" && shownDate === undefined && text !== shown;
+    const isOtherText = typeof shown === "string" && !dates.isUsual(shown) && text !== shown;
     if (isOtherText && isRespelling(text, shown, this.#dates.orders))
-      return respelled(name, shown, AS_WRITTEN);
+      return respelled(name, shown, EDIT_IN_TABLE);
+    if (isText) return (isCopy ? undefined : dates.read(text, shownDate)) ?? { value: text || undefined };
 
     const storedKinds = this.#target.kindsOf(name);
     const kinds = storedKinds.length > 0 ? storedKinds : [...exportedKinds];
@@ -121,7 +127,8 @@ export class ExportReader {
 
     // A cell with an entry in `$kinds` takes its kind from that entry.
     const value = kind === undefined ? fitted(cell, kinds) : cell.value;
-    return (value === text ? dates.read(text, shownDate) : undefined) ?? { value };
+    if (value !== text) return { value };
+    return dates.read(text, shownDate) ?? dates.refusalOf(text) ?? { value };
   }
 
   #cellOf(

@@ -19,7 +19,7 @@ import {
   type Figure,
   type NumberSpelling,
 } from "./figures.ts";
-import { ambiguous, refused, respelled, type Reading } from "./reading.ts";
+import { ambiguous, EDIT_IN_TABLE, refused, respelled, type Reading } from "./reading.ts";
 
 /** What all columns of a file share. */
 export class FileNumbers {
@@ -55,8 +55,6 @@ export class NumberColumn {
   #isFormatted = false;
   /** The most decimals in a cell that gives its whole number. A format shows as many in every cell. */
   #decimalCount = 0;
-  /** The number of cells that have the exported number with fewer decimals. */
-  #roundedCount = 0;
 
   constructor(name: string, file: FileNumbers) {
     this.#name = name;
@@ -83,7 +81,6 @@ export class NumberColumn {
     this.#isFormatted ||= figure.isFormatted;
     if (isSame(figure, shown!, spelling))
       this.#decimalCount = Math.max(this.#decimalCount, figure.decimalCount);
-    else this.#roundedCount++;
   }
 
   /** Any spreadsheet may pass such a cell through, except that a German one would have turned `0.125` into `125`. */
@@ -115,8 +112,8 @@ export class NumberColumn {
     if (values.size === 1) return this.#withDoubt(readings.get(spellings[0]!)!, { readings, shown });
 
     const hasExportSpelling = isCopy || (this.#isUngrouped && !this.#file.hasSemicolons);
-    if (hasExportSpelling && cell === String(Number(cell)) && !values.has(shown))
-      return { value: Number(cell) };
+    const mayBePlain = remaining.includes(ENGLISH) && cell === String(Number(cell));
+    if (hasExportSpelling && mayBePlain && !values.has(shown)) return { value: Number(cell) };
     const flags = [ENGLISH, GERMAN]
       .filter((spelling) => readings.has(spelling))
       .map((spelling) => [readings.get(spelling)!.value as number, `--decimal ${spelling.sign}`] as const);
@@ -155,10 +152,8 @@ export class NumberColumn {
   /** The cell has fewer decimals than the exported number, and no other cell of the column has more. */
   #readingOfRounded(cell: string, { value, shown }: { value: number; shown: number }): Reading {
     const name = this.#name;
-    if (this.#isFormatted) return respelled(name, shown, "to round it, save the column without a format");
-    if (this.#roundedCount === 1 || this.#file.decimal !== undefined)
-      return { value, remark: `column "${name}" rounds the table's value, which counts as an edit` };
-    const remedy = "save the column with all decimals, or confirm the edit with --decimal point or comma";
+    if (this.#isFormatted) return respelled(name, shown, EDIT_IN_TABLE);
+    const remedy = "save the column with all decimals, or round the number in the table";
     return { ...refused(name, cell, `may be an edit of ${shown}, or only its format; ${remedy}`), value };
   }
 }

@@ -10,10 +10,10 @@ export interface Reading {
   readonly problem?: string;
 }
 
-/** The remedy for a text that the import would change. */
-export const AS_WRITTEN = "--text NAME takes a column as written";
+/** The remedy for an edit that looks like a spelling. A flag would also store the untouched cells of the column. */
+export const EDIT_IN_TABLE = "if you meant an edit, make it in the table";
 
-/** The cell only spells `shown` in another way. `remedy` names the flag for a user who did mean an edit. */
+/** The cell only spells `shown` in another way. `remedy` is for a user who did mean an edit. */
 export function respelled(name: string, shown: Json | undefined, remedy?: string): Reading {
   const remark = `column "${name}" only spells the table's value as a spreadsheet does, so that value stays`;
   return { value: shown, remark: remedy === undefined ? remark : `${remark}; ${remedy}` };
