@@ -50,8 +50,17 @@ function appOn(schema: AppSchema, defaultPlace: OpenOptions): App {
   // that it opens as the one to return to.
   const forAccount = schema.account && { isForAccount: true };
 
+  // A sign-out closes the teams before it replaces the device's key, and the app may show its first screen in between.
+  // A sign-in from there would end with the old key, so it waits.
+  let signOutEnd: Promise<unknown> | undefined;
+  const holdCallsDuring = (signOut: Promise<void>): Promise<void> => {
+    signOutEnd = Promise.allSettled([signOutEnd, signOut]);
+    return signOut;
+  };
+
   const teamOptions = async (given: OpenOptions = {}): Promise<TeamOptions> => {
     checkOptions("an app", given, { folder: "string?", database: "string?", device: "object?" });
+    if (signOutEnd !== undefined) await signOutEnd;
     // If the call names a place, the default is ignored as a whole, because a default `device` would win over the
     // call's `folder`. If it names none, the default is spread last, so that an undefined option does not erase it.
     const ownPlace = given.device ?? given.folder ?? given.database;
@@ -80,7 +89,7 @@ function appOn(schema: AppSchema, defaultPlace: OpenOptions): App {
 
   const context: AppContext = { teamOptions, forAccount, window };
   return Object.freeze<App>({
-    ...appAccount({ schema, teamOptions }),
+    ...appAccount({ schema, teamOptions, holdCallsDuring }),
     schema,
     on: (place) => appOn(schema, place),
     start: (options) => start(context, options),

@@ -19,6 +19,8 @@ export interface AccountHost {
   readonly schema: AppSchema;
   /** Finds the app's default device, and returns it with the checked schema. */
   readonly teamOptions: () => Promise<TeamOptions>;
+  /** Makes the app's further calls wait for the end of a sign-out, and returns that. */
+  readonly holdCallsDuring: (signOut: Promise<void>) => Promise<void>;
 }
 
 /** All functions throw `invalid-argument` if the app has no accounts. They need no `this`. */
@@ -26,6 +28,7 @@ export interface AccountAccess {
   readonly accountSchema: () => AccountSchema;
   readonly teamOptions: () => Promise<TeamOptions>;
   readonly device: () => Promise<Device>;
+  readonly holdCallsDuring: AccountHost["holdCallsDuring"];
   /**
    * Sends one of the node's named calls. Those keep their names and arguments, because a tab of an older release may
    * run the node.
@@ -79,5 +82,5 @@ export function accountAccess(host: AccountHost): AccountAccess {
   const operate: AccountAccess["operate"] = async (name, argument, signal) =>
     (await request("operate", { name, store: NO_STORE, request: argument! }, signal)) as never;
 
-  return { accountSchema, teamOptions, device, request, operate };
+  return { accountSchema, teamOptions, device, holdCallsDuring: host.holdCallsDuring, request, operate };
 }

@@ -211,11 +211,12 @@ async function signOut(access: AccountAccess, options?: Parameters<Account["sign
   // The device checks the options. It refuses to delete the person's only key to a team, except for the team that
   // `store` names, which by default is its only one. An account's user means to keep all teams, so this names none.
   const request = { ...options, store: NO_STORE };
-  await device.signOut(request).catch(async (refusal: unknown) => {
+  await access.holdCallsDuring(device.signOut(request)).catch(async (refusal: unknown) => {
     // The node asks for the phrase if a passkey may be all that holds it.
     if (problemOf(refusal).code !== "phrase-needed") throw refusal;
     const { phraseForSignOut } = await import("../passkeys/passkey-steps.ts");
-    await device.signOut({ ...request, phrase: await phraseForSignOut(access, refusal, options?.signal) });
+    const phrase = await phraseForSignOut(access, refusal, options?.signal);
+    await access.holdCallsDuring(device.signOut({ ...request, phrase }));
   });
   await removePreview(access);
 }
@@ -246,7 +247,7 @@ async function deleteAccount(
     const remainingStores = await calls.request("list", undefined);
     if (remainingStores.length > 0) return problems;
     // The account is gone, so the call has succeeded even if the device must keep its key.
-    return await device.signOut({ store: NO_STORE }).then(
+    return await access.holdCallsDuring(device.signOut({ store: NO_STORE })).then(
       () => problems,
       (error: unknown) => [...problems, problemOf(error)],
     );

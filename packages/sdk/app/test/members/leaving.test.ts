@@ -43,6 +43,19 @@ describe("a sign-out", () => {
     await mesh.until(() => expect(ann.people("flat")).toEqual(["ann"]));
   });
 
+  it("ends before a sign-in that begins meanwhile", async () => {
+    await using world = scene();
+    const { ben, phrase } = await annAndBen(world);
+    let signingIn: Promise<unknown> | undefined;
+    beforeHandOver("flat", async () => {
+      signingIn ??= ben.recover({ phrase });
+    });
+    await ben.account.signOut();
+    expect(signingIn).toBeDefined();
+    await signingIn;
+    expect((await ben.status()).state).toBe("active");
+  });
+
   it("leaves no team if the keeper is down, and works when it is back", async () => {
     await using world = scene();
     const { ann, ben, his } = await annAndBen(world);
