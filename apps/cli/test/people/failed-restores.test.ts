@@ -171,18 +171,16 @@ it("fails a restore that leaves a store locked, and leads to the phrase that ope
   expect(await next.answer("get", "owner")).toBe("ann");
 });
 
-it("says that a member refuses a device which an older backup has let in", async () => {
+it("tells a device which an older backup has let in that its person was removed", async () => {
   const { ben, phrase, backup } = await removedMember();
   await ben.stop();
   const next = await started("next");
-  const { code, err: warnings } = await next.run(["account", "restore", backup, ...phrase]);
-  expect([code, warnings]).toEqual([0, expect.stringContaining("your role is unconfirmed")]);
-  await until(async () =>
-    expect((await next.run(["store", "sync"])).err).toMatch(
-      /^error: .*; ann: it refuses this device.*removed/m,
-    ),
-  );
+  // Ann's answer may arrive before or after the end of the restore.
+  const { err: warnings } = await next.run(["account", "restore", backup, ...phrase]);
+  expect(warnings).toMatch(/your role is unconfirmed|no longer a member|no present member/);
+  const removal = "ann says that this node was admitted by ben (recovery phrase), who is no longer a member";
+  await until(async () => expect((await next.run(["store", "sync"])).err).toContain(`error: ${removal}`));
   const { err } = await next.run(["put", "rent", "900", "--wait", "ann", "--wait-timeout", "1s"]);
-  expect(err).toMatch(/ann refuses this device.*removed/);
+  expect(err).toContain(`error: written here, but it does not sync: ${removal}`);
   expect(err).not.toMatch(/offline|syncs later/);
 });
