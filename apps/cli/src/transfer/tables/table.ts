@@ -310,7 +310,8 @@ function deletesRow({ rpc, request }: StoreMethod): boolean {
 }
 
 function countsRows({ rpc, request, reply }: StoreMethod): boolean {
-  return /^count$/i.test(rpc) && has(request, "table") && has(reply, "count");
+  const isCount = (name: string): boolean => /^count$/i.test(name);
+  return isCount(rpc) && has(request, "table") && reply.fields.some(({ name }) => isCount(name));
 }
 
 function has({ fields }: MessageType, ...names: readonly string[]): boolean {
