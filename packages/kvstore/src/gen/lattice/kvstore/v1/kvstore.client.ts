@@ -5,6 +5,8 @@
 import type { RpcTransport } from "@protobuf-ts/runtime-rpc";
 import type { ServiceInfo } from "@protobuf-ts/runtime-rpc";
 import { KvStore } from "./kvstore.ts";
+import type { CompareReply } from "./kvstore.ts";
+import type { CompareRequest } from "./kvstore.ts";
 import type { WatchEvent } from "./kvstore.ts";
 import type { WatchRequest } from "./kvstore.ts";
 import type { ServerStreamingCall } from "@protobuf-ts/runtime-rpc";
@@ -29,8 +31,6 @@ import type { GetVersionReply } from "./kvstore.ts";
 import type { GetVersionRequest } from "./kvstore.ts";
 import type { GetReply } from "./kvstore.ts";
 import type { GetRequest } from "./kvstore.ts";
-import type { CompareReply } from "./kvstore.ts";
-import type { CompareRequest } from "./kvstore.ts";
 import type { BatchReply } from "./kvstore.ts";
 import type { BatchRequest } from "./kvstore.ts";
 import type { DeletePrefixReply } from "./kvstore.ts";
@@ -64,10 +64,6 @@ export interface IKvStoreClient {
      * @generated from protobuf rpc: Batch
      */
     batch(input: BatchRequest, options?: RpcOptions): UnaryCall<BatchRequest, BatchReply>;
-    /**
-     * @generated from protobuf rpc: Compare
-     */
-    compare(input: CompareRequest, options?: RpcOptions): UnaryCall<CompareRequest, CompareReply>;
     /**
      * @generated from protobuf rpc: Get
      */
@@ -120,6 +116,10 @@ export interface IKvStoreClient {
      * @generated from protobuf rpc: Watch
      */
     watch(input: WatchRequest, options?: RpcOptions): ServerStreamingCall<WatchRequest, WatchEvent>;
+    /**
+     * @generated from protobuf rpc: Compare
+     */
+    compare(input: CompareRequest, options?: RpcOptions): UnaryCall<CompareRequest, CompareReply>;
 }
 /**
  * @generated from protobuf service lattice.kvstore.v1.KvStore
@@ -163,38 +163,31 @@ export class KvStoreClient implements IKvStoreClient, ServiceInfo {
         return stackIntercept<BatchRequest, BatchReply>("unary", this._transport, method, opt, input);
     }
     /**
-     * @generated from protobuf rpc: Compare
-     */
-    compare(input: CompareRequest, options?: RpcOptions): UnaryCall<CompareRequest, CompareReply> {
-        const method = this.methods[4], opt = this._transport.mergeOptions(options);
-        return stackIntercept<CompareRequest, CompareReply>("unary", this._transport, method, opt, input);
-    }
-    /**
      * @generated from protobuf rpc: Get
      */
     get(input: GetRequest, options?: RpcOptions): UnaryCall<GetRequest, GetReply> {
-        const method = this.methods[5], opt = this._transport.mergeOptions(options);
+        const method = this.methods[4], opt = this._transport.mergeOptions(options);
         return stackIntercept<GetRequest, GetReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: GetVersion
      */
     getVersion(input: GetVersionRequest, options?: RpcOptions): UnaryCall<GetVersionRequest, GetVersionReply> {
-        const method = this.methods[6], opt = this._transport.mergeOptions(options);
+        const method = this.methods[5], opt = this._transport.mergeOptions(options);
         return stackIntercept<GetVersionRequest, GetVersionReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: List
      */
     list(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListReply> {
-        const method = this.methods[7], opt = this._transport.mergeOptions(options);
+        const method = this.methods[6], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListKeys
      */
     listKeys(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListKeysReply> {
-        const method = this.methods[8], opt = this._transport.mergeOptions(options);
+        const method = this.methods[7], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListKeysReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -203,35 +196,35 @@ export class KvStoreClient implements IKvStoreClient, ServiceInfo {
      * @generated from protobuf rpc: Search
      */
     search(input: SearchRequest, options?: RpcOptions): UnaryCall<SearchRequest, SearchReply> {
-        const method = this.methods[9], opt = this._transport.mergeOptions(options);
+        const method = this.methods[8], opt = this._transport.mergeOptions(options);
         return stackIntercept<SearchRequest, SearchReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Count
      */
     count(input: CountRequest, options?: RpcOptions): UnaryCall<CountRequest, CountReply> {
-        const method = this.methods[10], opt = this._transport.mergeOptions(options);
+        const method = this.methods[9], opt = this._transport.mergeOptions(options);
         return stackIntercept<CountRequest, CountReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Conflicts
      */
     conflicts(input: ConflictsRequest, options?: RpcOptions): UnaryCall<ConflictsRequest, ConflictsReply> {
-        const method = this.methods[11], opt = this._transport.mergeOptions(options);
+        const method = this.methods[10], opt = this._transport.mergeOptions(options);
         return stackIntercept<ConflictsRequest, ConflictsReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Inspect
      */
     inspect(input: InspectRequest, options?: RpcOptions): UnaryCall<InspectRequest, InspectReply> {
-        const method = this.methods[12], opt = this._transport.mergeOptions(options);
+        const method = this.methods[11], opt = this._transport.mergeOptions(options);
         return stackIntercept<InspectRequest, InspectReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: History
      */
     history(input: HistoryRequest, options?: RpcOptions): UnaryCall<HistoryRequest, HistoryReply> {
-        const method = this.methods[13], opt = this._transport.mergeOptions(options);
+        const method = this.methods[12], opt = this._transport.mergeOptions(options);
         return stackIntercept<HistoryRequest, HistoryReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -240,21 +233,28 @@ export class KvStoreClient implements IKvStoreClient, ServiceInfo {
      * @generated from protobuf rpc: Restore
      */
     restore(input: RestoreRequest, options?: RpcOptions): UnaryCall<RestoreRequest, RestoreReply> {
-        const method = this.methods[14], opt = this._transport.mergeOptions(options);
+        const method = this.methods[13], opt = this._transport.mergeOptions(options);
         return stackIntercept<RestoreRequest, RestoreReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Resolve
      */
     resolve(input: ResolveRequest, options?: RpcOptions): UnaryCall<ResolveRequest, ResolveReply> {
-        const method = this.methods[15], opt = this._transport.mergeOptions(options);
+        const method = this.methods[14], opt = this._transport.mergeOptions(options);
         return stackIntercept<ResolveRequest, ResolveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Watch
      */
     watch(input: WatchRequest, options?: RpcOptions): ServerStreamingCall<WatchRequest, WatchEvent> {
-        const method = this.methods[16], opt = this._transport.mergeOptions(options);
+        const method = this.methods[15], opt = this._transport.mergeOptions(options);
         return stackIntercept<WatchRequest, WatchEvent>("serverStreaming", this._transport, method, opt, input);
+    }
+    /**
+     * @generated from protobuf rpc: Compare
+     */
+    compare(input: CompareRequest, options?: RpcOptions): UnaryCall<CompareRequest, CompareReply> {
+        const method = this.methods[16], opt = this._transport.mergeOptions(options);
+        return stackIntercept<CompareRequest, CompareReply>("unary", this._transport, method, opt, input);
     }
 }

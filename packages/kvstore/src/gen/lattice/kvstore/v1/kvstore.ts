@@ -3828,7 +3828,6 @@ export const KvStore = /* @__PURE__ */ new ServiceType("lattice.kvstore.v1.KvSto
     { name: "Delete", options: { "lattice.options.v1.summary": "Delete a key" }, I: DeleteRequest, O: DeleteReply },
     { name: "DeletePrefix", options: { "lattice.options.v1.summary": "Delete all keys that start with a prefix, and count them" }, I: DeletePrefixRequest, O: DeletePrefixReply },
     { name: "Batch", options: { "lattice.options.v1.summary": "Set and delete several keys, all or none" }, I: BatchRequest, O: BatchReply },
-    { name: "Compare", options: { "lattice.options.v1.summary": "For imports: say what these values would change" }, I: CompareRequest, O: CompareReply },
     { name: "Get", options: { "lattice.options.v1.summary": "Get the value of a key" }, I: GetRequest, O: GetReply },
     { name: "GetVersion", options: { "lattice.options.v1.summary": "Get a version of a key from its history" }, I: GetVersionRequest, O: GetVersionReply },
     { name: "List", options: { "lattice.options.v1.summary": "List keys and their values in order" }, I: ListRequest, O: ListReply },
@@ -3840,5 +3839,6 @@ export const KvStore = /* @__PURE__ */ new ServiceType("lattice.kvstore.v1.KvSto
     { name: "History", options: { "lattice.options.v1.summary": "List all writes of a key, latest first" }, I: HistoryRequest, O: HistoryReply },
     { name: "Restore", options: { "lattice.options.v1.summary": "Write a version of a key from its history again" }, I: RestoreRequest, O: RestoreReply },
     { name: "Resolve", options: { "lattice.options.v1.summary": "End a conflict: keep one value, or set a new one" }, I: ResolveRequest, O: ResolveReply },
-    { name: "Watch", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch a key or a prefix, starting with the current state" }, I: WatchRequest, O: WatchEvent }
+    { name: "Watch", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch a key or a prefix, starting with the current state" }, I: WatchRequest, O: WatchEvent },
+    { name: "Compare", options: { "lattice.options.v1.summary": "For imports: say what these values would change" }, I: CompareRequest, O: CompareReply }
 ]);
