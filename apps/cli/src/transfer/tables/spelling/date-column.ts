@@ -241,7 +241,7 @@ export class DateColumn {
   }
 
   /**
-   * Judges a cell that this class has left. With digits, it may be a date in a format that is not known here, such as `46058`
+   * Judges a cell that was not read. With digits, it may be a date in a format that is not known here, such as `46058`
    * or `5 févr. 2026`.
    */
   refusalOf(cell: string): Reading | undefined {
