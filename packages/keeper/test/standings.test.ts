@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { contentOf, join, put, putFile, readFile } from "../../../test/harness/nodes/client-steps.ts";
 import type { Device } from "../../../test/harness/nodes/device.ts";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
-import { backUpKeeper, founded, NOTES, onKeeper, started, TEAM, warningsOf } from "./scene.ts";
+import { backUpKeeper, founded, NOTES, onKeeper, started, TEAM, warningsOf, withPhrase } from "./scene.ts";
 
 const WINDOW_MS = 20_000;
 const SLOW_MS = 90_000;
@@ -115,6 +115,34 @@ describe("a keeper that has just come back", () => {
     await restore();
     await mesh.until(() => isPromised(ann), SLOW_MS);
     expect(await contentOnKeeper()).toEqual({ rent: "v" });
+  });
+});
+
+describe("a keeper that sends frames, but does not answer in time", () => {
+  it("is not online if those were its last ones before a crash", async () => {
+    await using mesh = new Mesh();
+    const { ann } = await founded(mesh);
+    await onKeeper(ann);
+    mesh.network.delay("keeper", ann.name, 400);
+    // The answer to this request arrives after the crash.
+    const earlier = ann.client.store.listKeepers(TEAM);
+    await mesh.pass(100);
+    mesh.network.lose("keeper", { machine: true });
+    expect((await ann.client.store.listKeepers(TEAM)).keepers).toMatchObject([{ live: false }]);
+    await earlier;
+  });
+
+  it("is online if the request waits behind a long upload", async () => {
+    await using mesh = new Mesh();
+    mesh.keeper().start();
+    const [ann] = await withPhrase(mesh, "ann");
+    await ann.node.createStore({ name: "team", type: "core:kvstore", parent: undefined, isEncrypted: true });
+    await ann.client.store.addKeeper({ ...TEAM, token: mesh.keeper().token() });
+    mesh.network.throttle(ann.name, "keeper", 10);
+    for (let at = 0; at < 20; at++) await put(ann, `key ${at}`, "v".repeat(10_000), "team");
+    const { keepers } = await ann.client.store.listKeepers(TEAM);
+    expect(keepers).toMatchObject([{ live: true }]);
+    expect(keepers[0]!.summary).not.toBe("has everything");
   });
 });
 

@@ -58,6 +58,11 @@ export class Network extends SimNetwork {
     this.setConditions(from, to, { ...GOOD_CONDITIONS, latencyMs });
   }
 
+  /** Limits the bandwidth of one direction between two hosts. */
+  throttle(from: string, to: string, bytesPerMs: number): void {
+    this.setConditions(from, to, { ...GOOD_CONDITIONS, bytesPerMs });
+  }
+
   part(a: PubKey, b: PubKey): void {
     this.#partedPairs.add(pairOf(a, b));
     this.reset(this.#hostOf(a), this.#hostOf(b));

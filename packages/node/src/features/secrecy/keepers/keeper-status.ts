@@ -26,25 +26,32 @@ export interface KeeperStatusPorts extends SessionPorts {
   readonly custody: Custody;
 }
 
+/** A session in which frames of the keeper have arrived since this node has asked. */
+interface Contact {
+  readonly session: SyncSession;
+  /** This can still become true after the wait for the answer. */
+  hasAnswered: boolean;
+}
+
 export async function keeperStatuses(
   root: Store,
   keepers: readonly NamedKeeper[],
   { clock, catalog, connector, custody, quotas }: KeeperStatusPorts & { readonly quotas: Quotas },
 ): Promise<KeeperStatus[]> {
   const limit = { clock, timeoutMs: KEEPER_WAIT_MS };
-  const reach = async ({ identity }: NamedKeeper): Promise<SyncSession | undefined> => {
+  const reach = async ({ identity }: NamedKeeper): Promise<Contact | undefined> => {
     const connect = (store: Store, signal: AbortSignal): Promise<SyncSession | undefined> => {
       connector.retrySoon(store);
       return connector.attempt(store, identity, signal);
     };
-    const session = await withTimeout(limit, (over) => answering(() => connect(root, over), over));
-    if (session !== undefined)
+    const contact = await withTimeout(limit, (over) => ask(() => connect(root, over), over));
+    if (contact !== undefined)
       await Promise.all(
         catalog.below(root).map((child) => withTimeout(limit, (over) => connect(child, over))),
       );
-    return session;
+    return contact;
   };
-  const sessions = await Promise.all(keepers.map(reach));
+  const contacts = await Promise.all(keepers.map(reach));
   await custody.refresh(root);
   const { standings, parts } = await custody.report(root);
   return keepers.flatMap((keeper, at) => {
@@ -58,13 +65,12 @@ export async function keeperStatuses(
       )
       .at(-1);
     const quota = latest && { usedBytes: latest.usedBytes, quotaBytes: latest.quotaBytes, isFull };
-    const session = sessions[at];
+    const contact = contacts[at];
     const { identity, addresses } = keeper;
     return {
       identity,
       addresses,
-      // The session may have ended during the refresh. A keeper that refuses the root has answered too.
-      isOnline: session !== undefined && (standing.isOnline || session.end?.kind === "refused"),
+      isOnline: contact !== undefined && isOnline(contact, standing),
       quota,
       standing,
       lackedWriteCount,
@@ -73,20 +79,30 @@ export async function keeperStatuses(
   });
 }
 
-/** Returns a session in which the keeper says something now. A session outlasts a crash of its peer by some seconds. */
-async function answering(
+/** A session outlasts a crash of its peer by some seconds, so this asks the keeper to say something now. */
+async function ask(
   connect: () => Promise<SyncSession | undefined>,
   signal: AbortSignal,
-): Promise<SyncSession | undefined> {
+): Promise<Contact | undefined> {
   for (let attempt = 1; attempt <= SYNC_ATTEMPTS_MAX && !signal.aborted; attempt++) {
     const session = await connect();
     if (session === undefined || signal.aborted) break;
     const { lastHeardMs } = session;
+    const contact = { session, hasAnswered: false };
+    const answer = peerDigest(session).then(() => (contact.hasAnswered = true));
     // The request fails only if the session ends, and `end` says why.
-    await Promise.race([peerDigest(session).catch(() => undefined), nextAbort(signal)]);
-    // During a long upload, the answer waits behind the writes, but receipts arrive.
-    const isHeard = !signal.aborted || session.lastHeardMs !== lastHeardMs;
-    if (session.end === undefined ? isHeard : session.end.kind === "refused") return session;
+    await Promise.race([answer.catch(() => undefined), nextAbort(signal)]);
+    const isHeard = contact.hasAnswered || session.lastHeardMs !== lastHeardMs;
+    if (session.end === undefined ? isHeard : session.end.kind === "refused") return contact;
   }
   return undefined;
+}
+
+function isOnline({ session, hasAnswered }: Contact, standing: Standing): boolean {
+  // A keeper that refuses the root has answered too.
+  if (session.end?.kind === "refused") return true;
+  // The answer can wait behind a long transfer. Without one, the frames may be the last ones before a crash.
+  const isTransferring = standing.verdict === "behind" || standing.verdict === "unknown" || standing.isAhead;
+  // The session may have ended during the refresh.
+  return standing.isOnline && (hasAnswered || isTransferring);
 }
