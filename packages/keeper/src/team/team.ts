@@ -28,12 +28,12 @@ import type { Storage } from "@lattice/storage";
 import { suspension } from "../accounts/customers.ts";
 import { explainJoin, lossOf } from "../join-faults.ts";
 import type { KeeperDisk } from "../keeper-disk.ts";
-import { RELEASED_KEEP_MS, SIZE_TOLERANCE, STORES_PER_TEAM_MAX } from "../limits.ts";
+import { RELEASED_KEEP_MS, STORES_PER_TEAM_MAX } from "../limits.ts";
 import type { Pacer } from "../pacing.ts";
 import type { PushGateway } from "../push/push-gateway.ts";
 import { TeamPushes } from "../push/team-pushes.ts";
 import type { Registry } from "../accounts/registry.ts";
-import { certainReleaseMs, releaseDespiteDamageMs, type TeamRecord } from "../team-record.ts";
+import { certainReleaseMs, type TeamRecord } from "../team-record.ts";
 import { Allowances } from "./allowances.ts";
 import { BarEnforcer } from "./bar-enforcer.ts";
 import { Deposits } from "./deposits.ts";
@@ -43,6 +43,7 @@ import { keptTypeOf } from "./kept-type.ts";
 import { passesOf } from "./passes.ts";
 import { Quota } from "./quota.ts";
 import { beginAgain } from "./repair-stores.ts";
+import { TeamStanding } from "./team-standing.ts";
 import { TeamTransport } from "./team-transport.ts";
 
 export interface TeamOptions {
@@ -82,6 +83,7 @@ export class Team {
   readonly #options: TeamOptions;
   readonly #transport: TeamTransport;
   readonly #quota: Quota;
+  readonly #standing: TeamStanding;
   readonly #barEnforcer: BarEnforcer;
   readonly #lists = new WeakMap<Store, KeeperList>();
   #deposits!: Deposits;
@@ -91,7 +93,6 @@ export class Team {
   #parts!: NodeParts;
   #applicant: PubKey | undefined;
   #cancelTimer: (() => void) | undefined;
-  #savedBytes: number;
   #isClosed = false;
 
   private constructor(id: string, options: TeamOptions) {
@@ -99,13 +100,18 @@ export class Team {
     this.#options = options;
     this.#transport = new TeamTransport(options.transport);
     this.#quota = new Quota(id, { ...options, isBringingBack: (peer) => this.#isBringingBack(peer) });
+    this.#standing = new TeamStanding(id, {
+      ...options,
+      keepersOf: (root) => this.#keepersOf(root),
+      endedMs: (key) => this.#barEnforcer.endedMs(key),
+      isRootRecovering: () => this.#isRootRecovering,
+    });
     this.#barEnforcer = new BarEnforcer(options.disk.barsOf(id), {
       self: options.signer.publicKey,
       clock: options.clock,
       keepersOf: (root) => this.#keepersOf(root),
       isNew: this.isOnTrial,
     });
-    this.#savedBytes = this.#record.bytes;
   }
 
   static async open(id: string, options: TeamOptions): Promise<Team> {
@@ -161,15 +167,10 @@ export class Team {
     );
   }
 
-  /** A person has two seats, because their devices move to another account one by one. The one that was renewed last stays. */
+  /** Seats the account `id` as a guest, for the person of this device. */
   seat(peer: PubKey, id: string): void {
-    const person = this.#root && toHex(this.#root.system.personOf(peer));
-    const { guests = [] } = this.#record;
-    const last = guests.findLast((each) => each.person === person);
-    if (person === undefined || last?.id === id) return;
-    const kept = guests.filter((each) => each.person !== person || each === last);
-    this.#change({ guests: [...kept, { person, id, isPresent: true }] });
-    this.#options.onStanding();
+    const person = this.#root?.system.personOf(peer);
+    if (person !== undefined) this.#standing.seat(toHex(person), id);
   }
 
   /** Whether this team's relay is the one to ask. It checks the request itself. */
@@ -248,7 +249,7 @@ export class Team {
       ids.some((id) => this.#parts.placeOf(id).archives?.list().length);
     let passes: string[] = [];
     try {
-      if (root !== undefined) this.#noteStanding(root);
+      if (root !== undefined) this.#standing.noteRoot(root);
       if (root !== undefined) passes = passesOf(root);
     } finally {
       await this.#node.close();
@@ -349,22 +350,15 @@ export class Team {
       pace: this.#options.pacer.step,
       serves: (device) => this.hosts(device),
       endedMs: (hash) => this.#barEnforcer.endedMs(hash),
-      noteDuty: (pushDuty) => {
-        if (pushDuty === this.#record.pushDuty) return;
-        this.#change({ pushDuty });
-        this.#options.onStanding();
-      },
+      noteDuty: (pushDuty) => this.#standing.notePushDuty(pushDuty),
     });
     this.#transport.handle(PUSH_PROTOCOL, (channel) => pushes.accept(channel));
     return pushes;
   }
 
-  /** A check expects a log for each store in the record. */
   #forgetGoneStores(): void {
-    const stores = this.#record.stores.filter((hash) => this.#parts.catalog.byGenesis(fromHex(hash) as Hash));
-    if (stores.length === this.#record.stores.length) return;
-    this.#change({ stores });
-    this.#options.onStanding();
+    const { catalog } = this.#parts;
+    this.#standing.forgetGoneStores((hash) => catalog.byGenesis(fromHex(hash) as Hash) !== undefined);
   }
 
   /** Enrolments are small and few, so a full team can still be joined and recovered. But each person brings an allowance. */
@@ -389,103 +383,29 @@ export class Team {
   #feature(): NodeFeature {
     return {
       attach: (store) => {
-        if (store.parent === undefined) this.#attachRoot(store);
         // An admin can give any identity a role.
         store.gate.set("not-writer", () => ({ kind: "not-writer", cause: "not-admitted" }));
-        this.#noteStore(toHex(store.genesisHash));
-        this.#noteStanding(store);
+        this.#standing.noteStore(store);
       },
-      onMembersChanged: (store) => this.#noteStanding(store),
+      onMembersChanged: (store) => this.#standing.noteRoot(store),
       onSessionEnded: () => void this.touched(),
       onTick: () => {
         // Writes that have floated arrive without a batch, and other teams of the account may have grown or shrunk.
         for (const { id, place } of this.#parts.catalog.open())
           this.#quota.measure(id, place!, { isOpen: true });
-        this.#noteSize();
+        this.#standing.noteSize();
         return this.#dropDestroyed();
       },
     };
-  }
-
-  /** Channels find the team by its saved record, after a crash and on other processes. */
-  #noteStore(hash: string): void {
-    if (this.#record.stores.includes(hash)) return;
-    this.#change({ stores: [...this.#record.stores, hash] });
-    this.#options.onStanding();
   }
 
   #isBringingBack(peer: PubKey): boolean {
     return this.isReleased && this.#applicant !== undefined && equalBytes(this.#applicant, peer);
   }
 
-  #attachRoot(root: Store): void {
-    const { intention, signature } = root.history.genesis;
-    if (this.#record.genesis !== undefined) return;
-    this.#change({ genesis: { body: toHex(intention.body), signature: toHex(signature) } });
-    this.#options.onStanding();
-  }
-
   #keepersOf(root: Store): KeeperList {
     if (!this.#lists.has(root)) this.#lists.set(root, new KeeperList(root));
     return this.#lists.get(root)!;
-  }
-
-  /** Notes whether the team still wants this keeper. Ignores a child. */
-  #noteStanding(root: Store): void {
-    const { signer } = this.#options;
-    if (root.parent !== undefined) return;
-    const list = this.#keepersOf(root);
-    this.#noteSeats(root);
-    this.#noteMembers(root);
-    const self = signer.publicKey;
-    const endedMs = this.#barEnforcer.endedMs(this.#id) ?? this.#barEnforcer.endedMs(toHex(self));
-    const isWanted = list.isNamed(self) && endedMs === undefined;
-    const before = this.#record;
-    const registrant =
-      list.isNamed(self) || (list.isFormer(self) && !list.isCut(self)) ? undefined : before.registrant;
-    const sinceMs = this.#releaseMs(endedMs);
-    const releasedMs = isWanted || registrant !== undefined ? undefined : (before.releasedMs ?? sinceMs);
-    if (registrant === before.registrant && releasedMs === before.releasedMs) return;
-    this.#change({ registrant, releasedMs });
-    this.#options.onStanding();
-  }
-
-  /** The time from which a release counts, if the log does not name this keeper or there is an ending. */
-  #releaseMs(endedMs: number | undefined): number | undefined {
-    const nowMs = this.#options.clock.now();
-    if (!this.#isRootRecovering) return endedMs ?? nowMs;
-    // A log with a gap may only lack the op that names this keeper.
-    if (endedMs === undefined) return undefined;
-    return releaseDespiteDamageMs(endedMs, this.#record.damagedMs ?? nowMs);
-  }
-
-  /** The record outlasts the loss of all databases, and then says who may send the log again. */
-  #noteMembers({ system }: Store): void {
-    if (this.#isRootRecovering) return;
-    const members = system.memberKeys().map(toHex);
-    if (members.join() === this.#record.members?.join()) return;
-    this.#change({ members });
-    this.#options.onStanding();
-  }
-
-  /** A person without a device can still return with the phrase. */
-  #noteSeats({ system }: Store): void {
-    const { guests: before = [] } = this.#record;
-    if (before.length === 0 || this.#isRootRecovering) return;
-    const present = new Set(
-      [...system.memberKeys(), ...system.recoveryKeys()].map((key) => toHex(system.personOf(key))),
-    );
-    if (before.every(({ person, isPresent }) => present.has(person) === isPresent)) return;
-    this.#change({ guests: before.map((seat) => ({ ...seat, isPresent: present.has(seat.person) })) });
-    this.#options.onStanding();
-  }
-
-  /** The operator reads the sizes from the records on disk. */
-  #noteSize(): void {
-    const { bytes } = this.#record;
-    if (Math.abs(bytes - this.#savedBytes) <= this.#savedBytes * SIZE_TOLERANCE) return;
-    this.#savedBytes = bytes;
-    this.#options.onStanding();
   }
 
   async #dropDestroyed(): Promise<void> {
@@ -516,14 +436,8 @@ export class Team {
     return this.#root?.system.statusOf(genesisHash)?.status !== weaver.Status.DESTROYED;
   }
 
-  #change(changes: Partial<TeamRecord>): void {
-    this.#options.registry.put({ ...this.#record, ...changes });
-  }
-
   get #record(): TeamRecord {
-    const record = this.#options.registry.get(this.#id);
-    if (record === undefined) throw new LatticeError("closed", "the team was dropped");
-    return record;
+    return this.#standing.record;
   }
 
   get #rootEntry(): Entry | undefined {
