@@ -6,7 +6,7 @@
  * import `#device` gives the default one, in IndexedDB for a page and in a folder for Node. So the calls are the same
  * on both.
  */
-import { addPolyfills, defaultDevice, previewPlace } from "#device";
+import { addPolyfills, defaultDevice, previewPlace, warnOfUnknownOptions } from "#device";
 import { checkType, windowMsOf } from "@lattice/handle";
 import { checkOptions } from "@lattice/model";
 import { appAccount } from "./account/app-account.ts";
@@ -44,6 +44,7 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
 /** `defaultPlace` is the argument of `app.on`. A *place* is a `device`, a `folder` or a `database`. */
 function appOn(schema: AppSchema, defaultPlace: OpenOptions): App {
   checkSchema(schema);
+  warnOfUnknownOptions(defaultPlace);
   const { tables, presence, window, keeperToken, types } = schema;
   const schemas = tableSchemasOf(tables);
   const forAccount = schema.account && { isForAccount: true };
@@ -58,6 +59,7 @@ function appOn(schema: AppSchema, defaultPlace: OpenOptions): App {
 
   const teamOptions = async (given: OpenOptions = {}): Promise<TeamOptions> => {
     checkOptions("an app", given, { folder: "string?", database: "string?", device: "object?" });
+    warnOfUnknownOptions(given);
     if (signOutEnd !== undefined) await signOutEnd;
     // If the call names a place, the default is ignored as a whole, because a default `device` would win over the
     // call's `folder`. If it names none, the default is spread last, so that an undefined option does not erase it.

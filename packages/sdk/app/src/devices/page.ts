@@ -93,6 +93,9 @@ export function previewPlace({ database = DEFAULT_DATABASE }: PlaceOptions): Pre
   };
 }
 
+/** A page has no network options to misplace, so its first visit does not load this check. */
+export function warnOfUnknownOptions(_options: object | undefined): void {}
+
 /** A page draws what its subscribers get. */
 export const SUBSCRIBERS_GET_PREVIEW: boolean = true;
 
