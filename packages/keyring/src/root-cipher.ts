@@ -1,9 +1,10 @@
 /** Encrypts a root store and all stores below it, and writes the keys that this needs (encryption.md §3 to §5). Driver. */
-import { equalBytes, LatticeError, toHex, utf8, type Random } from "@lattice/model";
+import { equalBytes, LatticeError, retryableImport, toHex, utf8, type Random } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { keySourceOf, type Cipher, type Origin } from "@lattice/kernel/internal";
 import type { weaver } from "@lattice/proto";
 import type { Presence, StoreType } from "@lattice/store";
+import type { RootCircles } from "./circles/root-circles.ts";
 import { hiddenPresence } from "./hidden-presence.ts";
 import { Keyring, type KeyringOptions } from "./keyring.ts";
 import { NAMES_CACHED_MAX } from "./limits.ts";
@@ -21,12 +22,16 @@ export interface RootCipherOptions extends KeyringOptions {
   readonly mayWriteUnasked?: () => boolean;
 }
 
+// Most teams have no circles, so a page loads their code on first use.
+const importCircles = retryableImport(() => import("./circles/root-circles.ts"));
+
 export class RootCipher implements Cipher {
   readonly #options: RootCipherOptions;
   readonly #types = new WeakMap<StoreType, StoreType>();
   readonly #names = new Map<string, string>();
   readonly #nonces: Random;
   #keyring: Keyring | undefined;
+  #circles: RootCircles | undefined;
   /** A store applies its own write right after it has sealed it. */
   #lastWrite:
     | { readonly sealed: Uint8Array; readonly plain: Uint8Array; readonly origin: Origin }
@@ -42,6 +47,17 @@ export class RootCipher implements Cipher {
       throw new LatticeError("failed-precondition", "the root store is not open");
     return this.#keyring;
   }
+
+  /** Undefined until `circles` has loaded them. */
+  get loadedCircles(): RootCircles | undefined {
+    return this.#circles;
+  }
+
+  readonly circles = (): RootCircles | Promise<RootCircles> =>
+    this.#circles ??
+    importCircles().then(
+      ({ RootCircles }) => (this.#circles ??= new RootCircles(this.keyring, this.#options)),
+    );
 
   /** Returns the type with which to create or open an encrypted store. */
   typeOf<Client>(plain: StoreType<Client>): StoreType<Client> {

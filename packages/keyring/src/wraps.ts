@@ -48,21 +48,18 @@ export function wrap(key: StoreKey, identity: PubKey): Uint8Array {
 }
 
 /** Undefined unless the op has a wrap for this recipient, with the key that its id promises. */
-export function unwrap(
-  { id, wraps }: keys.Key,
-  { identity, pair }: Recipient,
-  root: Hash,
-): StoreKey | undefined {
+export function unwrap(op: keys.Key, { identity, pair }: Recipient, root: Hash): StoreKey | undefined {
+  const found = wrapFor(op, identity);
+  const bytes = found && open(pair, found.subarray(HINT_BYTES), { info: infoOf(root, op.id, identity) });
+  const key = bytes && new StoreKey(bytes, root);
+  return key !== undefined && equalBytes(key.id, op.id) ? key : undefined;
+}
+
+/** The first wrap that claims to be for this identity. No other is tried, or one op could cost thousands of attempts. */
+export function wrapFor({ id, wraps }: keys.Key, identity: PubKey): Uint8Array | undefined {
   const hint = hintOf(id, identity);
-  for (let at = 0; at + WRAP_BYTES <= wraps.length; at += WRAP_BYTES) {
-    if (!equalBytes(wraps.subarray(at, at + HINT_BYTES), hint)) continue;
-    const bytes = open(pair, wraps.subarray(at + HINT_BYTES, at + WRAP_BYTES), {
-      info: infoOf(root, id, identity),
-    });
-    const key = bytes && new StoreKey(bytes, root);
-    // Only the first is tried, or one op could cost thousands of attempts.
-    return key !== undefined && equalBytes(key.id, id) ? key : undefined;
-  }
+  for (let at = 0; at + WRAP_BYTES <= wraps.length; at += WRAP_BYTES)
+    if (equalBytes(wraps.subarray(at, at + HINT_BYTES), hint)) return wraps.subarray(at, at + WRAP_BYTES);
   return undefined;
 }
 

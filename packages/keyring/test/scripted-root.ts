@@ -2,7 +2,7 @@
 import type { KeySource } from "@lattice/kernel/internal";
 import { bytesKey, concatBytes, type IntentionId } from "@lattice/model";
 import type { keys } from "@lattice/proto";
-import { isUncut } from "@lattice/systemstore";
+import { isUncut, mayAdminister, roleOfSystemOp } from "@lattice/systemstore";
 import { FakeRandom } from "@lattice/testkit";
 import { SEED } from "../../../test/harness/effort.ts";
 import { keyOf, seedOf, SystemScript } from "../../../test/harness/system-script.ts";
@@ -24,6 +24,8 @@ export class ScriptedRoot extends SystemScript {
     isOnDisk: (id) => !this.unsaved.values().some((each) => bytesKey(each) === bytesKey(id)),
     isUncut: ({ author, id }) =>
       isUncut(this.system.standingOf(author), this.context.ancestry.positionOf(id)),
+    isByAdmin: ({ author, id }) =>
+      mayAdminister(roleOfSystemOp(this.system.standingOf(author)!, this.context.ancestry.positionOf(id))),
     settle: async () => {
       await Promise.resolve();
       this.isBehind = false;

@@ -1,5 +1,6 @@
 import type { FileRef, Hash, IntentionId, PubKey } from "@lattice/model";
 import type { Cache } from "./cache.ts";
+import type { Circles } from "./circles.ts";
 import type { Presence } from "./presence.ts";
 import type { AuthorRole, Op, StateReader } from "./state.ts";
 
@@ -23,6 +24,8 @@ export interface QueryContext<Payload> {
   readonly cached: <Value>(cache: Cache<Payload, Value>) => Value;
   /** A method that only sets presence is a query, so readers may call it too. */
   readonly presence: Presence;
+  /** Only for our own types, and only in an encrypted store. The first call loads code, and only that gives a promise. */
+  readonly circles?: (() => Circles | Promise<Circles>) | undefined;
   /**
    * Lets other work run, between the steps of a long method. The state may change meanwhile, but it is never half rebuilt
    * afterwards. Absent if the method cannot be interrupted.

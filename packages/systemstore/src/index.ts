@@ -40,6 +40,7 @@ export {
   verifyConsent,
   verifyStandingConsent,
 } from "./people/consent.ts";
+export { Affiliations } from "./people/affiliations.ts";
 export { signUse, verifyUse } from "./people/ticket-use.ts";
 export { mayEndGrant, mayRevoke } from "./may-revoke.ts";
 export { Newcomers } from "./people/newcomers.ts";

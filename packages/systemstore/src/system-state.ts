@@ -360,6 +360,11 @@ export class SystemState implements RoleSource {
     return (this.#read.table("system-ops") as { version?: number }).version;
   }
 
+  /** Yields the ids of all system ops in order. It decodes none, so it is much cheaper than `ops`. */
+  *opIds(): Iterable<IntentionId> {
+    for (const [id] of this.#read.table("system-ops").range()) yield id as IntentionId;
+  }
+
   /** Yields all system ops in the order of their ids. */
   *ops(): Iterable<SystemOpAt & { readonly void: string }> {
     for (const [id, stored] of this.#read.table("system-ops").range()) {

@@ -1,6 +1,6 @@
 /** What the kernel needs to encrypt a store (encryption.md). It holds no keys itself. */
 import type { weaver } from "@lattice/proto";
-import type { Presence, StoreType } from "@lattice/store";
+import type { Presence, QueryContext, StoreType } from "@lattice/store";
 
 /** Encryption makes a payload, a chunk or a part of a snapshot this much longer. */
 export const SEALED_EXTRA_BYTES = 60;
@@ -11,7 +11,7 @@ export interface Origin {
   readonly storeId: Uint8Array;
   readonly author?: Uint8Array;
   /** Default: a payload. */
-  readonly purpose?: "name" | "presence" | "file" | "snapshot" | "account";
+  readonly purpose?: "name" | "presence" | "file" | "snapshot" | "account" | "circle";
 }
 
 /** One serves a root and all stores below it. */
@@ -38,6 +38,8 @@ export interface Cipher {
   openName(name: string): string;
   /** Returns a view of a board that holds only encrypted values. */
   hidePresence(board: Presence, origin: Required<Pick<Origin, "storeId" | "author">>): Presence;
+  /** The circles of the root, for the methods of its stores. */
+  readonly circles?: QueryContext<unknown>["circles"];
 }
 
 /** With a cipher, the type is that of an encrypted store. */

@@ -21,6 +21,8 @@ export interface KeySource {
   isOnDisk(id: IntentionId): boolean;
   /** Whether its author had a role, and no revocation has cut it. A step down does not matter, because a thief can date one back. */
   isUncut(op: Written): boolean;
+  /** Whether its author was an admin, and no revocation has cut it. */
+  isByAdmin(op: Written): boolean;
   /** Resolves when all ops so far are folded and on disk. */
   settle(): Promise<void>;
 }
@@ -41,6 +43,7 @@ export function keySourceOf(root: Store): KeySource {
     isOnDisk: (id) => (log.wseqOf(id) ?? Infinity) <= root.durableWseq,
     isUncut: ({ id, author }) =>
       isUncut(root.system.standingOf(author), replica.projection.lineage.positionOf(id)),
+    isByAdmin: (op) => isByAdmin(root, op),
     async settle() {
       await root.state?.rebuilt();
       await root.reconsider();

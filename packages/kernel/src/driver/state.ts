@@ -37,6 +37,7 @@ import type {
   StreamContext,
   Submitted,
 } from "@lattice/store";
+import { cipherOf } from "../base/cipher.ts";
 import { appliedWrites } from "./applied-writes.ts";
 import { assertMayCall, ownRole } from "./call-permission.ts";
 import { decodeOps } from "../state/decode-ops.ts";
@@ -135,6 +136,7 @@ export class State<Client = unknown> {
       },
       cached: (cache) => this.#caches.get(cache),
       presence: options.presence,
+      circles: cipherOf(options)?.circles,
       pause: async () => {
         await pause(options.clock, 0);
         options.assertOpen();

@@ -1,0 +1,197 @@
+/** The circles of one encrypted root, as one device sees them (circles.md). Driver. */
+import { Broadcast, bytesKey, equalBytes, LatticeError, type PubKey, type Random } from "@lattice/model";
+import type { weaver } from "@lattice/proto";
+import { circleIdOf, sortedPeople, type CircleAddress, type Circles } from "@lattice/store/internal/circles";
+import { mayAdminister, type SystemOpAt } from "@lattice/systemstore";
+import type { Keyring } from "../keyring.ts";
+import { noncePool } from "../nonce-pool.ts";
+import { wrap, type Recipient } from "../wraps.ts";
+import { addressProblem } from "./address.ts";
+import { CircleLog } from "./circle-log.ts";
+import { toCircleOp, type Note } from "./circle-note.ts";
+import { SealedCircle, type CircleHost, type RootView } from "./sealed-circle.ts";
+import { TeamView } from "./team-view.ts";
+
+export interface RootCirclesOptions {
+  readonly self: Recipient;
+  readonly random: Random;
+  /** Adds an op to the root's log at once, and resolves when it is on disk. */
+  readonly write: (op: weaver.SystemOp) => Promise<unknown>;
+  /** A simulation passes one that remembers its results. */
+  readonly wrap?: typeof wrap;
+}
+
+/** The root as it was last read. */
+interface Read {
+  readonly view: RootView;
+  /** Undefined if the root must be read again. */
+  version?: number | undefined;
+  readonly memberOpCount?: number;
+}
+
+export class RootCircles implements Circles {
+  readonly #rootKeys: Keyring;
+  readonly #options: RootCirclesOptions;
+  readonly #log: CircleLog;
+  readonly #host: CircleHost;
+  /** By id. */
+  readonly #circles = new Map<string, SealedCircle>();
+  readonly #changes = new Broadcast<true>({ pendingMax: 1, gap: () => true });
+  #last: Read | undefined;
+
+  constructor(rootKeys: Keyring, options: RootCirclesOptions) {
+    this.#rootKeys = rootKeys;
+    this.#options = options;
+    this.#log = new CircleLog(rootKeys);
+    this.#host = {
+      self: options.self.identity,
+      identities: new Set([options.self]),
+      random: options.random,
+      nonces: noncePool(options.random),
+      wrap: options.wrap ?? wrap,
+      read: () => this.#read(),
+      write: (note) => this.#write(note),
+    };
+  }
+
+  get(address: CircleAddress): SealedCircle {
+    const problem = addressProblem(address);
+    if (problem !== undefined) throw new LatticeError("invalid-argument", problem);
+    return this.#circle(circleIdOf(address), address);
+  }
+
+  find(id: Uint8Array): SealedCircle | undefined {
+    const notes = this.#read().circles.get(bytesKey(id));
+    const circle = notes && this.#circle(id, notes.address);
+    return circle?.view.exists === true ? circle : undefined;
+  }
+
+  /** The named circles, and the lists of this device's person, in the order of their first notes. */
+  visible(): SealedCircle[] {
+    const { source, circles } = this.#read();
+    const person = source.system.personOf(this.#host.self);
+    const isVisible = (address: CircleAddress): boolean =>
+      "name" in address || address.people.some((each) => equalBytes(each, person));
+    const addresses = circles.values().map(({ address }) => address);
+    const all = addresses.filter(isVisible).map((address) => this.get(address));
+    return all.filter(({ view }) => view.exists).toArray();
+  }
+
+  changes(signal: AbortSignal): AsyncIterable<unknown> {
+    return this.#changes.subscribe(signal);
+  }
+
+  /** Call this after the root's system ops or keys have changed. */
+  noteChange(): void {
+    if (this.#last !== undefined) this.#last.version = undefined;
+    this.#changes.publish(true);
+  }
+
+  /** Adds a person to a named circle, or removes them. Resolves to false if there was nothing to change. */
+  async setPerson(name: string, person: PubKey, { isIn }: { readonly isIn: boolean }): Promise<boolean> {
+    const circle = this.get({ name });
+    await this.#caughtUp();
+    const { source, team } = this.#read();
+    if (!mayAdminister(source.system.roleNow(this.#host.self)))
+      throw new LatticeError("permission-denied", "only admins choose the people of a circle: ask one");
+    if (isIn && team.presentKeysOf(person).length === 0)
+      throw new LatticeError("not-found", "that person is not in the team: invite them first");
+    if (isIn && circle.view.people.some((each) => equalBytes(each, person))) return false;
+    // A removal is also written for a former person, because it must win against an addition that is still on its way.
+    if (!isIn && !circle.view.everPeople.some((each) => equalBytes(each, person))) return false;
+
+    const content: Note["content"] = isIn
+      ? { oneofKind: "added", added: person }
+      : { oneofKind: "removed", removed: person };
+    await this.#write({ address: circle.address, content });
+    return true;
+  }
+
+  /** The circles in which this device holds a key that a recipient lacks. */
+  withDueKey(): SealedCircle[] {
+    return this.visible().filter((circle) => circle.sharingOffers() === undefined);
+  }
+
+  /** The ops that a person's other devices and phrases need for all keys that this device holds. Undefined while a key is due. */
+  sharingOps(): Pick<SystemOpAt, "id" | "author">[] | undefined {
+    const lists = this.visible().map((circle) => circle.sharingOffers());
+    if (lists.includes(undefined)) return undefined;
+    return lists.flatMap((offers) => offers!.map(({ opId, author }) => ({ id: opId, author })));
+  }
+
+  /** Writes the keys that are due. Returns how many. */
+  async passKeysOn(): Promise<number> {
+    for (let count = 0; ;) {
+      await this.#caughtUp();
+      const due = this.withDueKey();
+      if (due.length === 0) return count;
+      await Promise.all(due.map((circle) => circle.writeKey()));
+      count += due.length;
+    }
+  }
+
+  /**
+   * Opens keys with a recovery key too, until the returned function is called. They outlast a restart only if the device
+   * writes the keys that are then due.
+   */
+  borrow(identity: Recipient): () => void {
+    const { identities } = this.#host;
+    identities.add(identity);
+    this.noteChange();
+    for (const circle of this.visible()) circle.openWith(identity);
+    return () => {
+      try {
+        this.visible();
+      } finally {
+        identities.delete(identity);
+      }
+    };
+  }
+
+  #circle(id: Uint8Array, given: CircleAddress): SealedCircle {
+    const name = bytesKey(id);
+    if (!this.#circles.has(name)) {
+      const address = "name" in given ? { name: given.name } : { people: sortedPeople(given.people) };
+      this.#circles.set(name, new SealedCircle(id.slice(), address, this.#host));
+    }
+    return this.#circles.get(name)!;
+  }
+
+  /** Waits until the system table shows all ops of the log, such as a removal. */
+  async #caughtUp(): Promise<void> {
+    while (this.#rootKeys.source.isBehind()) await this.#rootKeys.source.settle();
+  }
+
+  async #write(note: Note): Promise<void> {
+    const { self, random, write } = this.#options;
+    // Below level 4, the maker of an invite can add a device to its user.
+    if (!this.#rootKeys.source.system.hasTickets())
+      throw new LatticeError(
+        "failed-precondition",
+        "circles need store level 4: an admin must upgrade the team",
+      );
+    // All members have the first key. With a later one, a device could miss a removal and still see the keys after it.
+    const key = this.#rootKeys.firstKey();
+    if (key === undefined)
+      throw new LatticeError("unavailable", "this node lacks the keys of the store: sync with a member");
+    await write(toCircleOp(note, { key, author: self.identity }, random));
+  }
+
+  #read(): RootView {
+    const { source } = this.#rootKeys;
+    const version = source.version();
+    const last = this.#last;
+    const isSameSource = last?.view.source === source;
+    if (isSameSource && version !== undefined && version === last.version) return last.view;
+
+    const { circles, memberOps, hasLost } = this.#log.read();
+    const hasSameMembers = isSameSource && !hasLost && memberOps.length === last.memberOpCount;
+    const team = hasSameMembers ? last.view.team : new TeamView(source.system, memberOps);
+    const lossCount = (last?.view.lossCount ?? 0) + Number(hasLost);
+    const view = { source, team, circles, lossCount };
+    // A system table that is behind its ops may still change without them.
+    const isFinal = !source.isBehind();
+    this.#last = isFinal ? { view, version, memberOpCount: memberOps.length } : { view };
+    return view;
+  }
+}
