@@ -28,7 +28,7 @@ const NODE_FLOORS: Floors = [
   ["features/membership/account"],
 
   // Features that bring a whole team to a node.
-  ["features/membership/joining", "features/history/copy"],
+  ["features/membership/joining", "features/history/copy", "features/secrecy/circles"],
   ["features/secrecy/encryption", "features/history/backup"],
 
   // Features that depend on who is a member.

@@ -7,6 +7,7 @@
 import type { FileRef } from "@lattice/model/file-ref";
 import type {
   AccountStatus,
+  CircleInfo,
   Holding,
   JoinProgress,
   InviteInfo,
@@ -70,6 +71,7 @@ export interface Handlers {
   /** The keepers' keys, each with whether this device is connected to it. */
   watchKeepers(store: string, signal: AbortSignal): AsyncIterable<Record<string, boolean>>;
   watchNotices(request: { store: string; sinceMs: number }, signal: AbortSignal): AsyncIterable<NoticeInfo>;
+  watchCircles(store: string, signal: AbortSignal): AsyncIterable<CircleInfo[]>;
   invite(request: InviteRequest, signal: AbortSignal): Promise<string>;
   inviteGroup: Handlers["invite"];
   invites(request: { store: string }): Promise<InviteInfo[]>;

@@ -22,6 +22,7 @@ import type {
   InviteInfo,
   InviteOptions,
   LeaveOptions,
+  CircleInfo,
   KeeperInfo,
   KeeperOptions,
   MemberInfo,
@@ -198,6 +199,10 @@ export class Handle<Client> implements StoreHandle<Client> {
 
   async *watchNotices({ signal, cursor }: WatchNoticesOptions = {}): AsyncGenerator<NoticeInfo, void> {
     yield* watchNotices(this.#share.calls, this.id, { signal: this.#share.until(signal), cursor });
+  }
+
+  async *watchCircles({ signal }: SignalOptions = {}): AsyncGenerator<CircleInfo[], void> {
+    yield* this.#share.calls.stream("watchCircles", this.id, { signal: this.#share.until(signal) });
   }
 
   async people(options?: SignalOptions): Promise<PersonWithDevices[]> {

@@ -13,6 +13,7 @@ const READS: readonly string[] = [
   "awaitLink",
   "getAccount",
   "link",
+  "listCircles",
   "listInvites",
   "listKeepers",
 ] satisfies OperationName[];

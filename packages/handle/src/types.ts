@@ -280,6 +280,17 @@ export interface RestoreResult {
   readonly undoMs: number | undefined;
 }
 
+/** A part of a team with rows that only its people can read. */
+export interface CircleInfo {
+  readonly id: string;
+  /** Empty for a list, whose people never change. */
+  readonly name: string;
+  /** Also the former ones. `person` is the id of a person. */
+  readonly people: readonly { readonly person: string; readonly isPresent: boolean }[];
+  /** Whether this device belongs to one of the present people. */
+  readonly isInside: boolean;
+}
+
 /** A notice for this device. A text that its sender has left out is empty. */
 export interface NoticeInfo {
   /** The same on all devices of its recipients. */

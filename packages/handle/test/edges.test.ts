@@ -141,6 +141,9 @@ async function story(edge: Edge, isKeeperUp: boolean) {
   await step("ben", "replacePhrase", { store, ...(await ann.node.newPhrase({})) });
   // Only a team with tables has notices.
   await step("ann", "notify", { store, to: ["ben"], title: "hello" });
+  await step("ann", "setCirclePerson", { store, name: "board", person: "ben", isIn: true });
+  await step("ann", "listCircles", { store });
+  await step("ann", "unlockCircles", { store, phrase });
   await step("ann", "setRole", { store, member: "ben", role: "admin" });
   for (const name of ["revoke", "keepWrites", "readmit"]) await step("ann", name, { store, member: "cara" });
   await step("cara", "leave", { store });
@@ -185,7 +188,7 @@ const DOWN = {
   leaveTeam: "leaving",
   ...allWith("revoke revokeDevice removeFromAccount", "members-offline keeper-unreachable"),
   ...allWith(
-    "setRole readmit keepWrites uninvite replacePhrase addKeeper removeKeeper destroyTeam",
+    "setRole readmit keepWrites uninvite replacePhrase addKeeper removeKeeper destroyTeam setCirclePerson unlockCircles",
     "keeper-unreachable",
   ),
   ...allWith("invite addDevice linkDevice createTeam deleteAccount", "throws keeper-unreachable"),

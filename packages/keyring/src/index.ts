@@ -1,7 +1,8 @@
 export { basisOf, isAboutMembers, recipientsOf } from "./audience.ts";
 export { HeldKeys } from "./held-keys.ts";
-export { keyIn, toSystemOp } from "./key-op.ts";
+export { isCircleOp, keyIn, toSystemOp } from "./key-op.ts";
 export { offerIn } from "./offer.ts";
 export { RootCipher } from "./root-cipher.ts";
 export { keyIdIn, StoreKey } from "./store-key.ts";
+export { hasCircles, loadedCirclesOf, mayOweCircleKeys, usedCirclesOf } from "./used-circles.ts";
 export { recipientOf, wrap, type Recipient } from "./wraps.ts";

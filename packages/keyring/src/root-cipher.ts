@@ -1,9 +1,10 @@
 /** Encrypts a root store and all stores below it, and writes the keys that this needs (encryption.md §3 to §5). Driver. */
-import { equalBytes, LatticeError, retryableImport, toHex, utf8, type Random } from "@lattice/model";
+import { equalBytes, LatticeError, toHex, utf8, type Random } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { keySourceOf, type Cipher, type Origin } from "@lattice/kernel/internal";
 import type { weaver } from "@lattice/proto";
 import type { Presence, StoreType } from "@lattice/store";
+import { loadRootCircles } from "#root-circles";
 import type { RootCircles } from "./circles/root-circles.ts";
 import { hiddenPresence } from "./hidden-presence.ts";
 import { Keyring, type KeyringOptions } from "./keyring.ts";
@@ -22,14 +23,13 @@ export interface RootCipherOptions extends KeyringOptions {
   readonly mayWriteUnasked?: () => boolean;
 }
 
-// Most teams have no circles, so a page loads their code on first use.
-const importCircles = retryableImport(() => import("./circles/root-circles.ts"));
-
 export class RootCipher implements Cipher {
   readonly #options: RootCipherOptions;
   readonly #types = new WeakMap<StoreType, StoreType>();
   readonly #names = new Map<string, string>();
   readonly #nonces: Random;
+  /** The borrowed recovery keys. Once the circles have loaded, each has the function that ends its loan to them. */
+  readonly #circleLoans = new Map<Recipient, (() => void) | undefined>();
   #keyring: Keyring | undefined;
   #circles: RootCircles | undefined;
   /** A store applies its own write right after it has sealed it. */
@@ -55,9 +55,27 @@ export class RootCipher implements Cipher {
 
   readonly circles = (): RootCircles | Promise<RootCircles> =>
     this.#circles ??
-    importCircles().then(
-      ({ RootCircles }) => (this.#circles ??= new RootCircles(this.keyring, this.#options)),
-    );
+    loadRootCircles().then(({ RootCircles }) => {
+      if (this.#circles !== undefined) return this.#circles;
+      this.#circles = new RootCircles(this.keyring, this.#options);
+      for (const identity of this.#circleLoans.keys()) this.#lendToCircles(identity);
+      return this.#circles;
+    });
+
+  /** Opens the keys of the root and of its circles with a recovery key too, until the returned function is called. */
+  borrow(identity: Recipient): () => void {
+    const giveBack = this.keyring.borrow(identity);
+    this.#lendToCircles(identity);
+    return () => {
+      const end = this.#circleLoans.get(identity);
+      this.#circleLoans.delete(identity);
+      try {
+        giveBack();
+      } finally {
+        end?.();
+      }
+    };
+  }
 
   /** Returns the type with which to create or open an encrypted store. */
   typeOf<Client>(plain: StoreType<Client>): StoreType<Client> {
@@ -143,6 +161,10 @@ export class RootCipher implements Cipher {
     const key = this.keyring.firstKey();
     if (key !== undefined) return toHex(key.derive("child", utf8(name)));
     throw new LatticeError("unavailable", "this node lacks the keys of the store: sync with a member");
+  }
+
+  #lendToCircles(identity: Recipient): void {
+    this.#circleLoans.set(identity, this.#circles?.borrow(identity));
   }
 
   #keyOf(sealed: Uint8Array): StoreKey | undefined {

@@ -277,6 +277,11 @@ export class NodeCore implements AsyncDisposable {
     return this.#parts.encryption.keepers;
   }
 
+  /** See `Encryption.unlockCircles`. */
+  unlockCircles(phrase: string): Promise<void> {
+    return this.#parts.encryption.unlockCircles(phrase);
+  }
+
   /** The account of this node's person, which need not exist yet. */
   async account(): Promise<Account> {
     await this.whenStarted();

@@ -7,6 +7,7 @@ import { keeperLacks } from "../keepers/holders.ts";
 import { watchLateDevices } from "../members/late-devices.ts";
 import { account } from "./account.ts";
 import { betweenSwitches } from "./between-switches.ts";
+import { circles } from "./circles.ts";
 import { invites } from "./invites.ts";
 import { keepers } from "./keepers.ts";
 import { members } from "./members.ts";
@@ -18,7 +19,7 @@ import type { OperationName, ReplyOf, RequestOf } from "./signatures.ts";
 type Table<Names extends OperationName> = { readonly [Name in Names]: Operation<Name> };
 type Outcome<Name extends OperationName> = Promise<WithReasons<ReplyOf<Name>>>;
 
-export const OF_STORES = { ...members, ...invites, ...notices, ...keepers };
+export const OF_STORES = { ...members, ...invites, ...notices, ...keepers, ...circles };
 export const OF_NODE = { ...person, ...account };
 export const OPERATIONS: Table<OperationName> = { ...OF_STORES, ...OF_NODE };
 
@@ -50,17 +51,30 @@ export async function runOperation<Name extends OperationName>(
   await node.whenAllSwitched();
   caller.signal.throwIfAborted();
   const { store, dryRun } = request as { store?: string; dryRun?: boolean };
-  if (kind === "write" || dryRun === true) return await run();
+  if (dryRun === true) return await run();
+  if (kind === "write") return await withUnlocking(node, request, run);
   // A cut can take the name of the store away, so this comes first.
   const roots = store === undefined ? node.people.roots() : [node.rootOf(node.open(store))];
   const lateDevices = roots.map(watchLateDevices);
-  const reply = await run();
+  const reply = await withUnlocking(node, request, run);
   // The caller may stop the node next, and other members learn of a change only from a keeper. This waits a few seconds at most.
   const untold = await Promise.all(roots.map((root) => warnOfUntoldKeepers(node, root)));
   const warnings = [...untold.flat(), ...lateDevices.flatMap((warn) => warn())];
   // Several roots may have the same keeper.
   const byText = new Map(warnings.map((warning) => [say(warning), warning]));
   for (const warning of byText.values()) (reply as { warnings: Reason[] }).warnings.push(warning);
+  return reply;
+}
+
+/** Each use of a phrase also opens the circles that wait for it. That comes last, because a refusal must change nothing. */
+async function withUnlocking<Reply>(
+  node: NodeCore,
+  request: object,
+  run: () => Promise<Reply>,
+): Promise<Reply> {
+  const reply = await run();
+  const { phrase, oldPhrase } = request as { phrase?: string; oldPhrase?: string };
+  for (const each of [phrase, oldPhrase]) if (each) await node.unlockCircles(each);
   return reply;
 }
 

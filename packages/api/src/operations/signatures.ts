@@ -14,6 +14,7 @@ export interface Topics {
   invites: "invite" | "addDevice" | "listInvites" | "uninvite" | "link";
   keepers: "addKeeper" | "removeKeeper" | "listKeepers" | "setPush";
   notices: "notify";
+  circles: "listCircles" | "setCirclePerson" | "unlockCircles";
   person: "newPhrase" | "createPerson" | "replacePhrase" | "renamePerson";
   account:
     | "createTeam"

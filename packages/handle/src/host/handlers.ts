@@ -144,6 +144,12 @@ function plainHandlers(host: Host): Handlers {
       watch(host, id, { signal, causes: [], read: (store) => membersOf(node, store) }),
     watchKeepers: (id, signal) => watchKeepers(host, id, signal),
     watchNotices: (request, signal) => watchNotices(node, request, signal),
+    watchCircles: (store, signal) =>
+      watch(host, store, {
+        signal,
+        causes: [],
+        read: async () => (await operate("listCircles", { store })).circles,
+      }),
     rename: renaming(false),
     renamePerson: renaming(true),
     upgrade: repeatable(async (store) => {

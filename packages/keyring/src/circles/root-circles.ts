@@ -1,4 +1,5 @@
 /** The circles of one encrypted root, as one device sees them (circles.md). Driver. */
+import type { KeySource } from "@lattice/kernel/internal";
 import { Broadcast, bytesKey, equalBytes, LatticeError, type PubKey, type Random } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { circleIdOf, sortedPeople, type CircleAddress, type Circles } from "@lattice/store/internal/circles";
@@ -9,6 +10,7 @@ import { wrap, type Recipient } from "../wraps.ts";
 import { addressProblem } from "./address.ts";
 import { CircleLog } from "./circle-log.ts";
 import { toCircleOp, type Note } from "./circle-note.ts";
+import { CircleView } from "./circle-view.ts";
 import { SealedCircle, type CircleHost, type RootView } from "./sealed-circle.ts";
 import { TeamView } from "./team-view.ts";
 
@@ -91,9 +93,8 @@ export class RootCircles implements Circles {
   async setPerson(name: string, person: PubKey, { isIn }: { readonly isIn: boolean }): Promise<boolean> {
     const circle = this.get({ name });
     await this.#caughtUp();
-    const { source, team } = this.#read();
-    if (!mayAdminister(source.system.roleNow(this.#host.self)))
-      throw new LatticeError("permission-denied", "only admins choose the people of a circle: ask one");
+    this.assertMaySetPeople();
+    const { team } = this.#read();
     if (isIn && team.presentKeysOf(person).length === 0)
       throw new LatticeError("not-found", "that person is not in the team: invite them first");
     if (isIn && circle.view.people.some((each) => equalBytes(each, person))) return false;
@@ -105,6 +106,26 @@ export class RootCircles implements Circles {
       : { oneofKind: "removed", removed: person };
     await this.#write({ address: circle.address, content });
     return true;
+  }
+
+  assertMaySetPeople(): void {
+    if (!mayAdminister(this.#rootKeys.source.system.roleNow(this.#host.self)))
+      throw new LatticeError("permission-denied", "only admins choose the people of a circle: ask one");
+  }
+
+  /** The people who would be back in a named circle if these ops were cut. */
+  returningIf(isCut: (op: Pick<SystemOpAt, "id" | "author">) => boolean): { name: string; person: PubKey }[] {
+    const { source, team, circles } = this.#read();
+    const afterCut: KeySource = { ...source, isByAdmin: (op) => source.isByAdmin(op) && !isCut(op) };
+    return [...circles.values()].flatMap((notes) => {
+      const { address } = notes;
+      if (!("name" in address)) return [];
+      const present = new Set(this.get(address).view.people.map(bytesKey));
+      const returning = new CircleView(notes, team, afterCut).people.filter(
+        (each) => !present.has(bytesKey(each)),
+      );
+      return returning.map((person) => ({ name: address.name, person }));
+    });
   }
 
   /** The circles in which this device holds a key that a recipient lacks. */

@@ -20,6 +20,7 @@ import { CircleKeyring } from "./circle-keyring.ts";
 import type { CircleNotes } from "./circle-log.ts";
 import type { Note } from "./circle-note.ts";
 import { CircleView } from "./circle-view.ts";
+import { hasWrapForAny, strandedKeys } from "./stranded-keys.ts";
 import type { TeamView } from "./team-view.ts";
 
 /** The root at one moment. Any change of it makes a new object. */
@@ -111,6 +112,10 @@ export class SealedCircle implements Circle {
     return this.#missing.size > 0;
   }
 
+  missingKeyCount(): number {
+    return this.#missing.size;
+  }
+
   lacksKeyOf(sealed: Uint8Array): boolean {
     const keyId = keyIdIn(sealed);
     return keyId !== undefined && this.#missing.has(bytesKey(keyId));
@@ -129,6 +134,13 @@ export class SealedCircle implements Circle {
         isPhrase: system.kindOf(key) === KeyKind.RECOVERY,
         isInside: view.isRecipient(key),
       }));
+  }
+
+  /** Whether a person can open a key that none of the circle's present people seems to have. It also works outside the circle. */
+  dependsOn(person: PubKey): boolean {
+    const { root, view } = this.#current;
+    const keys = root.team.presentKeysOf(person);
+    return strandedKeys(view, root.source.system).some((key) => hasWrapForAny(key, keys));
   }
 
   /** See `CircleKeyring.sharingOffers`. An outsider has nothing to share. */

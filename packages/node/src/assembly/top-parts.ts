@@ -47,6 +47,8 @@ export function makeTopParts(
     logged,
     // The account is built on keepers, which treat one differently if it holds the account only as a guest.
     account: { isGuest: (root, keeper) => account.isGuest(root, keeper) },
+    // The account keeps the phrases of earlier ones, which may open circles.
+    withFormerPhrases: (phrase) => account.withFormerPhrases(phrase),
   });
 
   const admissions = new Admissions({

@@ -42,6 +42,7 @@ test("the methods that would outlast an unpairing are closed", () => {
     "SaveAccount",
     "SetPush",
     "ShowPhrase",
+    "UnlockCircles",
     "WebLink",
   ]);
   expect(namesOf("deny-phrase").sort()).toEqual(["CopyTeam", "CreateTeam", "Join", "JoinTeam"]);

@@ -19,6 +19,7 @@ const NEEDS_ONE_TEAM: readonly string[] = [
   "watchHoldings",
   "watchKeepers",
   "watchNotices",
+  "watchCircles",
   "call",
   "subscribe",
 ] satisfies CallName[];

@@ -20,6 +20,7 @@ type Functions = Record<PropertyKey, (...args: unknown[]) => unknown>;
 const STREAMS: ReadonlySet<PropertyKey> = new Set([
   "watchStatus",
   "watchNotices",
+  "watchCircles",
   ...rowsService.service.methods.flatMap(({ localName, serverStreaming }) =>
     serverStreaming ? localName : [],
   ),

@@ -42,7 +42,12 @@ import { ensureAccount } from "./ensure-account.ts";
 import { deliverEnding } from "./leaving/deliver-ending.ts";
 import type { LeaveRequest } from "./leaving/leave-request.ts";
 import { assertMaySignOut, hasLeftTeam, stepDown } from "./leaving/sign-out.ts";
-import { lostRecoveryKeys, newerRecoveryKeys, seniorPhrase } from "./move/former-phrases.ts";
+import {
+  lostRecoveryKeys,
+  newerRecoveryKeys,
+  seniorPhrase,
+  withFormerPhrases,
+} from "./move/former-phrases.ts";
 import type { MoveRequest } from "./move/move-request.ts";
 import { Move } from "./move/move.ts";
 import { pendingMove } from "./move/pending-move.ts";
@@ -177,6 +182,11 @@ export class Account {
    */
   seniorPhrase(root: Store, phrase: string): string {
     return seniorPhrase(this.#own.notes, root, phrase);
+  }
+
+  /** Returns the phrase, and those of earlier accounts that it opens. */
+  withFormerPhrases(phrase: string): string[] {
+    return withFormerPhrases(this.#own.notes, phrase);
   }
 
   /** Yields whenever the teams or the devices may have changed. */

@@ -4,6 +4,7 @@
  * Each root has one cipher, which its children share. The kernel calls it for whatever it writes and reads. The rest is here:
  *
  *   KeyDistributor  passes keys on, and names this node
+ *   PhraseLoans     opens keys with a phrase for a few minutes
  *   Locks           reports writes whose key is missing, and gives them their effect when it comes
  *   keyScreen       lets the keys of a peer arrive before the writes that need them
  *   Keepers         adds and removes keepers
@@ -11,22 +12,20 @@
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
-import { recipientOf, RootCipher, type Recipient } from "@lattice/keyring";
+import { hasCircles, recipientOf, RootCipher, type Recipient } from "@lattice/keyring";
 import { bytesKey, LatticeError, type Hash } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
 import { inviteSeed } from "@lattice/systemstore";
 import type { NodeFeature } from "../../../feature.ts";
-import { PHRASE_LOAN_MS } from "../../../limits.ts";
 import { Keepers, type KeepersOptions } from "../keepers/keepers.ts";
 import { TeamFounder, type TeamFounderOptions } from "../keepers/team-founder.ts";
-import { recoveryKeysOf } from "../../membership/people/boxes.ts";
-import { keysOfPhrase, seedInBox } from "../../membership/people/phrase/phrase.ts";
 import { KeyDistributor, mayWriteUnasked, type KeyDistributorOptions } from "./key-distributor.ts";
 import { keyScreen } from "./key-screen.ts";
 import { failIfBroken, Locks, type LocksOptions } from "./locks.ts";
+import { PhraseLoans, type PhraseLoansOptions } from "./phrase-loans.ts";
 
 export interface EncryptionOptions
-  extends KeyDistributorOptions, LocksOptions, KeepersOptions, TeamFounderOptions {
+  extends KeyDistributorOptions, LocksOptions, KeepersOptions, TeamFounderOptions, PhraseLoansOptions {
   readonly seed: Uint8Array | undefined;
   readonly people: { readonly firstLevel: number };
 }
@@ -46,8 +45,7 @@ export class Encryption {
   /** By the genesis hash of the root. A cipher outlasts a rebuild of its root, because the children go on. */
   readonly #ciphers = new Map<string, RootCipher>();
   readonly #arrivals = new WeakMap<Store, readonly (() => Promise<void>)[]>();
-  /** Each function ends the loan of a recovery key. */
-  readonly #loans = new WeakMap<Store, () => void>();
+  readonly #loans: PhraseLoans;
   readonly #distributor: KeyDistributor;
   readonly #locks: Locks;
 
@@ -58,6 +56,7 @@ export class Encryption {
   constructor(options: EncryptionOptions) {
     this.#options = options;
     this.#distributor = new KeyDistributor(options);
+    this.#loans = new PhraseLoans(options);
     this.#locks = new Locks(options);
     this.keepers = new Keepers(options);
     this.founder = new TeamFounder(options, this.keepers);
@@ -105,7 +104,7 @@ export class Encryption {
     const resume = this.#distributor.pause(root);
     const take = async (): Promise<void> => {
       giveBack?.();
-      if (phrase !== undefined) this.#borrowPhrase(root, phrase);
+      if (phrase !== undefined) this.borrowPhrase(root, phrase);
       const unlocking = [root, ...catalog.below(root)].map((each) => this.#locks.unlock(each));
       await Promise.all([...unlocking, this.#distributor.arrive(root, name)]);
     };
@@ -120,32 +119,32 @@ export class Encryption {
     return arrive;
   }
 
+  /** See `PhraseLoans.begin`. */
+  borrowPhrase(root: Store, phrase: string): boolean {
+    return this.#loans.begin(root, phrase);
+  }
+
+  /** See `KeyDistributor.passOnInCircles`. */
+  passCircleKeysOn(root: Store, options?: { readonly isAsked: boolean }): Promise<void> {
+    return this.#distributor.passOnInCircles(root, options);
+  }
+
+  /** Opens the circles of all roots with a phrase that the user has given for something else. Never rejects. */
+  async unlockCircles(phrase: string): Promise<void> {
+    const { catalog, logged } = this.#options;
+    const unlock = async (root: Store): Promise<void> => {
+      if (this.borrowPhrase(root, phrase)) await this.passCircleKeysOn(root);
+    };
+    const roots = catalog.open().filter((store) => store.parent === undefined && hasCircles(store));
+    await Promise.all(roots.map((root) => unlock(root).catch(logged("unlock circles"))));
+  }
+
   /** The removed device may be the last that has some keys, and a removal cuts the writes that are still locked. */
   async #beforeRemoval(root: Store, phrase: string): Promise<void> {
     if (cipherOf(root) === undefined || !root.isOpen) return;
-    this.#borrowPhrase(root, phrase);
+    this.borrowPhrase(root, phrase);
     await this.#distributor.passOn(root);
     await Promise.all([root, ...this.#options.catalog.below(root)].map((each) => this.#locks.unlock(each)));
-  }
-
-  /** The copy that a device has recovered from may be outdated, so that later keys come with its next syncs. */
-  #borrowPhrase(root: Store, phrase: string): void {
-    const { clock } = this.#options;
-    const { keyring } = cipherOf(root) as RootCipher;
-    const loans = recipientsOfPhrase(root, phrase).map((each) => keyring.borrow(each));
-    const giveBack = (): void => {
-      cancel();
-      this.#loans.delete(root);
-      for (const end of loans)
-        try {
-          end();
-        } catch {
-          // The loan has ended, but a closed root cannot be read a last time.
-        }
-    };
-    const cancel = clock.after(PHRASE_LOAN_MS, giveBack);
-    this.#loans.get(root)?.();
-    this.#loans.set(root, giveBack);
   }
 
   async #arriveLate(root: Store): Promise<void> {
@@ -176,15 +175,7 @@ export class Encryption {
   }
 
   #forget(store: Store): void {
-    this.#loans.get(store)?.();
+    this.#loans.end(store);
     if (this.#options.catalog.entryOf(store)?.isDeleting) this.#ciphers.delete(bytesKey(store.genesisHash));
   }
-}
-
-function recipientsOfPhrase(root: Store, phrase: string): Recipient[] {
-  const keys = keysOfPhrase(phrase);
-  return recoveryKeysOf(root.system, root.author).flatMap(({ sealed }) => {
-    const seed = seedInBox(keys, sealed, root.genesisHash);
-    return seed === undefined ? [] : recipientOf(seed);
-  });
 }

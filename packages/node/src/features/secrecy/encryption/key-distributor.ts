@@ -1,7 +1,7 @@
-/** What a member of an encrypted root writes unasked: the keys that others may lack, and its name (encryption.md §3, §5). Service. */
+/** What a member of an encrypted root writes unasked: the keys that others may lack, also those of circles, and its name (encryption.md §3, §5). Service. */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
-import type { RootCipher } from "@lattice/keyring";
+import { hasCircles, loadedCirclesOf, usedCirclesOf, type RootCipher } from "@lattice/keyring";
 import type { Clock, Random } from "@lattice/model";
 import type { Logged } from "../../../error-log.ts";
 import type { NodeFeature } from "../../../feature.ts";
@@ -35,8 +35,15 @@ export class KeyDistributor implements NodeFeature {
 
   /** Writes the keys that are due now. */
   async passOn(root: Store): Promise<void> {
-    if (this.#stateByRoot.has(root) && mayWriteUnasked(root))
-      await (cipherOf(root) as RootCipher).passKeysOn();
+    if (!this.#stateByRoot.has(root) || !mayWriteUnasked(root)) return;
+    await (cipherOf(root) as RootCipher).passKeysOn();
+    await this.passOnInCircles(root);
+  }
+
+  /** Like `passOn`, for the keys of circles alone. If a user has asked for it, it also runs in a restored copy. */
+  async passOnInCircles(root: Store, { isAsked = false } = {}): Promise<void> {
+    const circles = await usedCirclesOf(root);
+    if (isAsked ? mayWrite(root) : mayWriteUnasked(root)) await circles?.passKeysOn();
   }
 
   /** A user has asked for this, so it also runs in a restored copy. Until it has, the keys of a newcomer are only in memory. */
@@ -44,6 +51,7 @@ export class KeyDistributor implements NodeFeature {
     if (!mayWrite(root)) return;
     await (cipherOf(root) as RootCipher).passKeysOn();
     await this.#name(root, name);
+    await this.passOnInCircles(root, { isAsked: true });
   }
 
   /** Does nothing if this node has a name in the store. */
@@ -80,6 +88,16 @@ export class KeyDistributor implements NodeFeature {
 
   stop(): void {
     for (const root of this.#stateByRoot.keys()) this.detach(root);
+  }
+
+  /** The node may have stopped between a change and the keys that it has made due. */
+  onStarted(): Promise<unknown> {
+    const roots = [...this.#stateByRoot.keys()].filter(hasCircles);
+    return Promise.all(roots.flatMap((root) => this.#consider(root) ?? []));
+  }
+
+  onMembersChanged(store: Store): void {
+    if (store.parent === undefined) loadedCirclesOf(store)?.noteChange();
   }
 
   onSystemChanged(store: Store): Promise<void> | undefined {

@@ -25,6 +25,11 @@ import type { DeleteStoreRequest } from "./daemon.ts";
 import type { ArchiveReply } from "./daemon.ts";
 import type { AnnounceMoveRequest } from "./daemon.ts";
 import type { LeaveAsPersonRequest } from "./daemon.ts";
+import type { UnlockCirclesReply } from "./daemon.ts";
+import type { UnlockCirclesRequest } from "./daemon.ts";
+import type { SetCirclePersonReply } from "./daemon.ts";
+import type { SetCirclePersonRequest } from "./daemon.ts";
+import type { ListCirclesReply } from "./daemon.ts";
 import type { Notice } from "./daemon.ts";
 import type { WatchNoticesRequest } from "./daemon.ts";
 import type { NotifyReply } from "./daemon.ts";
@@ -803,6 +808,22 @@ export interface IStoreServiceClient {
      */
     watchNotices(input: WatchNoticesRequest, options?: RpcOptions): ServerStreamingCall<WatchNoticesRequest, Notice>;
     /**
+     * @generated from protobuf rpc: ListCircles
+     */
+    listCircles(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ListCirclesReply>;
+    /**
+     * Only for admins, who need not be in the circle. It can be repeated.
+     *
+     * @generated from protobuf rpc: SetCirclePerson
+     */
+    setCirclePerson(input: SetCirclePersonRequest, options?: RpcOptions): UnaryCall<SetCirclePersonRequest, SetCirclePersonReply>;
+    /**
+     * It also covers the keys that arrive in the next five minutes.
+     *
+     * @generated from protobuf rpc: UnlockCircles
+     */
+    unlockCircles(input: UnlockCirclesRequest, options?: RpcOptions): UnaryCall<UnlockCirclesRequest, UnlockCirclesReply>;
+    /**
      * @generated from protobuf rpc: Leave
      */
     leave(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, Store>;
@@ -1271,87 +1292,112 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
         return stackIntercept<WatchNoticesRequest, Notice>("serverStreaming", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: ListCircles
+     */
+    listCircles(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ListCirclesReply> {
+        const method = this.methods[54], opt = this._transport.mergeOptions(options);
+        return stackIntercept<StoreRequest, ListCirclesReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * Only for admins, who need not be in the circle. It can be repeated.
+     *
+     * @generated from protobuf rpc: SetCirclePerson
+     */
+    setCirclePerson(input: SetCirclePersonRequest, options?: RpcOptions): UnaryCall<SetCirclePersonRequest, SetCirclePersonReply> {
+        const method = this.methods[55], opt = this._transport.mergeOptions(options);
+        return stackIntercept<SetCirclePersonRequest, SetCirclePersonReply>("unary", this._transport, method, opt, input);
+    }
+    /**
+     * It also covers the keys that arrive in the next five minutes.
+     *
+     * @generated from protobuf rpc: UnlockCircles
+     */
+    unlockCircles(input: UnlockCirclesRequest, options?: RpcOptions): UnaryCall<UnlockCirclesRequest, UnlockCirclesReply> {
+        const method = this.methods[56], opt = this._transport.mergeOptions(options);
+        return stackIntercept<UnlockCirclesRequest, UnlockCirclesReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: Leave
      */
     leave(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, Store> {
-        const method = this.methods[54], opt = this._transport.mergeOptions(options);
+        const method = this.methods[57], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, Store>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: LeaveAsPerson
      */
     leaveAsPerson(input: LeaveAsPersonRequest, options?: RpcOptions): UnaryCall<LeaveAsPersonRequest, Store> {
-        const method = this.methods[55], opt = this._transport.mergeOptions(options);
+        const method = this.methods[58], opt = this._transport.mergeOptions(options);
         return stackIntercept<LeaveAsPersonRequest, Store>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: AnnounceMove
      */
     announceMove(input: AnnounceMoveRequest, options?: RpcOptions): UnaryCall<AnnounceMoveRequest, ArchiveReply> {
-        const method = this.methods[56], opt = this._transport.mergeOptions(options);
+        const method = this.methods[59], opt = this._transport.mergeOptions(options);
         return stackIntercept<AnnounceMoveRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Archive
      */
     archive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[57], opt = this._transport.mergeOptions(options);
+        const method = this.methods[60], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Unarchive
      */
     unarchive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[58], opt = this._transport.mergeOptions(options);
+        const method = this.methods[61], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Destroy
      */
     destroy(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[59], opt = this._transport.mergeOptions(options);
+        const method = this.methods[62], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Delete
      */
     delete(input: DeleteStoreRequest, options?: RpcOptions): UnaryCall<DeleteStoreRequest, DeleteStoreReply> {
-        const method = this.methods[60], opt = this._transport.mergeOptions(options);
+        const method = this.methods[63], opt = this._transport.mergeOptions(options);
         return stackIntercept<DeleteStoreRequest, DeleteStoreReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SyncChildren
      */
     syncChildren(input: SyncChildrenRequest, options?: RpcOptions): UnaryCall<SyncChildrenRequest, SyncChildrenReply> {
-        const method = this.methods[61], opt = this._transport.mergeOptions(options);
+        const method = this.methods[64], opt = this._transport.mergeOptions(options);
         return stackIntercept<SyncChildrenRequest, SyncChildrenReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Link
      */
     link(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, LinkReply> {
-        const method = this.methods[62], opt = this._transport.mergeOptions(options);
+        const method = this.methods[65], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, LinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ResumeWrites
      */
     resumeWrites(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ResumeWritesReply> {
-        const method = this.methods[63], opt = this._transport.mergeOptions(options);
+        const method = this.methods[66], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ResumeWritesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListInvites
      */
     listInvites(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListInvitesReply> {
-        const method = this.methods[64], opt = this._transport.mergeOptions(options);
+        const method = this.methods[67], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListInvitesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Uninvite
      */
     uninvite(input: UninviteRequest, options?: RpcOptions): UnaryCall<UninviteRequest, UninviteReply> {
-        const method = this.methods[65], opt = this._transport.mergeOptions(options);
+        const method = this.methods[68], opt = this._transport.mergeOptions(options);
         return stackIntercept<UninviteRequest, UninviteReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -1360,14 +1406,14 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
      * @generated from protobuf rpc: AddKeeper
      */
     addKeeper(input: AddKeeperRequest, options?: RpcOptions): UnaryCall<AddKeeperRequest, AddKeeperReply> {
-        const method = this.methods[66], opt = this._transport.mergeOptions(options);
+        const method = this.methods[69], opt = this._transport.mergeOptions(options);
         return stackIntercept<AddKeeperRequest, AddKeeperReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RemoveKeeper
      */
     removeKeeper(input: RemoveKeeperRequest, options?: RpcOptions): UnaryCall<RemoveKeeperRequest, RemoveKeeperReply> {
-        const method = this.methods[67], opt = this._transport.mergeOptions(options);
+        const method = this.methods[70], opt = this._transport.mergeOptions(options);
         return stackIntercept<RemoveKeeperRequest, RemoveKeeperReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -1376,7 +1422,7 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
      * @generated from protobuf rpc: SetPush
      */
     setPush(input: SetPushRequest, options?: RpcOptions): UnaryCall<SetPushRequest, SetPushReply> {
-        const method = this.methods[68], opt = this._transport.mergeOptions(options);
+        const method = this.methods[71], opt = this._transport.mergeOptions(options);
         return stackIntercept<SetPushRequest, SetPushReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -1385,7 +1431,7 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
      * @generated from protobuf rpc: ListKeepers
      */
     listKeepers(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ListKeepersReply> {
-        const method = this.methods[69], opt = this._transport.mergeOptions(options);
+        const method = this.methods[72], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ListKeepersReply>("unary", this._transport, method, opt, input);
     }
 }

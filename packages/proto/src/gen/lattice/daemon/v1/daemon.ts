@@ -3945,6 +3945,133 @@ export interface Notice {
     writtenMs: bigint;
 }
 /**
+ * @generated from protobuf message lattice.daemon.v1.ListCirclesReply
+ */
+export interface ListCirclesReply {
+    /**
+     * The oldest comes first.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.Circle circles = 1
+     */
+    circles: Circle[];
+}
+/**
+ * A part of a team with rows that only its people can read.
+ *
+ * @generated from protobuf message lattice.daemon.v1.Circle
+ */
+export interface Circle {
+    /**
+     * @generated from protobuf field: bytes id = 1
+     */
+    id: Uint8Array;
+    /**
+     * Empty for a list, whose people never change.
+     *
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * Also the former ones.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.CirclePerson people = 3
+     */
+    people: CirclePerson[];
+    /**
+     * Whether this node belongs to one of the present people.
+     *
+     * @generated from protobuf field: bool is_inside = 4
+     */
+    isInside: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.CirclePerson
+ */
+export interface CirclePerson {
+    /**
+     * The id of the person.
+     *
+     * @generated from protobuf field: bytes person = 1
+     */
+    person: Uint8Array;
+    /**
+     * Whether they are in the circle and in the team.
+     *
+     * @generated from protobuf field: bool is_present = 2
+     */
+    isPresent: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.SetCirclePersonRequest
+ */
+export interface SetCirclePersonRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * The name of the circle: 1 to 64 bytes. Its first person creates it.
+     *
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * The name of the person, or any of their keys.
+     *
+     * @generated from protobuf field: string person = 3
+     */
+    person: string;
+    /**
+     * False removes the person.
+     *
+     * @generated from protobuf field: bool is_in = 4
+     */
+    isIn: boolean;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.SetCirclePersonReply
+ */
+export interface SetCirclePersonReply {
+    /**
+     * Such as that nobody who is left can open some rows.
+     *
+     * @generated from protobuf field: repeated string warnings = 1
+     */
+    warnings: string[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.UnlockCirclesRequest
+ */
+export interface UnlockCirclesRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * A present or former recovery phrase of this node's person.
+     *
+     * @generated from protobuf field: string phrase = 2
+     */
+    phrase: string;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.UnlockCirclesReply
+ */
+export interface UnlockCirclesReply {
+    /**
+     * The number of circles in which the phrase has opened a key that this node lacked.
+     *
+     * @generated from protobuf field: uint32 opened_count = 1
+     */
+    openedCount: number;
+    /**
+     * Such as that a circle still lacks a key.
+     *
+     * @generated from protobuf field: repeated string warnings = 2
+     */
+    warnings: string[];
+}
+/**
  * @generated from protobuf message lattice.daemon.v1.LeaveAsPersonRequest
  */
 export interface LeaveAsPersonRequest {
@@ -7774,6 +7901,99 @@ class Notice$Type extends MessageType<Notice> {
  */
 export const Notice = /* @__PURE__ */ new Notice$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class ListCirclesReply$Type extends MessageType<ListCirclesReply> {
+    constructor() {
+        super("lattice.daemon.v1.ListCirclesReply", [
+            { no: 1, name: "circles", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Circle }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.ListCirclesReply
+ */
+export const ListCirclesReply = /* @__PURE__ */ new ListCirclesReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Circle$Type extends MessageType<Circle> {
+    constructor() {
+        super("lattice.daemon.v1.Circle", [
+            { no: 1, name: "id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "people", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => CirclePerson },
+            { no: 4, name: "is_inside", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.Circle
+ */
+export const Circle = /* @__PURE__ */ new Circle$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class CirclePerson$Type extends MessageType<CirclePerson> {
+    constructor() {
+        super("lattice.daemon.v1.CirclePerson", [
+            { no: 1, name: "person", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "is_present", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.CirclePerson
+ */
+export const CirclePerson = /* @__PURE__ */ new CirclePerson$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class SetCirclePersonRequest$Type extends MessageType<SetCirclePersonRequest> {
+    constructor() {
+        super("lattice.daemon.v1.SetCirclePersonRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "person", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "is_in", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.SetCirclePersonRequest
+ */
+export const SetCirclePersonRequest = /* @__PURE__ */ new SetCirclePersonRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class SetCirclePersonReply$Type extends MessageType<SetCirclePersonReply> {
+    constructor() {
+        super("lattice.daemon.v1.SetCirclePersonReply", [
+            { no: 1, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.SetCirclePersonReply
+ */
+export const SetCirclePersonReply = /* @__PURE__ */ new SetCirclePersonReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class UnlockCirclesRequest$Type extends MessageType<UnlockCirclesRequest> {
+    constructor() {
+        super("lattice.daemon.v1.UnlockCirclesRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "phrase", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.UnlockCirclesRequest
+ */
+export const UnlockCirclesRequest = /* @__PURE__ */ new UnlockCirclesRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class UnlockCirclesReply$Type extends MessageType<UnlockCirclesReply> {
+    constructor() {
+        super("lattice.daemon.v1.UnlockCirclesReply", [
+            { no: 1, name: "opened_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 2, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.UnlockCirclesReply
+ */
+export const UnlockCirclesReply = /* @__PURE__ */ new UnlockCirclesReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class LeaveAsPersonRequest$Type extends MessageType<LeaveAsPersonRequest> {
     constructor() {
         super("lattice.daemon.v1.LeaveAsPersonRequest", [
@@ -8771,6 +8991,9 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "KeepWrites", options: { "lattice.options.v1.summary": "Keep the writes that a revocation has cut because its author had not seen them", "lattice.options.v1.paired_device": "allow" }, I: KeepWritesRequest, O: KeepWritesReply },
     { name: "Notify", options: { "lattice.options.v1.summary": "Send some people a short text that only they can read", "lattice.options.v1.paired_device": "allow" }, I: NotifyRequest, O: NotifyReply },
     { name: "WatchNotices", idempotency: "NO_SIDE_EFFECTS", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch the notices that arrive for this node", "lattice.options.v1.paired_device": "allow" }, I: WatchNoticesRequest, O: Notice },
+    { name: "ListCircles", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List a team's named circles, and the lists that include this node's person", "lattice.options.v1.paired_device": "allow" }, I: StoreRequest, O: ListCirclesReply },
+    { name: "SetCirclePerson", options: { "lattice.options.v1.summary": "Add a person to a named circle, or remove them", "lattice.options.v1.paired_device": "allow" }, I: SetCirclePersonRequest, O: SetCirclePersonReply },
+    { name: "UnlockCircles", options: { "lattice.options.v1.summary": "Open the circles whose keys only a recovery phrase has", "lattice.options.v1.paired_device": "deny" }, I: UnlockCirclesRequest, O: UnlockCirclesReply },
     { name: "Leave", options: { "lattice.options.v1.summary": "Leave a root store; this node keeps its copy for 30 days", "lattice.options.v1.paired_device": "allow" }, I: StoreRequest, O: Store },
     { name: "LeaveAsPerson", options: { "lattice.options.v1.summary": "Leave a root store with all devices and recovery phrases of this node's person", "lattice.options.v1.paired_device": "allow" }, I: LeaveAsPersonRequest, O: Store },
     { name: "AnnounceMove", options: { "lattice.options.v1.summary": "Archive a root store, and tell its members that the team has moved to another", "lattice.options.v1.paired_device": "allow" }, I: AnnounceMoveRequest, O: ArchiveReply },

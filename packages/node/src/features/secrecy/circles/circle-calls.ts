@@ -1,0 +1,116 @@
+/** The calls with which a user lists circles, chooses their people, and opens them with a phrase (circles.md). Service. */
+import type { Store } from "@lattice/kernel";
+import { cipherOf } from "@lattice/kernel/internal";
+import { usedCirclesOf, type RootCipher } from "@lattice/keyring";
+import type { RootCircles, SealedCircle } from "@lattice/keyring/circles";
+import { advice, coded, equalBytes, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
+import type { daemon } from "@lattice/proto";
+import type { CatchUpPorts } from "../../copies/custody/catch-up.ts";
+import type { Departures } from "../../membership/members/departures.ts";
+import { syncBeforeCut } from "../../membership/members/sync-before-cut.ts";
+import { mayBeNewer } from "../../membership/people/actor.ts";
+import { keysOfPhrase } from "../../membership/people/phrase/phrase.ts";
+import { UPGRADE } from "../../membership/people/phrases.ts";
+import type { Encryption } from "../encryption/encryption.ts";
+
+interface CircleCallsOptions extends CatchUpPorts {
+  readonly departures: Departures;
+  readonly encryption: Encryption;
+}
+
+interface PersonRequest {
+  readonly name: string;
+  /** Returns any key of the person. It is called after the sync, which may bring them. */
+  readonly findKey: () => PubKey;
+  readonly isIn: boolean;
+  readonly signal: AbortSignal;
+}
+
+export class CircleCalls {
+  readonly #options: CircleCallsOptions;
+
+  constructor(options: CircleCallsOptions) {
+    this.#options = options;
+  }
+
+  async list(root: Store): Promise<daemon.Circle[]> {
+    const circles = await usedCirclesOf(root);
+    return circles?.visible().map(toMessage) ?? [];
+  }
+
+  /** Adds a person to a named circle, or removes them. Returns warnings. */
+  async setPerson(root: Store, { name, findKey, isIn, signal }: PersonRequest): Promise<Reason[]> {
+    const { encryption } = this.#options;
+    const circles = await this.#sync(root, signal);
+    const circle = circles.get({ name });
+    const person = root.system.personOf(findKey());
+    circles.assertMaySetPeople();
+
+    // A device that removes its own person passes nothing on afterwards.
+    if (!isIn) await encryption.passCircleKeysOn(root, { isAsked: true });
+    const isChanged = await circles.setPerson(name, person, { isIn });
+    await encryption.passCircleKeysOn(root, { isAsked: true });
+    return isChanged && !isIn && circle.dependsOn(person) ? [keysLeft(root, { name, person })] : [];
+  }
+
+  /** Opens the keys that only a present or former phrase of this node's person has got, and passes them on. */
+  async unlock(
+    root: Store,
+    { phrase, signal }: { readonly phrase: string; readonly signal: AbortSignal },
+  ): Promise<{ openedCount: number; warnings: Reason[] }> {
+    const { encryption } = this.#options;
+    // This refuses a mistyped phrase before the sync.
+    keysOfPhrase(phrase);
+    const circles = await this.#sync(root, signal);
+    const countsBefore = new Map(circles.visible().map((circle) => [circle, circle.missingKeyCount()]));
+    if (!encryption.borrowPhrase(root, phrase)) throw wrongPhrase();
+    const opened = [...countsBefore].filter(([circle, count]) => circle.missingKeyCount() < count);
+    await encryption.passCircleKeysOn(root, { isAsked: true });
+
+    const isAnyLocked = circles.visible().some((circle) => circle.isInside() && circle.lacksKeys());
+    return { openedCount: opened.length, warnings: isAnyLocked ? [STILL_LOCKED] : [] };
+  }
+
+  /** Fetches the changes that others have made, such as an addition that a removal must follow. */
+  async #sync(root: Store, signal: AbortSignal): Promise<RootCircles> {
+    const { departures } = this.#options;
+    const cipher = cipherOf(root) as RootCipher | undefined;
+    if (cipher === undefined) throw new LatticeError("failed-precondition", NOT_ENCRYPTED);
+    departures.assertInside(root);
+    await syncBeforeCut(root, { signal }, this.#options);
+    const circles = await cipher.circles();
+
+    signal.throwIfAborted();
+    departures.assertInside(root);
+    if (!root.system.hasTickets()) throw new LatticeError("failed-precondition", LEVEL_TOO_LOW);
+    root.gate.assert("device-write");
+    return circles;
+  }
+}
+
+const NOT_ENCRYPTED = reason`circles need an encrypted team: ${advice("copy-encrypted", "make an encrypted copy")}`;
+const LEVEL_TOO_LOW = reason`circles need store level 4: ${UPGRADE}`;
+const STILL_LOCKED =
+  "this phrase does not open all of your circles: try an earlier phrase, or wait until a device with their keys is online";
+
+function toMessage(circle: SealedCircle): daemon.Circle {
+  const { id, address, view } = circle;
+  const isPresent = (person: PubKey): boolean => view.people.some((each) => equalBytes(each, person));
+  return {
+    id,
+    name: "name" in address ? address.name : "",
+    people: view.everPeople.map((person) => ({ person, isPresent: isPresent(person) })),
+    isInside: circle.isInside(),
+  };
+}
+
+function keysLeft({ system }: Store, { name, person }: { name: string; person: PubKey }): Reason {
+  const who = system.personName(person) || shortForm(person);
+  return `nobody who is left in the circle "${name}" can open all of its rows: to keep them, add ${who} again until one of their devices has passed the keys on to another person`;
+}
+
+function wrongPhrase(): LatticeError {
+  const text = mayBeNewer("this has never been your recovery phrase in this team", "sync and try again");
+  return new LatticeError("permission-denied", coded("phrase-wrong", {}, text));
+}

@@ -1,0 +1,67 @@
+/**
+ * Lends the recovery keys of a phrase to a root's cipher (encryption.md §5). Service.
+ *
+ * A loan lasts a few minutes, because this copy may be outdated, so that later keys come with its next syncs.
+ */
+import type { Store } from "@lattice/kernel";
+import { cipherOf } from "@lattice/kernel/internal";
+import { recipientOf, type Recipient, type RootCipher } from "@lattice/keyring";
+import type { Clock } from "@lattice/model";
+import { KeyKind } from "@lattice/systemstore";
+import { PHRASE_LOAN_MS } from "../../../limits.ts";
+import { recoveryOf } from "../../membership/people/boxes.ts";
+import { keysOfPhrase, seedInBox } from "../../membership/people/phrase/phrase.ts";
+
+export interface PhraseLoansOptions {
+  readonly clock: Clock;
+  /** Returns the phrase, and those of earlier accounts that it opens. */
+  readonly withFormerPhrases: (phrase: string) => string[];
+}
+
+export class PhraseLoans {
+  readonly #options: PhraseLoansOptions;
+  /** Each function ends one loan. */
+  readonly #loans = new WeakMap<Store, Set<() => void>>();
+
+  constructor(options: PhraseLoansOptions) {
+    this.#options = options;
+  }
+
+  /** Returns false if this node's person has never had the phrase in this root. */
+  begin(root: Store, phrase: string): boolean {
+    const recipients = this.#options.withFormerPhrases(phrase).flatMap((each) => recipientsOf(root, each));
+    for (const recipient of recipients) this.#lend(root, recipient);
+    return recipients.length > 0;
+  }
+
+  end(root: Store): void {
+    for (const end of this.#loans.get(root) ?? []) end();
+  }
+
+  #lend(root: Store, recipient: Recipient): void {
+    const loans = this.#loans.get(root) ?? new Set();
+    const giveBack = (cipherOf(root) as RootCipher).borrow(recipient);
+    const end = (): void => {
+      cancel();
+      loans.delete(end);
+      try {
+        giveBack();
+      } catch {
+        // The loan has ended, but a closed root cannot be read a last time.
+      }
+    };
+    const cancel = this.#options.clock.after(PHRASE_LOAN_MS, end);
+    this.#loans.set(root, loans.add(end));
+  }
+}
+
+/** Former recovery keys count too. A circle may have a key that no device has passed on since the phrase was replaced. */
+function recipientsOf({ system, author, genesisHash }: Store, phrase: string): Recipient[] {
+  const keys = keysOfPhrase(phrase);
+  const recoveryKeys = system.keysOf(author).filter((key) => system.kindOf(key) === KeyKind.RECOVERY);
+  return recoveryKeys.flatMap((key) => {
+    const sealed = recoveryOf(system, key)?.sealed;
+    const seed = sealed && seedInBox(keys, sealed, genesisHash);
+    return seed === undefined ? [] : recipientOf(seed);
+  });
+}
