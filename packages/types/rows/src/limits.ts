@@ -48,6 +48,13 @@ export const BATCH_ROW_COUNT_MAX = 250;
 export const SHOWN_ROW_COUNT_MAX = 100;
 export const SHOWN_FIELD_COUNT_MAX = 20;
 
+// Circles.
+
+/** The name of a circle's table. Its stored name has 24 more bytes. */
+export const CIRCLE_TABLE_NAME_BYTES_MAX = 40;
+/** A value that is sealed, as JSON. Sealing adds 60 bytes, and then a third, which must fit into `VALUE_BYTES_MAX`. */
+export const SEALED_VALUE_BYTES_MAX = 190 << 10;
+
 // Presence: short-lived values that members show to each other.
 
 /** One value, as JSON. */

@@ -15,6 +15,16 @@ import { byteCount, fitsInBytes } from "./utf8.ts";
  */
 const FORBIDDEN_LETTER = /[\p{Cc}\p{Cs}\uFEFF]/u;
 
+/** Starts the name under which an app uses a circle's table; see circles/open-name.ts. */
+export const OPEN_NAME_MARK = "\x1e";
+/** The last letter of an id has only two bits. */
+const CIRCLE_TABLE = /^\$[\w-]{21}[AQgw]:/;
+
+/** Whether this is the stored name of a circle's table; see circles/stored-name.ts. */
+export function isCircleTable(table: string): boolean {
+  return CIRCLE_TABLE.test(table);
+}
+
 export function checkTableName(name: string): void {
   throwIfAny(tableProblem(name));
 }
