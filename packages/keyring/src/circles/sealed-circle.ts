@@ -78,6 +78,10 @@ export class SealedCircle implements Circle {
     return this.#current.isInside;
   }
 
+  hasPeople(): boolean {
+    return this.view.people.length > 0;
+  }
+
   counts(author: Uint8Array): boolean {
     return this.view.counts(author);
   }

@@ -110,6 +110,8 @@ export const PAGE_COUNT_DEFAULT = 1000;
 export const PAGE_COUNT_MAX = 10_000;
 /** The tables that the command or a node's page lists, and also the fields of each. */
 export const NAME_COUNT_MAX = 1000;
+/** The tables of circles that such a list has besides those. */
+export const CIRCLE_TABLE_COUNT_MAX = 10_000;
 /** The changes that undo a write. If they are larger, the reply has none. */
 export const UNDO_BYTES_MAX = 3 << 20;
 
@@ -157,3 +159,5 @@ export const TEXT_COLUMNS_BYTES_MAX = 32 << 20;
  * The lists of relations, such as those of two versions of an app, for which a store keeps the links between its rows.
  */
 export const GRAPH_COUNT_MAX = 4;
+/** The circles for which a store keeps such links, besides those. */
+export const LINKED_CIRCLE_COUNT_MAX = 256;

@@ -25,6 +25,13 @@ export function isCircleTable(table: string): boolean {
   return CIRCLE_TABLE.test(table);
 }
 
+export function notForCirclesError(): LatticeError {
+  return new LatticeError(
+    "invalid-argument",
+    "a circle's table has no rich texts, and only an app can write or open its values",
+  );
+}
+
 export function checkTableName(name: string): void {
   throwIfAny(tableProblem(name));
 }
@@ -35,6 +42,7 @@ export function checkTableName(name: string): void {
  */
 export function checkStoredName(table: string): void {
   // A caller without types may pass anything, which must get the usual error.
+  if (table?.[0] === OPEN_NAME_MARK) throw notForCirclesError();
   checkTableName(typeof table === "string" ? splitName(table).name : table);
 }
 

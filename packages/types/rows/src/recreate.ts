@@ -12,6 +12,7 @@ import { assert, compareBytes } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { CellWrite, RowsOp, RowWrite, TextWrite } from "./gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "./limits.ts";
+import { isCircleTable } from "./names.ts";
 import { hiddenIn } from "./parents/hidden.ts";
 import { isHidden } from "./parents/hidden-rows.ts";
 import { shownName } from "./rules.ts";
@@ -49,7 +50,8 @@ export function* recreate(
   let batch: RowWrite[] = [];
   let bytes = 0;
   for (const row of allRows(read)) {
-    if (!row.exists || isHidden(hidden, row)) continue;
+    // A sealed value opens only in this team, and with its author.
+    if (!row.exists || isHidden(hidden, row) || isCircleTable(row.table)) continue;
 
     for (const write of writesFor({ read, row }, target, warn)) {
       // An op may name each row only once. The writes of a row come one after the other.

@@ -14,13 +14,14 @@ import { retryableImport } from "@lattice/model";
 import { defineStore, type Effect, type StoreType } from "@lattice/store";
 import { CUTS, updateIds, UPDATES } from "@lattice/yjs/internal";
 import { activity } from "./activity/activity.ts";
+import { commandWithCircles, loadCircles, queryWithCircles, streamWithCircles } from "./circles/seam.ts";
 import { follow } from "./follow/follow.ts";
 import { RowsClient } from "./gen/lattice/rows/v1/rows.client.ts";
 import { RowsOp, RowsOp1, type RowWrite } from "./gen/lattice/rows/v1/rows.ts";
 import { attach, insert, remove, restore, update } from "./methods/commands.ts";
 import { explain } from "./methods/explain.ts";
 import { conflicts, count, countRelated, download, fields, get, list, tables } from "./methods/queries.ts";
-import { storedTableName, withTypedTableName } from "./methods/table-names.ts";
+import { withTypedTableName } from "./methods/table-names.ts";
 import { watch } from "./methods/watch.ts";
 import { followOrphans } from "./parents/orphans.ts";
 import { deleteHidden, trash } from "./parents/trash.ts";
@@ -53,6 +54,9 @@ const importDump = retryableImport(() => import("./methods/dump.ts"));
 const importRevert = retryableImport(() => import("./write/revert-rows.ts"));
 const importChanges = retryableImport(() => import("./news/changes.ts"));
 const importUnread = retryableImport(() => import("./news/follow-unread.ts"));
+
+const writeAnywhere = commandWithCircles("write", write);
+const followAnywhere = streamWithCircles("follow", follow);
 
 export const rows: StoreType<RowsClient> = defineStore({
   type: ROWS_TYPE,
@@ -105,12 +109,13 @@ export const rows: StoreType<RowsClient> = defineStore({
     restore: withTypedTableName(restore),
     attach: withTypedTableName(attach),
     load: withTypedTableName(async (context, request) => (await importLoad()).load(context, request)),
-    write,
+    write: writeAnywhere,
     // A request with `relations`, which let deleted parents hide rows, goes to a method named "…Related". A node of
     // release 0.4 lacks those and refuses the call, whereas it would silently ignore the field. So `write` and `follow`
     // have two names each.
-    writeRelated: write,
-    deleteHidden,
+    writeRelated: writeAnywhere,
+    deleteHidden: commandWithCircles("deleteHidden", deleteHidden),
+    clearCircle: async (context, request) => (await loadCircles()).clearCircle(context, request),
     // The methods for rich texts load Yjs on first use. Even an `await` for loaded code would let a later call write
     // first, so a push avoids it once Yjs is loaded. `setCursor` and `followText` write nothing, and can always wait.
     pushText: (context, request) =>
@@ -120,31 +125,37 @@ export const rows: StoreType<RowsClient> = defineStore({
     tables,
     fields: withTypedTableName(fields),
     download: withTypedTableName(download),
-    dump: withTypedTableName(async (context, request) => (await importDump()).dump(context, request)),
+    dump: withTypedTableName(
+      queryWithCircles("dump", async (context, request) => (await importDump()).dump(context, request)),
+    ),
     list: withTypedTableName(list),
     get: withTypedTableName(get),
-    count,
-    countRelated,
+    count: queryWithCircles("count", count),
+    countRelated: queryWithCircles("countRelated", countRelated),
     conflicts: withTypedTableName(conflicts),
-    trash,
+    trash: queryWithCircles("trash", trash),
     // Presence and cursors are not written to the log. So setting them is a query, which readers may call too.
     setPresence,
-    activity,
+    activity: queryWithCircles("activity", activity),
     setCursor: async (context, request) => (await loadEditing()).setCursor(context, request),
   },
   streams: {
     watch: withTypedTableName(watch),
-    follow,
-    followRelated: follow,
-    followOrphans,
+    follow: followAnywhere,
+    followRelated: followAnywhere,
+    followOrphans: streamWithCircles("followOrphans", followOrphans),
     followPresence,
-    followTotals,
-    async *changes(context, request, signal) {
-      const table = storedTableName(context.read, request.table);
-      yield* (await importChanges()).changes(context, { ...request, table }, signal);
-    },
-    async *followUnread(context, request, signal) {
+    followTotals: streamWithCircles("followTotals", followTotals),
+    changes: withTypedTableName(
+      streamWithCircles("changes", async function* (context, request, signal) {
+        yield* (await importChanges()).changes(context, request, signal);
+      }),
+    ),
+    followUnread: streamWithCircles("followUnread", async function* (context, request, signal) {
       yield* (await importUnread()).followUnread(context, request, signal);
+    }),
+    async *followAccess(context, request, signal) {
+      yield* (await loadCircles()).followAccess(context, request, signal);
     },
     async *followText(context, request, signal) {
       yield* (await loadEditing()).followText(context, request, signal);

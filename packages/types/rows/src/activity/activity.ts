@@ -24,6 +24,7 @@ import {
 import { checkRowId, checkStoredName } from "../names.ts";
 import { Turn } from "../select/turn.ts";
 import { NO_ELEMENT, rowKey, SEEN_FIELD } from "../state/keys.ts";
+import type { RowReader } from "../state/lens.ts";
 import { timeOf } from "../state/stored-row.ts";
 import { fitsInBytes } from "../utf8.ts";
 import { ANY_ID, wantedRows, writesBackwards } from "./writes-backwards.ts";
@@ -53,7 +54,10 @@ export async function activity(
     const op = next.value;
 
     // The list is latest first, so the rows within one write are reversed too.
-    for (const row of wantedRows(op, request).reverse()) {
+    for (const stored of wantedRows(op, request).reverse()) {
+      const lens = (context.read as RowReader).lensOf?.(stored.table);
+      const row = lens ? lens.openWrite(stored, op!.author) : stored;
+      if (row === undefined) continue;
       // A deletion that replaces no write only prepares an erasure. No user has deleted anything.
       if (row.isDeleted && row.supersedes.length === 0) continue;
 

@@ -77,5 +77,7 @@ function isTextList(value: unknown): value is string[] {
 }
 
 function invalidName(cause?: unknown): LatticeError {
-  return new LatticeError("invalid-argument", "invalid name of a circle's table: use openTableName", { cause });
+  return new LatticeError("invalid-argument", "invalid name of a circle's table: use openTableName", {
+    cause,
+  });
 }

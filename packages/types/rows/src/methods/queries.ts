@@ -21,7 +21,7 @@ import {
   REPLY_BYTES_MAX,
   TURN_COST_MAX,
 } from "../limits.ts";
-import { checkFieldName, checkRowId } from "../names.ts";
+import { checkFieldName, checkRowId, isCircleTable } from "../names.ts";
 import { markLanguage } from "../order-term.ts";
 import { withoutHidden } from "../parents/hidden.ts";
 import { countRows, selectRows } from "../select/select.ts";
@@ -189,6 +189,8 @@ export function conflicts(
       return { conflicts: found, next: key, partial: !isFull, conflicted: found.length > 0 };
 
     const [table = "", id = "", cell = ""] = decodeUtf8(key).split("\0");
+    // Sealed values differ even if they are equal, and only an app can end their conflict.
+    if (wantedTable === "" && isCircleTable(table)) continue;
     if (cell[0] !== FIELD || readRegister(registers, key)?.conflicted !== true) continue;
 
     // The keys of a row are neighbours, so each row is read once.

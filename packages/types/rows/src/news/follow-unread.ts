@@ -13,6 +13,7 @@ import { ENTRY_WEIGHT, ID_BYTES_MAX, REPLY_BYTES_MAX } from "../limits.ts";
 import { checkFieldName } from "../names.ts";
 import { readerOf, selectionOf, type Selection } from "../select/selection.ts";
 import { Turn } from "../select/turn.ts";
+import { passesLens } from "../state/stored-row.ts";
 import { coversAny, decodeClocks, deviceOf, encodeClocks, joinClocks, type Clocks } from "./clocks.ts";
 import { groupOf } from "./group.ts";
 import { batchesOf, birthsOf, type AnyRow } from "./row-clocks.ts";
@@ -72,7 +73,8 @@ class UnreadRows {
   /** Most rows are read, so this decodes the id only for the others. */
   load(row: AnyRow, hidden: ReadonlySet<string> | undefined): void {
     const unread = row.exists ? this.#asUnread(row) : undefined;
-    if (unread !== undefined && hidden?.has(unread.id) !== true) this.#unsent.set(unread.id, unread);
+    if (unread === undefined || hidden?.has(unread.id) === true) return;
+    if (passesLens(this.#read, row)) this.#unsent.set(unread.id, unread);
   }
 
   update(row: AnyRow, isVisible: boolean): void {

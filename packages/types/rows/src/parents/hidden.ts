@@ -15,6 +15,7 @@ import { checkFieldName, checkStoredName } from "../names.ts";
 import type { Selection } from "../select/selection.ts";
 import { weightOf } from "../select/table-indexes.ts";
 import type { RowName } from "../state/keys.ts";
+import { withoutLenses } from "../state/lens.ts";
 import { isHidden, type Hidden } from "./hidden-rows.ts";
 import { RowGraph } from "./row-graph.ts";
 import { loadGraphs, saveGraphs, type Graphs } from "./saved-graphs.ts";
@@ -43,7 +44,7 @@ export const PAUSED_GRAPH_COUNT_MAX = 2;
  * The store's graphs. This object only describes the cache, and `cached` keeps a separate map for each store.
  * `weightOf` tells the store when it is cheaper to drop them than to pass each write to `update`.
  */
-const graphs: Cache<RowsOp, Graphs> = {
+export const graphs: Cache<RowsOp, Graphs> = {
   build: () => new Map(),
   update(all, { payload }) {
     for (const graph of all.values()) for (const row of payload.rows) graph.touch(row);
@@ -108,7 +109,7 @@ export function hiddenIn(read: StateReader, relationsJson: string): Hidden {
 export function graphOf({ read, cached }: Context, relations: readonly Relation[]): RowGraph {
   const all = cached(graphs);
   const key = JSON.stringify(relations);
-  const graph = all.get(key) ?? new RowGraph(read, checked(relations));
+  const graph = all.get(key) ?? new RowGraph(withoutLenses(read), checked(relations));
 
   // A map keeps the order of insertion. So this moves the graph to the end, and drops the one that was used longest
   // ago.

@@ -13,7 +13,7 @@ import type { Context } from "../follow/change-tracker.ts";
 import type { FollowOrphansRequest, Orphan, OrphanList } from "../gen/lattice/rows/v1/rows.ts";
 import { EVENT_ROW_COUNT_MAX, REPLY_BYTES_MAX } from "../limits.ts";
 import { rowMessage } from "../state/row-message.ts";
-import { StoredRow } from "../state/stored-row.ts";
+import { passesLens, StoredRow } from "../state/stored-row.ts";
 import { withHidden } from "./hidden.ts";
 import type { Hidden } from "./hidden-rows.ts";
 import { hasValues } from "./trash.ts";
@@ -38,7 +38,11 @@ export async function* followOrphans(
     // Subscribing comes before the first list, so that no write is missed.
     const changes = context.changes(AbortSignal.any([signal, subscription.signal]));
     yield* await withHidden(context, relations, listIfChanged);
-    for await (const _change of changes) yield* await withHidden(context, relations, listIfChanged);
+    for await (const { kind } of changes) {
+      // In a circle, a gap also means that other rows may show.
+      if (kind === "gap") lastSent = undefined;
+      yield* await withHidden(context, relations, listIfChanged);
+    }
   } finally {
     subscription.abort();
   }
@@ -46,9 +50,10 @@ export async function* followOrphans(
 
 /** Lists the first orphans that fit into an event, and at least one. `count` includes those that do not fit. */
 function listOf(read: StateReader, hidden: Hidden): OrphanList {
+  const shown = [...hidden.orphans].filter(([name]) => passesLens(read, name));
   const orphans: Orphan[] = [];
   let bytes = 0;
-  for (const [name, parentName] of hidden.orphans) {
+  for (const [name, parentName] of shown) {
     const row = rowMessage(read, new StoredRow(read, name));
     // A deleted parent keeps its values until an erasure, so an app can say which one the row has lost.
     const storedParent = new StoredRow(read, parentName);
@@ -68,5 +73,5 @@ function listOf(read: StateReader, hidden: Hidden): OrphanList {
       ...(parent && { parent: parent.message }),
     });
   }
-  return { orphans, count: hidden.orphans.size };
+  return { orphans, count: shown.length };
 }

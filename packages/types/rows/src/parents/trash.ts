@@ -64,7 +64,7 @@ export async function trash(
   }
 
   const latestFirst = restorable.sort((a, b) => b.timeMs - a.timeMs);
-  const rows = deletedRows(read, table, latestFirst.slice(0, limit || PAGE_COUNT_DEFAULT));
+  const rows = deletedRows(read, { table, limit: limit || PAGE_COUNT_DEFAULT }, latestFirst);
   // Only the log has the sequence number of a deletion. So one that a checkpoint covers is left out, and the app does
   // not wait for it. That is a known limit; see docs/internals/rows.md.
   const ops = [...latestDeletionByDevice.values()].flatMap(({ id }) => context.op(id) ?? []);
@@ -79,12 +79,17 @@ function keepLatest(latestByDevice: Map<string, Head>, write: Head): void {
 }
 
 /** Reads the rows again, as many as fit into the reply. The `author` of each is the device that has deleted it. */
-function deletedRows(read: StateReader, table: string, found: readonly Deleted[]): v1.DeletedRow[] {
+function deletedRows(
+  read: StateReader,
+  { table, limit }: v1.TrashRequest,
+  found: readonly Deleted[],
+): v1.DeletedRow[] {
   const rows: v1.DeletedRow[] = [];
   let bytes = 0;
   for (const { id } of found) {
+    if (rows.length === limit) break;
     const stored = new StoredRow(read, { table, id });
-    // The row may have been restored or erased during a pause of the scan.
+    // The row may have been restored or erased during a pause of the scan, or a lens may hide it.
     if (stored.exists || !hasValues(stored)) continue;
     const row = rowMessage(read, stored);
     bytes += row.bytes;

@@ -3,6 +3,7 @@ import { utf8 } from "@lattice/model";
 import type { Cache, QueryContext, SavedParts, SavedValue, StateReader } from "@lattice/store";
 import type { RowsOp } from "../gen/lattice/rows/v1/rows.ts";
 import { COLLATED_UNIT_COUNT_MAX, INDEXED_ELEMENT_COUNT_MAX, INDEXED_UNIT_COUNT_MAX } from "../limits.ts";
+import { withoutLenses } from "../state/lens.ts";
 import { decodeUtf8 } from "../utf8.ts";
 import { SavedIndex, type IndexSummary } from "./saved-index.ts";
 import { TableIndex } from "./table-index.ts";
@@ -54,7 +55,8 @@ export function weightOf({ payload }: { readonly payload: RowsOp }): number {
 export function indexOf({ read, cached }: IndexContext, table: string): TableIndex {
   const byTable = cached(indexes);
   const index = byTable.get(table);
-  if (index === undefined || index.isMostlyOutdated) byTable.set(table, new TableIndex(read, table));
+  if (index === undefined || index.isMostlyOutdated)
+    byTable.set(table, new TableIndex(withoutLenses(read), table));
   return byTable.get(table)!;
 }
 

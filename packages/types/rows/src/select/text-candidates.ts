@@ -13,6 +13,7 @@ import type { RowsOp } from "../gen/lattice/rows/v1/rows.ts";
 import { INDEX_COUNT_MAX, TEXT_COLUMNS_BYTES_MAX } from "../limits.ts";
 import { alternativesIn, holds, requiredConditions, wordsIn } from "../query.ts";
 import { rowCount } from "../state/catalog.ts";
+import { withoutLenses } from "../state/lens.ts";
 import type { Selection } from "./selection.ts";
 import { weightOf, type IndexContext } from "./table-indexes.ts";
 import { TextColumn } from "./text-column.ts";
@@ -116,7 +117,8 @@ function* find(
 ): Steps<never, Set<string> | undefined> {
   const columns = cached(textColumns);
   const name = `${table}\0${field}\0${operator}`;
-  const column = columns.get(name) ?? new TextColumn({ read, table, field, fold: FOLDS[operator] });
+  const column =
+    columns.get(name) ?? new TextColumn({ read: withoutLenses(read), table, field, fold: FOLDS[operator] });
   // A map keeps the order of insertion, so this moves the column to the end.
   columns.delete(name);
   columns.set(name, column);

@@ -12,7 +12,8 @@
 import { readSeqBe, utf8 } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { Field } from "../gen/lattice/rows/v1/rows.ts";
-import { NAME_COUNT_MAX } from "../limits.ts";
+import { CIRCLE_TABLE_COUNT_MAX, NAME_COUNT_MAX } from "../limits.ts";
+import { isCircleTable } from "../names.ts";
 import { decodeUtf8 } from "../utf8.ts";
 import { CELLS, NO_BYTES, rangeUnder, rowNameOf, SEEN_FIELD } from "./keys.ts";
 
@@ -73,20 +74,28 @@ function isInternal({ name, kind }: Field): boolean {
   return name === "id" || name === WIDE_IDS || (name === SEEN_FIELD && kind === "set");
 }
 
-/** Lists the tables that have rows. It reads one entry of each, and then jumps past its others. */
+/**
+ * Lists the tables that have rows. It reads one entry of each, and then jumps past its others. The tables of circles
+ * need a prefix, and have a limit of their own, so that they crowd out no other.
+ */
 export function tableNames(read: StateReader, prefix = ""): string[] {
   const names: string[] = [];
   // Without a prefix, it starts at a zero byte, which sorts before every name. An empty key would do as well.
   let gte = utf8(prefix || "\0");
-  while (names.length < NAME_COUNT_MAX) {
+  let circleCount = 0;
+  while (names.length - circleCount < NAME_COUNT_MAX) {
     const [first] = read.table(COUNTS).range({ gte, limit: 1 });
     if (first === undefined) break;
     const [key] = first;
     // The key starts with the table and a zero byte, as that of a row does.
     const { table } = rowNameOf(decodeUtf8(key));
     if (!table.startsWith(prefix)) break;
-    names.push(table);
     gte = rangeUnder(table).lt;
+    if (isCircleTable(table)) {
+      if (prefix === "" || circleCount === CIRCLE_TABLE_COUNT_MAX) continue;
+      circleCount += 1;
+    }
+    names.push(table);
   }
   return names;
 }

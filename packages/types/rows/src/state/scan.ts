@@ -18,6 +18,7 @@ import { kindsOf } from "./catalog.ts";
 import { createdMsInBirth, FILE_MARK, isValue, REMOVED, valueOf } from "./content.ts";
 import { JoinedTexts } from "./joined-texts.ts";
 import { BIRTH, cellName, CELLS, EXISTENCE, isRecordKey, type RowName } from "./keys.ts";
+import { withoutLenses } from "./lens.ts";
 import {
   ABSENT,
   contentAt,
@@ -64,7 +65,7 @@ export interface Batch {
  * Reads the first rows in a range. It keeps no iterator open, so the caller may pause or write before the next batch.
  */
 export function scanBatch(read: StateReader, range: StateRange): Batch {
-  const batch = new ScannedBatch(read);
+  const batch = new ScannedBatch(withoutLenses(read));
   for (const [key, value] of read.table(CELLS).range(range)) {
     // All other entries are further cells of a row, such as fields. They only count as work.
     if (isRecordKey(key)) batch.rows.push(new ScannedRow(batch, key, value));

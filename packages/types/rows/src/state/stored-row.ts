@@ -49,6 +49,7 @@ import {
   rowKey,
   type RowName,
 } from "./keys.ts";
+import type { Lens, RowReader } from "./lens.ts";
 import { decodeRecord, type RecordCell } from "./record.ts";
 
 export interface StoredField {
@@ -85,12 +86,19 @@ export class StoredRow implements RowName {
   #bytes = 0;
   #entryCount = 0;
   #weight = 0;
+  readonly #lens: Lens | undefined;
+  #hasUnopenedValue = false;
 
   /** A scan has the row's record already, and passes it to save reading it again. */
-  constructor(read: StateReader, { table, id }: RowName, knownRecord?: Uint8Array) {
+  constructor(read: RowReader, { table, id }: RowName, knownRecord?: Uint8Array) {
     this.table = table;
     this.id = id;
+    this.#lens = read.lensOf?.(table);
+    this.#load(read, knownRecord);
+    if (this.#hasUnopenedValue || (this.#existence && this.#lens?.hides(this))) this.#hide();
+  }
 
+  #load(read: StateReader, knownRecord: Uint8Array | undefined): void {
     const prefix = recordKey(this);
     const record = knownRecord ?? read.table(CELLS).get(prefix);
     // Layout 1 has no records, and there every row has an entry for its existence.
@@ -112,6 +120,14 @@ export class StoredRow implements RowName {
       mayHaveElements = this.#addCellsAfter(registers, lastListedKey);
     }
     if (mayHaveElements) this.#addElements(read, prefix.length + KIND_BYTES);
+  }
+
+  /** A row that its lens hides looks as if it was never written. */
+  #hide(): void {
+    this.#existence = this.#birth = undefined;
+    this.#bytes = this.#entryCount = 0;
+    this.fields.clear();
+    this.sets.clear();
   }
 
   /** Undefined if the row was never written. */
@@ -237,9 +253,12 @@ export class StoredRow implements RowName {
     if (kind === EXISTENCE) this.#existence = register;
     else if (kind === BIRTH) this.#birth = register;
     else {
-      this.#weigh(name.length - KIND_BYTES, register.shown.value?.length ?? 0);
-      if (this.isCropped) return;
-      this.fields.set(decodeUtf8(name, KIND_BYTES), { content: contentOf(register.shown), register });
+      const field = decodeUtf8(name, KIND_BYTES);
+      const opened = this.#lens ? this.#lens.openRegister(this, field, register) : register;
+      this.#weigh(name.length - KIND_BYTES, (opened ?? register).shown.value?.length ?? 0);
+      if (opened === undefined) this.#hasUnopenedValue = true;
+      else if (!this.isCropped)
+        this.fields.set(field, { content: contentOf(opened.shown), register: opened });
     }
   }
 
@@ -273,17 +292,28 @@ export class StoredRow implements RowName {
   }
 }
 
+/** For a row that a scan or an index has found, which see through no lens. */
+export function passesLens(read: RowReader, row: RowName): boolean {
+  return !read.lensOf?.(row.table) || new StoredRow(read, row).exists;
+}
+
 /**
  * Returns the concurrent writes of a field, the shown one first. It reads only the latest ones, because a writer can
  * create any number. If several have equal contents, it keeps the first.
  */
 export function versionsOf(read: StateReader, row: RowName, field: string): StoredVersion[] {
   const versions = new Map<string, StoredVersion>();
-  for (const head of readHeads(readCells(read), cellKey(row, cellName({ field })), VERSION_COUNT_MAX)) {
+  for (const head of headsOf(read, row, cellName({ field }), VERSION_COUNT_MAX)) {
     const content = contentOf(head);
     if (!versions.has(content)) versions.set(content, { head, content });
   }
   return [...versions.values()];
+}
+
+/** Returns the latest concurrent writes of a cell, the shown one first. */
+export function headsOf(read: RowReader, row: RowName, cell: string, countMax: number): readonly Head[] {
+  const heads = readHeads(readCells(read), cellKey(row, cell), countMax);
+  return read.lensOf?.(row.table)?.openHeads(row, cell, heads) ?? heads;
 }
 
 /** The time of a write, in milliseconds. */

@@ -14,12 +14,12 @@
  * A deleted row keeps its fields, so `restore` brings them back, while `insert` removes them. It also keeps *marks*, as
  * elements of the set `SEEN_FIELD`. They say which of its child rows the delete has seen, and readers hide those rows.
  */
-import { HEAD_COUNT_MAX, readHeads, readRegister, type Register } from "@lattice/kvstore/internal";
+import { HEAD_COUNT_MAX, readRegister, type Register } from "@lattice/kvstore/internal";
 import { equalBytes, LatticeError, sizeText } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { CellWrite, FileField, RowWrite, TextWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { ROW_BYTES_MAX, ROW_ENTRY_COUNT_MAX } from "../limits.ts";
-import { checkRowId, checkStoredName } from "../names.ts";
+import { checkRowId, checkStoredName, isCircleTable, notForCirclesError } from "../names.ts";
 import type { Json } from "../query.ts";
 import { hasRule, shownName } from "../rules.ts";
 import { readCells } from "../state/cells.ts";
@@ -35,7 +35,7 @@ import {
   valueOf,
 } from "../state/content.ts";
 import { BIRTH, cellKey, cellName, EXISTENCE, NO_ELEMENT, SEEN_FIELD, type RowName } from "../state/keys.ts";
-import { StoredRow, type StoredVersion } from "../state/stored-row.ts";
+import { headsOf, StoredRow, type StoredVersion } from "../state/stored-row.ts";
 import { byteCount } from "../utf8.ts";
 
 /** Chooses the heads that a change replaces. The others stay, as a conflict. */
@@ -236,6 +236,7 @@ export class RowDraft {
   }
 
   addText(text: TextWrite): void {
+    if (isCircleTable(this.stored.table)) throw notForCirclesError();
     // All nodes refuse such an op, because a rule cannot protect a rich text: even a forbidden edit could hide the
     // letters that the row's author types next. Throwing here gives the caller a clear error.
     if (hasRule(this.stored))
@@ -390,9 +391,10 @@ export class RowDraft {
 
     const bytes = this.stored.bytes + addedBytes;
     if (addedBytes > 0 && bytes > ROW_BYTES_MAX) {
+      const advice = isCircleTable(this.stored.table) ? "split it" : "store large values as files";
       throw new LatticeError(
         "too-large",
-        `${this.label} would have ${bytes} bytes; at most ${sizeText(ROW_BYTES_MAX)} are allowed: store large values as files`,
+        `${this.label} would have ${bytes} bytes; at most ${sizeText(ROW_BYTES_MAX)} are allowed: ${advice}`,
       );
     }
     if (addedCount > 0 && this.stored.entryCount + addedCount > ROW_ENTRY_COUNT_MAX) {
@@ -428,9 +430,7 @@ export class RowDraft {
   #heads(cell: string, register: Register | undefined): StoredVersion[] {
     if (register === undefined) return [];
     const heads =
-      register.loserCount === 0
-        ? [register.winner]
-        : readHeads(readCells(this.#read), cellKey(this.stored, cell), HEAD_COUNT_MAX);
+      register.loserCount === 0 ? [register.winner] : headsOf(this.#read, this.stored, cell, HEAD_COUNT_MAX);
     return heads.map((head) => ({ head, content: contentOf(head) }));
   }
 }

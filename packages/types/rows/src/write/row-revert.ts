@@ -21,7 +21,7 @@ import { isElement } from "../state/check-op.ts";
 import { contentOf, fileContent, PRESENT, REMOVED, valueOf } from "../state/content.ts";
 import { cellKey, cellName, EXISTENCE, NO_ELEMENT, SEEN_FIELD } from "../state/keys.ts";
 import { existenceHeads } from "../state/row-message.ts";
-import { StoredRow, type StoredVersion } from "../state/stored-row.ts";
+import { headsOf, StoredRow, type StoredVersion } from "../state/stored-row.ts";
 import { documentName, lastTextWrites, textFieldsOf } from "../text/document-name.ts";
 import { isErased } from "./erased.ts";
 import { planRestore, restoreText, subjectOf, textUpdateOf, type Plan, type Task } from "./restore-rows.ts";
@@ -302,8 +302,7 @@ class RowRevert {
 
   /** The shown one comes first. */
   #headsOf(cell: WrittenCell): StoredVersion[] {
-    const key = cellKey(this.#draft.stored, cellName(cell));
-    return readHeads(readCells(this.#read), key, HEAD_COUNT_MAX).map((head) => ({
+    return headsOf(this.#read, this.#draft.stored, cellName(cell), HEAD_COUNT_MAX).map((head) => ({
       head,
       content: contentOf(head),
     }));

@@ -9,12 +9,18 @@ import { bytesKey, ID_BYTES, LatticeError } from "@lattice/model";
 import type { CommandContext } from "@lattice/store";
 import type { CellWrite, FileField, RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { WRITE_BYTES_MAX } from "../limits.ts";
+import { isCircleTable, notForCirclesError } from "../names.ts";
 import { forbiddenText, hasRule, mayWriteRow } from "../rules.ts";
-import type { RowName } from "../state/keys.ts";
+import { NO_ELEMENT, SEEN_FIELD } from "../state/keys.ts";
+import type { RowReader } from "../state/lens.ts";
 import { byteCount } from "../utf8.ts";
 import type { RowDraft } from "./row-draft.ts";
 
-export type Context = CommandContext<RowsOp>;
+export interface Context extends CommandContext<RowsOp> {
+  readonly read: RowReader;
+  /** Only with circles, whose `submit` seals the values. Undefined if it has their keys now. */
+  readonly whenSealable?: (rows: readonly RowWrite[]) => Promise<unknown> | undefined;
+}
 
 /** An upper bound for the tags, lengths and numbers of a small protobuf message. */
 const MESSAGE_OVERHEAD_BYTES = 16;
@@ -53,6 +59,11 @@ export async function submitDrafts(
     }
     if (isPlanOutdated) continue;
 
+    const keying = context.whenSealable?.(rows);
+    if (keying !== undefined) {
+      await keying;
+      continue;
+    }
     if (rows.length > 0) await context.submit(opOf(rows));
     return drafts;
   }
@@ -73,9 +84,19 @@ export function opOf(rows: RowWrite[]): RowsOp {
  * The role "reader" passes, because `context.submit` refuses it with an error about its role. A cluster has no people,
  * so there `person` is absent and the author takes its place.
  */
-export function assertAllowed({ role, author, person = author }: Context, row: RowName, advice = ""): void {
+export function assertAllowed(context: Context, row: RowWrite, advice = ""): void {
+  const { read, role, author, person = author } = context;
+  // Without a lens, nothing would seal the values.
+  if (isCircleTable(row.table) && !read.lensOf?.(row.table) && writesValues(row)) throw notForCirclesError();
   if (role !== "reader" && !mayWriteRow(row, { role, people: [person] }))
     throw new LatticeError("permission-denied", forbiddenText(row) + advice);
+}
+
+/** False if it only deletes or restores the row. */
+export function writesValues({ birth, cells }: RowWrite): boolean {
+  return (
+    birth !== undefined || cells.some(({ field, element }) => field !== SEEN_FIELD || element === NO_ELEMENT)
+  );
 }
 
 export function checkSize(rows: readonly RowWrite[]): void {

@@ -8,16 +8,26 @@ import type { StateReader } from "@lattice/store";
 import { Change_Kind, type Relation, type WriteRequest } from "../gen/lattice/rows/v1/rows.ts";
 import { graphOf, PAUSED_GRAPH_COUNT_MAX } from "../parents/hidden.ts";
 import type { RowGraph } from "../parents/row-graph.ts";
+import { withoutLenses } from "../state/lens.ts";
 import type { Context } from "./submit.ts";
 
-/** The scan for which a store's writes are waiting. Each store has its own reader. */
-const scanByReader = new WeakMap<StateReader, Promise<void>>();
+/** The work for which a store's writes are waiting. Each store has its own reader. */
+const waitByReader = new WeakMap<StateReader, Promise<unknown>>();
 
-/** Calls `write` after the writes that wait for a scan, or at once if there are none. */
-export async function inOrder<Result>({ read }: Context, write: () => Promise<Result>): Promise<Result> {
+/** Calls `write` after the writes that wait, or at once if there are none. */
+export async function inOrder<Result>(context: Context, write: () => Promise<Result>): Promise<Result> {
+  const read = withoutLenses(context.read);
   // A scan fails if the store closes or can no longer be read. Then the writes behind it must fail too.
-  while (scanByReader.has(read)) await scanByReader.get(read);
+  while (waitByReader.has(read)) await waitByReader.get(read);
   return await write();
+}
+
+/** Holds back the later writes until `work` ends, even in failure. Await the result at once, to go on before them. */
+export function holdingWrites<Result>(context: Context, work: Promise<Result>): Promise<Result> {
+  const read = withoutLenses(context.read);
+  const end = (): boolean => waitByReader.delete(read);
+  waitByReader.set(read, work.then(end, end));
+  return work;
 }
 
 /** Like `inOrder`, but first links the rows if the request needs that. */
@@ -30,12 +40,13 @@ export function whenLinked<Result>(
   return inOrder(context, async () => {
     if (context.pause !== undefined && needsLinks(request) && !graphOf(context, relations).linkSome()) {
       const scan = linkWithPauses(context, relations);
-      scanByReader.set(context.read, scan);
+      const read = withoutLenses(context.read);
+      waitByReader.set(read, scan);
       try {
         // This write is the first to await the scan, so it also goes on first.
         await scan;
       } finally {
-        scanByReader.delete(context.read);
+        waitByReader.delete(read);
       }
     }
     return await write();

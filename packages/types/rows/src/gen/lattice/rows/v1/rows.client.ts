@@ -11,6 +11,10 @@ import type { TextEvent } from "./rows.ts";
 import type { FollowTextRequest } from "./rows.ts";
 import type { PushTextReply } from "./rows.ts";
 import type { PushTextRequest } from "./rows.ts";
+import type { ClearCircleReply } from "./rows.ts";
+import type { ClearCircleRequest } from "./rows.ts";
+import type { AccessEvent } from "./rows.ts";
+import type { FollowAccessRequest } from "./rows.ts";
 import type { DeleteHiddenReply } from "./rows.ts";
 import type { DeleteHiddenRequest } from "./rows.ts";
 import type { TrashReply } from "./rows.ts";
@@ -197,6 +201,18 @@ export interface IRowsClient {
      * @generated from protobuf rpc: DeleteHidden
      */
     deleteHidden(input: DeleteHiddenRequest, options?: RpcOptions): UnaryCall<DeleteHiddenRequest, DeleteHiddenReply>;
+    /**
+     * Releases before 0.6 lack these two.
+     *
+     * @generated from protobuf rpc: FollowAccess
+     */
+    followAccess(input: FollowAccessRequest, options?: RpcOptions): ServerStreamingCall<FollowAccessRequest, AccessEvent>;
+    /**
+     * Only for admins, who need not be in the circle. Takes several writes if there are many rows.
+     *
+     * @generated from protobuf rpc: ClearCircle
+     */
+    clearCircle(input: ClearCircleRequest, options?: RpcOptions): UnaryCall<ClearCircleRequest, ClearCircleReply>;
     /**
      * @generated from protobuf rpc: PushText
      */
@@ -435,24 +451,42 @@ export class RowsClient implements IRowsClient, ServiceInfo {
         return stackIntercept<DeleteHiddenRequest, DeleteHiddenReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * Releases before 0.6 lack these two.
+     *
+     * @generated from protobuf rpc: FollowAccess
+     */
+    followAccess(input: FollowAccessRequest, options?: RpcOptions): ServerStreamingCall<FollowAccessRequest, AccessEvent> {
+        const method = this.methods[29], opt = this._transport.mergeOptions(options);
+        return stackIntercept<FollowAccessRequest, AccessEvent>("serverStreaming", this._transport, method, opt, input);
+    }
+    /**
+     * Only for admins, who need not be in the circle. Takes several writes if there are many rows.
+     *
+     * @generated from protobuf rpc: ClearCircle
+     */
+    clearCircle(input: ClearCircleRequest, options?: RpcOptions): UnaryCall<ClearCircleRequest, ClearCircleReply> {
+        const method = this.methods[30], opt = this._transport.mergeOptions(options);
+        return stackIntercept<ClearCircleRequest, ClearCircleReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: PushText
      */
     pushText(input: PushTextRequest, options?: RpcOptions): UnaryCall<PushTextRequest, PushTextReply> {
-        const method = this.methods[29], opt = this._transport.mergeOptions(options);
+        const method = this.methods[31], opt = this._transport.mergeOptions(options);
         return stackIntercept<PushTextRequest, PushTextReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: FollowText
      */
     followText(input: FollowTextRequest, options?: RpcOptions): ServerStreamingCall<FollowTextRequest, TextEvent> {
-        const method = this.methods[30], opt = this._transport.mergeOptions(options);
+        const method = this.methods[32], opt = this._transport.mergeOptions(options);
         return stackIntercept<FollowTextRequest, TextEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SetCursor
      */
     setCursor(input: SetCursorRequest, options?: RpcOptions): UnaryCall<SetCursorRequest, SetCursorReply> {
-        const method = this.methods[31], opt = this._transport.mergeOptions(options);
+        const method = this.methods[33], opt = this._transport.mergeOptions(options);
         return stackIntercept<SetCursorRequest, SetCursorReply>("unary", this._transport, method, opt, input);
     }
 }

@@ -26,7 +26,7 @@ export interface TablesRequest {
  */
 export interface TablesReply {
     /**
-     * Those that have rows. The internal tables `$columns` and `$read` are listed only with a prefix.
+     * Those that have rows. The internal tables `$columns` and `$read`, and those of circles, are listed only with a prefix.
      *
      * @generated from protobuf field: repeated lattice.rows.v1.Table tables = 1
      */
@@ -1541,6 +1541,93 @@ export interface DeleteHiddenRequest {
  * @generated from protobuf message lattice.rows.v1.DeleteHiddenReply
  */
 export interface DeleteHiddenReply {
+}
+/**
+ * It has either a name or people.
+ *
+ * @generated from protobuf message lattice.rows.v1.CircleAddress
+ */
+export interface CircleAddress {
+    /**
+     * @generated from protobuf field: string name = 1
+     */
+    name: string;
+    /**
+     * The first key of each person of a list.
+     *
+     * @generated from protobuf field: repeated bytes people = 2
+     */
+    people: Uint8Array[];
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.FollowAccessRequest
+ */
+export interface FollowAccessRequest {
+    /**
+     * @generated from protobuf field: lattice.rows.v1.CircleAddress circle = 1
+     */
+    circle?: CircleAddress;
+}
+/**
+ * Comes at the start, and after each change.
+ *
+ * @generated from protobuf message lattice.rows.v1.AccessEvent
+ */
+export interface AccessEvent {
+    /**
+     * "open", "outside", "waiting" if a row needs a key that this device lacks, or "lost" if nobody has that key. A circle with
+     * rows and without people is "lost" too.
+     *
+     * @generated from protobuf field: string state = 1
+     */
+    state: string;
+    /**
+     * Only while waiting.
+     *
+     * @generated from protobuf field: repeated lattice.rows.v1.KeyHolder holders = 2
+     */
+    holders: KeyHolder[];
+}
+/**
+ * A present device or recovery key that can open a missing key.
+ *
+ * @generated from protobuf message lattice.rows.v1.KeyHolder
+ */
+export interface KeyHolder {
+    /**
+     * @generated from protobuf field: bytes key = 1
+     */
+    key: Uint8Array;
+    /**
+     * @generated from protobuf field: bytes person = 2
+     */
+    person: Uint8Array;
+    /**
+     * It passes nothing on until its person uses the phrase.
+     *
+     * @generated from protobuf field: bool is_phrase = 3
+     */
+    isPhrase: boolean;
+    /**
+     * If not, an admin must first add its person again.
+     *
+     * @generated from protobuf field: bool is_inside = 4
+     */
+    isInside: boolean;
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.ClearCircleRequest
+ */
+export interface ClearCircleRequest {
+    /**
+     * @generated from protobuf field: lattice.rows.v1.CircleAddress circle = 1
+     */
+    circle?: CircleAddress;
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.ClearCircleReply
+ */
+export interface ClearCircleReply {
 }
 /**
  * @generated from protobuf message lattice.rows.v1.SetPresenceRequest
@@ -6678,6 +6765,317 @@ class DeleteHiddenReply$Type extends MessageType<DeleteHiddenReply> {
  */
 export const DeleteHiddenReply = /* @__PURE__ */ new DeleteHiddenReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class CircleAddress$Type extends MessageType<CircleAddress> {
+    constructor() {
+        super("lattice.rows.v1.CircleAddress", [
+            { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "people", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<CircleAddress>): CircleAddress {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.name = "";
+        message.people = [];
+        if (value !== undefined)
+            reflectionMergePartial<CircleAddress>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: CircleAddress): CircleAddress {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string name */ 1:
+                    message.name = reader.string();
+                    break;
+                case /* repeated bytes people */ 2:
+                    message.people.push(reader.bytes());
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: CircleAddress, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string name = 1; */
+        if (message.name !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.name);
+        /* repeated bytes people = 2; */
+        for (let i = 0; i < message.people.length; i++)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.people[i]);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.CircleAddress
+ */
+export const CircleAddress = /* @__PURE__ */ new CircleAddress$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class FollowAccessRequest$Type extends MessageType<FollowAccessRequest> {
+    constructor() {
+        super("lattice.rows.v1.FollowAccessRequest", [
+            { no: 1, name: "circle", kind: "message", T: () => CircleAddress }
+        ]);
+    }
+    create(value?: PartialMessage<FollowAccessRequest>): FollowAccessRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        if (value !== undefined)
+            reflectionMergePartial<FollowAccessRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: FollowAccessRequest): FollowAccessRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* lattice.rows.v1.CircleAddress circle */ 1:
+                    message.circle = CircleAddress.internalBinaryRead(reader, reader.uint32(), options, message.circle);
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: FollowAccessRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* lattice.rows.v1.CircleAddress circle = 1; */
+        if (message.circle)
+            CircleAddress.internalBinaryWrite(message.circle, writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.FollowAccessRequest
+ */
+export const FollowAccessRequest = /* @__PURE__ */ new FollowAccessRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class AccessEvent$Type extends MessageType<AccessEvent> {
+    constructor() {
+        super("lattice.rows.v1.AccessEvent", [
+            { no: 1, name: "state", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "holders", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => KeyHolder }
+        ]);
+    }
+    create(value?: PartialMessage<AccessEvent>): AccessEvent {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.state = "";
+        message.holders = [];
+        if (value !== undefined)
+            reflectionMergePartial<AccessEvent>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: AccessEvent): AccessEvent {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string state */ 1:
+                    message.state = reader.string();
+                    break;
+                case /* repeated lattice.rows.v1.KeyHolder holders */ 2:
+                    message.holders.push(KeyHolder.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: AccessEvent, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string state = 1; */
+        if (message.state !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.state);
+        /* repeated lattice.rows.v1.KeyHolder holders = 2; */
+        for (let i = 0; i < message.holders.length; i++)
+            KeyHolder.internalBinaryWrite(message.holders[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.AccessEvent
+ */
+export const AccessEvent = /* @__PURE__ */ new AccessEvent$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class KeyHolder$Type extends MessageType<KeyHolder> {
+    constructor() {
+        super("lattice.rows.v1.KeyHolder", [
+            { no: 1, name: "key", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "person", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "is_phrase", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "is_inside", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+    create(value?: PartialMessage<KeyHolder>): KeyHolder {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.key = new Uint8Array(0);
+        message.person = new Uint8Array(0);
+        message.isPhrase = false;
+        message.isInside = false;
+        if (value !== undefined)
+            reflectionMergePartial<KeyHolder>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: KeyHolder): KeyHolder {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes key */ 1:
+                    message.key = reader.bytes();
+                    break;
+                case /* bytes person */ 2:
+                    message.person = reader.bytes();
+                    break;
+                case /* bool is_phrase */ 3:
+                    message.isPhrase = reader.bool();
+                    break;
+                case /* bool is_inside */ 4:
+                    message.isInside = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: KeyHolder, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes key = 1; */
+        if (message.key.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.key);
+        /* bytes person = 2; */
+        if (message.person.length)
+            writer.tag(2, WireType.LengthDelimited).bytes(message.person);
+        /* bool is_phrase = 3; */
+        if (message.isPhrase !== false)
+            writer.tag(3, WireType.Varint).bool(message.isPhrase);
+        /* bool is_inside = 4; */
+        if (message.isInside !== false)
+            writer.tag(4, WireType.Varint).bool(message.isInside);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.KeyHolder
+ */
+export const KeyHolder = /* @__PURE__ */ new KeyHolder$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ClearCircleRequest$Type extends MessageType<ClearCircleRequest> {
+    constructor() {
+        super("lattice.rows.v1.ClearCircleRequest", [
+            { no: 1, name: "circle", kind: "message", T: () => CircleAddress }
+        ]);
+    }
+    create(value?: PartialMessage<ClearCircleRequest>): ClearCircleRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        if (value !== undefined)
+            reflectionMergePartial<ClearCircleRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ClearCircleRequest): ClearCircleRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* lattice.rows.v1.CircleAddress circle */ 1:
+                    message.circle = CircleAddress.internalBinaryRead(reader, reader.uint32(), options, message.circle);
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ClearCircleRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* lattice.rows.v1.CircleAddress circle = 1; */
+        if (message.circle)
+            CircleAddress.internalBinaryWrite(message.circle, writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.ClearCircleRequest
+ */
+export const ClearCircleRequest = /* @__PURE__ */ new ClearCircleRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ClearCircleReply$Type extends MessageType<ClearCircleReply> {
+    constructor() {
+        super("lattice.rows.v1.ClearCircleReply", []);
+    }
+    create(value?: PartialMessage<ClearCircleReply>): ClearCircleReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        if (value !== undefined)
+            reflectionMergePartial<ClearCircleReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ClearCircleReply): ClearCircleReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ClearCircleReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.ClearCircleReply
+ */
+export const ClearCircleReply = /* @__PURE__ */ new ClearCircleReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class SetPresenceRequest$Type extends MessageType<SetPresenceRequest> {
     constructor() {
         super("lattice.rows.v1.SetPresenceRequest", [
@@ -8795,6 +9193,8 @@ export const Rows = /* @__PURE__ */ new ServiceType("lattice.rows.v1.Rows", [
     { name: "FollowOrphans", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow the visible rows that have lost a parent or are their own ancestors" }, I: FollowOrphansRequest, O: OrphanList },
     { name: "Trash", options: { "lattice.options.v1.summary": "For apps: list the deleted rows of a table" }, I: TrashRequest, O: TrashReply },
     { name: "DeleteHidden", options: { "lattice.options.v1.summary": "For apps: delete the rows that deleted parents hide" }, I: DeleteHiddenRequest, O: DeleteHiddenReply },
+    { name: "FollowAccess", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow whether this device can read a circle" }, I: FollowAccessRequest, O: AccessEvent },
+    { name: "ClearCircle", options: { "lattice.options.v1.summary": "For apps: delete all rows of a circle" }, I: ClearCircleRequest, O: ClearCircleReply },
     { name: "PushText", options: { "lattice.options.v1.summary": "For editors: add a Yjs update to a rich text" }, I: PushTextRequest, O: PushTextReply },
     { name: "FollowText", serverStreaming: true, options: { "lattice.options.v1.summary": "For editors: follow the Yjs updates and cursors of a rich text" }, I: FollowTextRequest, O: TextEvent },
     { name: "SetCursor", options: { "lattice.options.v1.summary": "For editors: show a cursor to the others for 30 seconds" }, I: SetCursorRequest, O: SetCursorReply }
