@@ -406,6 +406,9 @@ importers:
       '@lattice/kernel':
         specifier: workspace:*
         version: link:../packages/kernel
+      '@lattice/keyring':
+        specifier: workspace:*
+        version: link:../packages/keyring
       '@lattice/kvstore':
         specifier: workspace:*
         version: link:../packages/kvstore

@@ -4,6 +4,7 @@ import { benchBrowser } from "./mesh/browser.ts";
 import { benchCli } from "./cli.ts";
 import { benchCluster } from "./cluster.ts";
 import { benchDurablePut } from "./mesh/durable-put.ts";
+import { benchCircles } from "./encryption/circles.ts";
 import { benchEncryption } from "./encryption/encryption.ts";
 import { benchFleet } from "./encryption/fleet.ts";
 import { benchGroup } from "./encryption/group.ts";
@@ -51,6 +52,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   fleet: benchFleet,
   online: benchOnline,
   group: benchGroup,
+  circles: benchCircles,
   neighbours: benchNeighbours,
   push: benchPush,
   idle: benchIdle,

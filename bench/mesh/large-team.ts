@@ -19,7 +19,7 @@ import {
   systemStep,
   type Step,
 } from "@lattice/node/internal/people";
-import type { sync } from "@lattice/proto";
+import type { sync, weaver } from "@lattice/proto";
 import { inviteSigner, KeyKind, NONCE_BYTES, Role } from "@lattice/systemstore";
 
 const NOTHING = new Uint8Array(0);
@@ -31,6 +31,8 @@ export class LargeTeam {
   readonly #batch: Offered[] = [];
   readonly #tips = new Map<string, Intention>();
   #last: Intention;
+  /** The seed of the first device of each person who has several. */
+  readonly firstSeeds: Uint8Array[] = [];
 
   private constructor(root: Store, last: Intention) {
     this.#root = root;
@@ -41,14 +43,24 @@ export class LargeTeam {
   static async fill(
     root: Store,
     { deviceCount, devicesEach }: { deviceCount: number; devicesEach: number },
-  ): Promise<void> {
+  ): Promise<LargeTeam> {
     const team = new LargeTeam(root, root.history.genesis.intention);
     const admit = { member: team.#admin.publicKey, role: Role.ADMIN, secretHash: NOTHING, name: "admin" };
     team.#last = root.log.get((await root.submitSystem({ oneofKind: "admit", admit })).id)!.intention;
     for (let at = 1; at < deviceCount; at += devicesEach)
       if (devicesEach === 1) team.#addMember(`member-${at}`);
       else await team.#addPerson(`person-${at}`, Math.min(devicesEach, deviceCount - at));
-    await root.ingest(team.#batch);
+    await team.flush();
+    return team;
+  }
+
+  /** Adds an op that the system table does not know, such as the note of a circle. */
+  addNote(signer: Signer, system: weaver.SystemOp): void {
+    this.#write(signer, [{ op: { oneofKind: "system", system } }]);
+  }
+
+  async flush(): Promise<void> {
+    await this.#root.ingest(this.#batch.splice(0));
   }
 
   #addMember(name: string): void {
@@ -73,7 +85,9 @@ export class LargeTeam {
         role: Role.WRITER,
       };
       this.#write(inviter, [admission(invite, seat, { kind: KeyKind.INVITE, expiresMs: 0n, uses: 1 })]);
-      const signer = newSigner();
+      const seed = random.bytes(32);
+      const signer = signerFromSeed(seed);
+      if (at === 0) this.firstSeeds.push(seed);
       const genesisId = this.#root.history.genesis.intention.id;
       const offer = { ...seat, genesisId, end: this.#endOf(invite), sealed: NOTHING, after: NOTHING };
       const chain = enrolByTicket(invite, offer, {

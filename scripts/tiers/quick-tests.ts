@@ -44,7 +44,7 @@ export const NOT_QUICK: readonly string[] = [
   // Long stories and searches, of about two seconds or more.
   ...testsIn("packages/node/test/scenes", "packages/sdk/app/test/{members,news,notices}"),
   ...named("packages/sdk/app/test/queries", "feeds growing"),
-  ...named("packages/api/test", "attention"),
+  ...named("packages/api/test", "attention circles/calls circles/keys"),
   ...named("packages/consensus/raft/test", "determinism"),
   ...named("packages/kernel/test", "convergence.property ingest past/query repair/damage revocation"),
   ...named("packages/node/test/features", "copy-store lost-log members people returns"),

@@ -1,13 +1,5 @@
 /** Turns a key into a system op, and back. Core. */
-import { hasUnknownField, keys, weaver } from "@lattice/proto";
-
-/** That of `CircleOp.sealed_note`. */
-const CIRCLE_FIELD = 19;
-
-/** Whether the op claims to hold the note of a circle. It needs none of their code. */
-export function isCircleOp(op: weaver.SystemOp): boolean {
-  return op.op.oneofKind === undefined && hasUnknownField(op, CIRCLE_FIELD);
-}
+import { keys, weaver } from "@lattice/proto";
 
 export function toSystemOp(key: keys.Key): weaver.SystemOp {
   return { ...weaver.SystemOp.fromBinary(keys.KeyOp.toBinary({ key })), schema: 1 };

@@ -27,7 +27,7 @@ import type { KeySource } from "@lattice/kernel/internal";
 import type { weaver } from "@lattice/proto";
 import { basisOf, expiriesIn, isAboutMembers, recipientsOf } from "./audience.ts";
 import { HeldKeys } from "./held-keys.ts";
-import { isCircleOp, toSystemOp } from "./key-op.ts";
+import { toSystemOp } from "./key-op.ts";
 import { KEY_BYTES, OLDER_COUNT_MAX } from "./limits.ts";
 import { offerIn, type Offer } from "./offer.ts";
 import { StoreKey } from "./store-key.ts";
@@ -70,7 +70,6 @@ export class Keyring {
   #epoch: Epoch | undefined;
   #version: number | undefined;
   #writing: Offer | undefined;
-  #hasCircleOps = false;
 
   constructor(source: KeySource, self: Recipient, options: KeyringOptions = {}) {
     this.#clock = options.clock ?? systemClock;
@@ -135,12 +134,6 @@ export class Keyring {
   /** Such a device can read nothing that others have written. */
   lacksFirstKey(): boolean {
     return this.#firstOffer() !== undefined && this.firstKey() === undefined;
-  }
-
-  /** Whether the log has had the note of a circle. */
-  hasCircleOps(): boolean {
-    if (!this.#hasCircleOps) this.#read();
-    return this.#hasCircleOps;
   }
 
   hasGoodKey(): boolean {
@@ -262,7 +255,6 @@ export class Keyring {
     for (const at of this.#source.system.ops()) {
       if (isAboutMembers(at.op)) ids.push(at.id);
       if (at.op.op.oneofKind !== undefined) continue;
-      this.#hasCircleOps ||= isCircleOp(at.op);
       const name = bytesKey(at.id);
       known.set(name, this.#known.has(name) ? this.#known.get(name) : offerIn(at, this.#find));
     }

@@ -4,9 +4,11 @@ import { cipherOf } from "@lattice/kernel/internal";
 import type { RootCircles } from "./circles/root-circles.ts";
 import type { RootCipher } from "./root-cipher.ts";
 
-/** Whether the root is open, and its log has a note of any circle. Always false on a keeper. */
+/** Whether the store is an open root, and its log has a note of any circle. Always false on a keeper. */
 export function hasCircles(root: Store): boolean {
-  return root.isOpen && (cipherOf(root) as RootCipher | undefined)?.keyring.hasCircleOps() === true;
+  return (
+    root.isOpen && root.parent === undefined && cipherOf(root) !== undefined && root.system.hasCircleNotes()
+  );
 }
 
 /** Undefined unless the root `hasCircles`. A page may have to load their code first. */
@@ -14,7 +16,7 @@ export function usedCirclesOf(root: Store): RootCircles | Promise<RootCircles> |
   return hasCircles(root) ? (cipherOf(root) as RootCipher).circles() : undefined;
 }
 
-/** Undefined until the code has loaded. */
+/** Undefined until the code has loaded. A child store has those of its root. */
 export function loadedCirclesOf(root: Store): RootCircles | undefined {
   return (cipherOf(root) as RootCipher | undefined)?.loadedCircles;
 }

@@ -41,7 +41,7 @@ export type { NodeFeature } from "./feature.ts";
 export { loadRoleChanges } from "#role-changes";
 export { loadCircleCalls } from "#circle-calls";
 export type { CircleCalls } from "./features/secrecy/circles/circle-calls.ts";
-export { hasCircles, isCircleOp } from "@lattice/keyring";
+export { hasCircles, loadedCirclesOf, usedCirclesOf } from "@lattice/keyring";
 export { InviteWithdrawal } from "./features/membership/members/uninvite.ts";
 export type { RoleOutcome, RoleRequest } from "./features/membership/members/role-steps.ts";
 export { hasGoneAlone, returningKeyOf } from "./features/membership/people/has-gone-alone.ts";

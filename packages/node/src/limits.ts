@@ -146,6 +146,9 @@ export const INVITE_CLOSING_WAIT_MS = 7 * DAY_MS;
 /** After a recovery or a removal with the phrase, its keys stay in memory for this long, to open what the next syncs bring. */
 export const PHRASE_LOAN_MS = 5 * MINUTE_MS;
 
+/** While a keeper refuses writes, a device passes on at most this many keys of circles at once, unless its user asks. */
+export const REFUSED_CIRCLE_KEYS_MAX = 16;
+
 /** A person is warned from this many devices on. */
 export const MANY_DEVICES = 24;
 /** A recovery leaves room for this many more, because some break off before they can remove a device. */

@@ -277,6 +277,11 @@ export class NodeCore implements AsyncDisposable {
     return this.#parts.encryption.keepers;
   }
 
+  /** See `Encryption.offerCircleKeys`. */
+  offerCircleKeys(root: Store): Promise<boolean> {
+    return this.#parts.encryption.offerCircleKeys(root);
+  }
+
   /** See `Encryption.unlockCircles`. */
   unlockCircles(phrase: string): Promise<void> {
     return this.#parts.encryption.unlockCircles(phrase);

@@ -2,7 +2,6 @@ export { binaryExcess } from "./bounds/binary-excess.ts";
 export { jsonExcess } from "./bounds/json-excess.ts";
 export { messageFromJson } from "./bounds/message-from-json.ts";
 export { decodeBounded } from "./decode-bounded.ts";
-export { hasUnknownField } from "./has-unknown-field.ts";
 export { ELEMENT_COUNT_MAX } from "./limits.ts";
 export * as weaver from "./gen/lattice/weaver/v1/weaver.ts";
 export * as checkpoint from "./gen/lattice/weaver/v1/checkpoint.ts";

@@ -33,6 +33,7 @@ import { damagedState, type StateReader, type StateTable, type StateTx } from "@
 import { isPeopleRaise } from "./agreed.ts";
 import type { Ancestry } from "./ancestry.ts";
 import { applyOp, applyRedeem, type Authority, type SystemOpAt } from "./apply-op.ts";
+import { isCircleNoteRow } from "./circle-rows.ts";
 import { KeptWrites } from "./kept-writes.ts";
 import { Affiliations } from "./people/affiliations.ts";
 import { settleNewDevice } from "./people/new-device.ts";
@@ -153,6 +154,7 @@ export function foldAgain(tx: StateTx, genesis: GenesisAt, context: FoldContext)
   // Rows are read one at a time, because any writer can store large ops that have no effect.
   const changed: (readonly [key: Uint8Array, reason: string])[] = [];
   for (const [key, value] of ops.range()) {
+    if (isCircleNoteRow(value)) continue;
     const at = toOp(key, value);
     if (context.ancestry.isCovered?.(at.id) === true) {
       if (at.void === "") applyOp(draft, at, COVERED);
@@ -186,6 +188,7 @@ function settle(
 ): Settled | undefined {
   const settling: SystemOpAt[] = [];
   for (const [key, value] of ops.range()) {
+    if (isCircleNoteRow(value)) continue;
     const at = toOp(key, value);
     if (isLevelOp(at.op)) draft.put(LEVEL_OPS_KEY, NOTHING);
     if (at.void !== "" && ancestry.isCovered?.(at.id) === true) continue;

@@ -13,6 +13,7 @@ import { weaver } from "@lattice/proto";
 import type { StateReader } from "@lattice/store";
 import { agreedNow, LEVEL_BASE } from "./agreed.ts";
 import type { SystemOpAt } from "./apply-op.ts";
+import { isCircleNoteRow } from "./circle-rows.ts";
 import { KeyKind } from "./people/consent.ts";
 import { People, type KnownKey } from "./people/people.ts";
 import { Role, type RoleSource } from "./roles.ts";
@@ -84,6 +85,10 @@ export class SystemState implements RoleSource {
     invites?: readonly InviteState[];
     firstCuts?: readonly FirstCut[];
   };
+  readonly #opsCache: () => { hasCircleNotes?: boolean } = versioned(
+    () => this.opsVersion(),
+    () => ({}),
+  );
   /** All keys as they were last read. A change of the table leaves most of their rows as they are. */
   #decoded: ReadonlyMap<string, DecodedKey> | undefined;
 
@@ -365,9 +370,18 @@ export class SystemState implements RoleSource {
     for (const [id] of this.#read.table("system-ops").range()) yield id as IntentionId;
   }
 
-  /** Yields all system ops in the order of their ids. */
+  /** Whether any op is the note of a circle. */
+  hasCircleNotes(): boolean {
+    const rows = (): Iterable<readonly [Uint8Array, Uint8Array]> => this.#read.table("system-ops").range();
+    return (this.#opsCache().hasCircleNotes ??= Iterator.from(rows()).some(([, row]) =>
+      isCircleNoteRow(row),
+    ));
+  }
+
+  /** Yields the system ops in the order of their ids, except the notes of circles. Only `opIds` lists those. */
   *ops(): Iterable<SystemOpAt & { readonly void: string }> {
     for (const [id, stored] of this.#read.table("system-ops").range()) {
+      if (isCircleNoteRow(stored)) continue;
       const { author, op, void: reason } = parse(weaver.OpRow, stored);
       if (op !== undefined) yield { id: id as IntentionId, author: author as PubKey, op, void: reason };
     }

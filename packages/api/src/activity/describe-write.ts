@@ -14,7 +14,7 @@ import {
   type PubKey,
 } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
-import type { Node } from "@lattice/node";
+import { loadedCirclesOf, type Node } from "@lattice/node";
 import { binaryExcess, type weaver } from "@lattice/proto";
 import type { Effect } from "@lattice/store";
 import {
@@ -244,6 +244,12 @@ function describeSystemOp(
     case "cut":
       return undefined;
     case undefined: {
+      const choice = loadedCirclesOf(store)?.changeWithId(id);
+      if (choice !== undefined) {
+        const person = memberLabel({ key: choice.person, name: members.personName(choice.person) });
+        const [verb, place] = choice.isIn ? ["added", "to"] : ["removed", "from"];
+        return sentence("members", verb, `${person} ${place} the circle "${choice.name}"`);
+      }
       const change = isKeeperChange(store, id) ? keeperChangeIn(system) : undefined;
       if (change === undefined) return undefined;
       return sentence(

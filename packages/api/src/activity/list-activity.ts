@@ -15,7 +15,7 @@ import {
   type Intention,
   type PubKey,
 } from "@lattice/model";
-import type { Node } from "@lattice/node";
+import { loadedCirclesOf, usedCirclesOf, type Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { isKeeperChange } from "../keepers/keeper-ops.ts";
 import { ACTIVITY } from "../limits.ts";
@@ -41,6 +41,8 @@ export async function listActivity(
   signal: AbortSignal,
 ): Promise<daemon.ActivityReply> {
   const stores = await storesOf(node, request, signal);
+  // A change of a circle's people is described only once its code has loaded.
+  for (const store of stores) await usedCirclesOf(store);
   const authors = authorsOf(node, stores, request.member);
   const since = sinceOf(request, stores);
   const places =
@@ -231,7 +233,9 @@ function changesOf(
   if (matching.length === 0) return [];
   const cut = isCut(store, id);
   // A write that every node refuses has changed nothing.
-  const isVoid = store.system.voidReason(id) && !isKeeperChange(store, id);
+  const isOutsideTable = (): boolean =>
+    isKeeperChange(store, id) || loadedCirclesOf(store)?.changeWithId(id) !== undefined;
+  const isVoid = store.system.voidReason(id) && !isOutsideTable();
   if (!cut && (isVoid || store.state?.poisonReason(id) || store.state?.isRefusedNow(id))) return [];
   const listed = matching.slice(0, ACTIVITY.batchChangeCount);
   const members = node.membersOf(store);

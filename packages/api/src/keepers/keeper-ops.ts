@@ -3,9 +3,14 @@ import type { Store } from "@lattice/kernel";
 import { cipherOf, isByAdmin } from "@lattice/kernel/internal";
 import type { IntentionId } from "@lattice/model";
 import { keepers, keys, weaver } from "@lattice/proto";
+import { CircleOp } from "@lattice/proto/circle";
 
 export function isKeyOp(op: weaver.SystemOp): boolean {
   return readAs(keys.KeyOp, op)?.key !== undefined;
+}
+
+export function isCircleOp(op: weaver.SystemOp): boolean {
+  return (readAs(CircleOp, op)?.sealedNote.length ?? 0) > 0;
 }
 
 export function keeperChangeIn(op: weaver.SystemOp): keepers.SetKeeper | undefined {

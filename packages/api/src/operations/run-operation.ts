@@ -57,9 +57,10 @@ export async function runOperation<Name extends OperationName>(
   const roots = store === undefined ? node.people.roots() : [node.rootOf(node.open(store))];
   const lateDevices = roots.map(watchLateDevices);
   const reply = await withUnlocking(node, request, run);
+  const unshared = await Promise.all(roots.map((root) => warnOfDueKeys(node, root)));
   // The caller may stop the node next, and other members learn of a change only from a keeper. This waits a few seconds at most.
   const untold = await Promise.all(roots.map((root) => warnOfUntoldKeepers(node, root)));
-  const warnings = [...untold.flat(), ...lateDevices.flatMap((warn) => warn())];
+  const warnings = [...unshared.flat(), ...untold.flat(), ...lateDevices.flatMap((warn) => warn())];
   // Several roots may have the same keeper.
   const byText = new Map(warnings.map((warning) => [say(warning), warning]));
   for (const warning of byText.values()) (reply as { warnings: Reason[] }).warnings.push(warning);
@@ -85,6 +86,14 @@ async function sayWherePhraseIs(node: NodeCore, cause: unknown): Promise<never> 
     throw cause;
   const text = reason`${said}; it is still on this device, so first ${advice("confirm-phrase", "write it down")}`;
   throw new LatticeError(LatticeError.from(cause).code, text, { cause });
+}
+
+/** A new phrase, device or person opens no circle before its keys are passed on. */
+async function warnOfDueKeys(node: NodeCore, root: Store): Promise<Reason[]> {
+  if (await node.offerCircleKeys(root)) return [];
+  return [
+    "this device has yet to pass on the keys of some circles: keep it online until a keeper takes them",
+  ];
 }
 
 async function warnOfUntoldKeepers(node: NodeCore, root: Store): Promise<Reason[]> {

@@ -22,7 +22,7 @@ import type { Node } from "@lattice/node";
 import { binaryExcess, type daemon, type weaver } from "@lattice/proto";
 import { describeVoid, isLevel, KeyKind, LEVEL_BASE, roleName, VoidReason } from "@lattice/systemstore";
 import { isCut, writeText } from "../activity/describe-write.ts";
-import { isKeeperChange, isKeyOp, keeperChangeIn } from "../keepers/keeper-ops.ts";
+import { isCircleOp, isKeeperChange, isKeyOp, keeperChangeIn } from "../keepers/keeper-ops.ts";
 import { inviteesText } from "../members/invitees-text.ts";
 import { isNotice } from "../notices/is-notice.ts";
 
@@ -62,7 +62,7 @@ function noteOf(store: Store, id: IntentionId): string {
   if (reason === VoidReason.unknownOp) {
     // The table of members ignores these operations, and other parts of the node act on them.
     const op = store.system.op(id)!.op!;
-    if (checkpointIn(op) !== undefined || isKeyOp(op)) return "";
+    if (checkpointIn(op) !== undefined || isKeyOp(op) || isCircleOp(op)) return "";
     if (keeperChangeIn(op) !== undefined)
       return isKeeperChange(store, id) ? "" : "only an admin of an encrypted root store can change keepers";
   }
@@ -151,6 +151,7 @@ function checkpointSummary(system: weaver.SystemOp): string | undefined {
 
 function encryptionSummary(system: weaver.SystemOp): string | undefined {
   if (isKeyOp(system)) return "share a new key";
+  if (isCircleOp(system)) return "change the keys or people of a circle";
   const change = keeperChangeIn(system);
   return change && `${change.isPresent ? "add" : "remove"} keeper ${shortForm(change.identity)}`;
 }

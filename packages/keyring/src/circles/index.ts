@@ -1,3 +1,3 @@
-export type { RootCircles } from "./root-circles.ts";
+export { RootCircles } from "./root-circles.ts";
 export type { SealedCircle } from "./sealed-circle.ts";
 export { sealedNoteIn } from "./circle-note.ts";

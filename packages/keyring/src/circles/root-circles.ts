@@ -1,6 +1,14 @@
 /** The circles of one encrypted root, as one device sees them (circles.md). Driver. */
 import type { KeySource } from "@lattice/kernel/internal";
-import { Broadcast, bytesKey, equalBytes, LatticeError, type PubKey, type Random } from "@lattice/model";
+import {
+  Broadcast,
+  bytesKey,
+  equalBytes,
+  LatticeError,
+  type IntentionId,
+  type PubKey,
+  type Random,
+} from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { circleIdOf, sortedPeople, type CircleAddress, type Circles } from "@lattice/store/internal/circles";
 import { mayAdminister, type SystemOpAt } from "@lattice/systemstore";
@@ -111,6 +119,17 @@ export class RootCircles implements Circles {
   assertMaySetPeople(): void {
     if (!mayAdminister(this.#rootKeys.source.system.roleNow(this.#host.self)))
       throw new LatticeError("permission-denied", "only admins choose the people of a circle: ask one");
+  }
+
+  /** Undefined unless the op adds a person to a named circle or removes them, and is an admin's op that is not cut. */
+  changeWithId(id: IntentionId): { name: string; person: PubKey; isIn: boolean } | undefined {
+    const { source, circles } = this.#read();
+    for (const { address, changes } of circles.values()) {
+      const change = changes.find((each) => equalBytes(each.id, id));
+      if (change !== undefined && "name" in address && source.isByAdmin(change))
+        return { name: address.name, person: change.person, isIn: change.isIn };
+    }
+    return undefined;
   }
 
   /** The people who would be back in a named circle if these ops were cut. */

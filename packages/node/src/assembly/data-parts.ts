@@ -101,6 +101,8 @@ export function makeDataParts(earlier: NodePorts & StoreParts & SessionParts, la
     files,
     // The log of a pruned store alone may not be a whole copy.
     pruning: { gapOf: (store) => later().pruning.gapOf(store) },
+    // This device may be the only one that has a key of a circle.
+    passCircleKeysOn: (root) => later().encryption.offerCircleKeys(root),
   });
   const custody = new Custody({
     ...memberPorts,

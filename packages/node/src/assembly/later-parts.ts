@@ -14,7 +14,7 @@ import type { Encryption } from "../features/secrecy/encryption/encryption.ts";
 interface LaterParts {
   readonly clockRepair: Pick<ClockRepair, "resume">;
   readonly pruning: Pick<Pruning, "gapOf" | "settled">;
-  readonly encryption: Pick<Encryption, "typeOf" | "disguise" | "found" | "keepers">;
+  readonly encryption: Pick<Encryption, "typeOf" | "disguise" | "found" | "keepers" | "offerCircleKeys">;
   readonly admissions: Pick<Admissions, "invite">;
   readonly account: Pick<
     Account,

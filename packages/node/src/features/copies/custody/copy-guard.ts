@@ -6,9 +6,11 @@
  *  1. Only what a member says during the step counts. An old receipt does not: the member may have deleted its copy.
  *  2. The node withdraws its own receipts before it asks. Sessions keep the order of frames, so of two nodes that ask each
  *     other at once, at least one gets a withdrawal for an answer.
+ *  3. A key of a circle that is due counts as a write that no member has.
  */
 import type { Files } from "@lattice/files";
 import type { Store, Tip } from "@lattice/kernel";
+import { hasCircles, mayOweCircleKeys } from "@lattice/keyring";
 import { bytesKey, nextAbort, withTimeout, type PubKey } from "@lattice/model";
 import { fitTips, isWithdrawal, peerDigest, type SyncSession } from "@lattice/sync";
 import { isRelease01 } from "../../../compat/old-releases.ts";
@@ -29,6 +31,8 @@ export interface CopyGuardOptions extends MemberPorts {
     gapOf(store: Store): "checkpoint" | "archived-writes" | undefined;
   };
   readonly files?: Files | undefined;
+  /** Writes the keys of circles that only this device may have. Never rejects. */
+  readonly passCircleKeysOn: (root: Store) => Promise<unknown>;
 }
 
 export interface ReleaseOptions {
@@ -52,6 +56,7 @@ export class CopyGuard {
     for (;;) {
       await repairs.whenAllSwitched();
       const now = catalog.get(top.row.id) ?? top;
+      if (now.store !== undefined && hasCircles(now.store)) await this.#options.passCircleKeysOn(now.store);
       const stores = catalog.subtree(now).flatMap(({ store }) => store ?? []);
       // A switch opens a new `Store`, which has withdrawn nothing. So the steps start again.
       const hasSwitched = (): boolean => stores.some((store) => repairs.isReplaced(store));
@@ -121,7 +126,10 @@ export class CopyGuard {
     const { open, closed } = familyOf(catalog, top.store);
     const risks = open.flatMap(({ store, path }): Risk[] => {
       const { areHeld = false, ofFiles = [] } = answers.get(store) ?? {};
-      return areHeld && this.#isAllInLog(store) && ownTips.get(store) === ownTipOf(store)
+      return areHeld &&
+        this.#isAllInLog(store) &&
+        !mayOweCircleKeys(store) &&
+        ownTips.get(store) === ownTipOf(store)
         ? ofFiles
         : [{ path, kind: "writes" }, ...ofFiles];
     });

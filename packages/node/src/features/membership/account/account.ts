@@ -146,6 +146,7 @@ export class Account {
   async status({ isFresh = false } = {}): Promise<AccountStatus> {
     const own = this.#own;
     const roots = isFresh && own.root ? [own.root, ...own.teams()] : [];
+    await Promise.all(roots.map((root) => own.encryption.offerCircleKeys(root)));
     // The results are not needed. Asking connects to each keeper and refreshes its receipts, which the status then
     // reads.
     await Promise.all(roots.map((root) => own.encryption.keepers.status(root)));

@@ -19,7 +19,7 @@ interface Answer {
   readonly keeper: PubKey;
 }
 
-/** Syncs with the keepers, and changes nothing else. */
+/** Syncs with the keepers and passes keys on, and changes nothing else. */
 export async function confirmedGaps(parts: AccountParts, signal: AbortSignal): Promise<Gap[]> {
   // The node may write during a check, such as a new key after another device has signed out.
   for (let attempt = 1; ; attempt++) {
@@ -48,6 +48,7 @@ async function askKeepers(own: OwnAccount, root: Store, signal: AbortSignal): Pr
   await own.ports.custody.catchUp(root, signal);
   // The sync may have switched the root, or closed it.
   const current = own.storeOf(genesisHash);
+  if (current !== undefined) await own.encryption.offerCircleKeys(current);
   const statuses = current === undefined ? [] : await own.encryption.keepers.status(current);
   return statuses
     .filter(({ isOnline }) => isOnline)

@@ -7,6 +7,7 @@
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
+import { mayOweCircleKeys, usedCirclesOf } from "@lattice/keyring";
 import { advice, coded, codeIn, reason, type Hash, type PubKey, type Reason } from "@lattice/model";
 import type { ProblemCode } from "@lattice/model/errors";
 import { teamName } from "../../../stores/store-name.ts";
@@ -34,7 +35,7 @@ export type GapKind =
   | "blocked"
   /** Only a backup brings back the data of a team: it is plain and lacks the phrase, or its checkpoint is cut. */
   | "backup-only"
-  /** No keeper has confirmed all of the account or a team. */
+  /** No keeper has confirmed all of the account or a team, or a key of a circle is due. */
   | "unkept"
   /** A recovery at one of the account's keepers would not find the others. */
   | "uninformed"
@@ -127,7 +128,7 @@ async function teamGaps(own: OwnAccount, root: Store, counts: KeeperTest): Promi
 
   // The account's listing must lead to the present keepers. Devices renew it by themselves.
   const isFindable = own.notes.phraseKey !== undefined && isListingCurrent(own, root);
-  if (isFindable && (await isOnKeeper(own, root, (keeper) => counts(root, keeper)))) return [];
+  if (isFindable && (await isKeptWithCircles(own, root, counts))) return [];
   // The root may have closed during the wait.
   const cause = root.isOpen ? await whyTeamIsUnkept(own, root) : undefined;
   const isClosing = cause === undefined && hasConnectedKeeper(own, root, counts);
@@ -137,6 +138,17 @@ async function teamGaps(own: OwnAccount, root: Store, counts: KeeperTest): Promi
     cause ?? unconfirmed(`"${name}"`, { isClosing }),
   );
   return [{ ...gapOf("unkept", why), isClosing }];
+}
+
+/**
+ * A keeper that has confirmed the whole root has the ops that share this device's keys of circles, whoever wrote them. So
+ * it remains to check that none is due, also after the wait.
+ */
+async function isKeptWithCircles(own: OwnAccount, root: Store, counts: KeeperTest): Promise<boolean> {
+  // If their code cannot be loaded, a key may be due.
+  await Promise.allSettled([usedCirclesOf(root)]);
+  if (mayOweCircleKeys(root)) return false;
+  return (await isOnKeeper(own, root, (keeper) => counts(root, keeper))) && !mayOweCircleKeys(root);
 }
 
 /** The gap's code replaces that of its cause, so the data names it. An app can then word it without the text. */

@@ -19,6 +19,7 @@ import {
   type Reason,
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
+import { usedCirclesOf } from "@lattice/keyring";
 import { Role } from "@lattice/systemstore";
 import type { Features } from "../../../feature.ts";
 import { Rescue, type Rescued, type RescueOptions } from "../../copies/custody/rescue.ts";
@@ -234,11 +235,18 @@ export class RoleChanges {
   }
 
   /** Resolves with whether the sync has succeeded. With `force`, the targets may be stolen, so they are not asked. */
-  #sync(root: Store, { member, device, force, signal }: Omit<RoleRequest, "role">): Promise<boolean> {
+  async #sync(root: Store, { member, device, force, signal }: Omit<RoleRequest, "role">): Promise<boolean> {
     const targets = device
       ? deviceAndOffspring(root.system, member, [root.author, ...device.keep])
       : presentKeys(root.system, member);
-    return syncBeforeCut(root, { distrusted: force === true ? targets : undefined, signal }, this.#options);
+    const isSynced = await syncBeforeCut(
+      root,
+      { distrusted: force === true ? targets : undefined, signal },
+      this.#options,
+    );
+    // Only a warning needs the circles, so a thief's removal goes ahead if their code cannot be loaded.
+    await Promise.allSettled([usedCirclesOf(root)]);
+    return isSynced;
   }
 
   #namesOf(root: Store, members: readonly PubKey[]): string {

@@ -48,9 +48,9 @@ export class CircleCalls {
     circles.assertMaySetPeople();
 
     // A device that removes its own person passes nothing on afterwards.
-    if (!isIn) await encryption.passCircleKeysOn(root, { isAsked: true });
+    if (!isIn) await encryption.passCircleKeysOn(root);
     const isChanged = await circles.setPerson(name, person, { isIn });
-    await encryption.passCircleKeysOn(root, { isAsked: true });
+    await encryption.passCircleKeysOn(root);
     return isChanged && !isIn && circle.dependsOn(person) ? [keysLeft(root, { name, person })] : [];
   }
 
@@ -66,7 +66,7 @@ export class CircleCalls {
     const countsBefore = new Map(circles.visible().map((circle) => [circle, circle.missingKeyCount()]));
     if (!encryption.borrowPhrase(root, phrase)) throw wrongPhrase();
     const opened = [...countsBefore].filter(([circle, count]) => circle.missingKeyCount() < count);
-    await encryption.passCircleKeysOn(root, { isAsked: true });
+    await encryption.passCircleKeysOn(root);
 
     const isAnyLocked = circles.visible().some((circle) => circle.isInside() && circle.lacksKeys());
     return { openedCount: opened.length, warnings: isAnyLocked ? [STILL_LOCKED] : [] };

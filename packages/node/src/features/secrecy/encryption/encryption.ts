@@ -12,7 +12,7 @@
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
-import { hasCircles, recipientOf, RootCipher, type Recipient } from "@lattice/keyring";
+import { hasCircles, mayOweCircleKeys, recipientOf, RootCipher, type Recipient } from "@lattice/keyring";
 import { bytesKey, LatticeError, type Hash } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
 import { inviteSeed } from "@lattice/systemstore";
@@ -55,10 +55,10 @@ export class Encryption {
 
   constructor(options: EncryptionOptions) {
     this.#options = options;
-    this.#distributor = new KeyDistributor(options);
     this.#loans = new PhraseLoans(options);
     this.#locks = new Locks(options);
     this.keepers = new Keepers(options);
+    this.#distributor = new KeyDistributor(options, this.keepers);
     this.founder = new TeamFounder(options, this.keepers);
     this.features = [
       this.#distributor,
@@ -124,18 +124,25 @@ export class Encryption {
     return this.#loans.begin(root, phrase);
   }
 
-  /** See `KeyDistributor.passOnInCircles`. */
-  passCircleKeysOn(root: Store, options?: { readonly isAsked: boolean }): Promise<void> {
-    return this.#distributor.passOnInCircles(root, options);
+  /** Writes the keys of circles that are due, because a user has asked for it. */
+  passCircleKeysOn(root: Store): Promise<void> {
+    return this.#distributor.passOnInCircles(root, { isAsked: true });
+  }
+
+  /** Writes them if this device may do so unasked, and is not joining. Resolves with whether none is due then. Never rejects. */
+  async offerCircleKeys(root: Store): Promise<boolean> {
+    if (!hasCircles(root)) return true;
+    await this.#distributor.passOnInCircles(root).catch(this.#options.logged("pass keys of circles on"));
+    return !mayOweCircleKeys(root);
   }
 
   /** Opens the circles of all roots with a phrase that the user has given for something else. Never rejects. */
   async unlockCircles(phrase: string): Promise<void> {
     const { catalog, logged } = this.#options;
     const unlock = async (root: Store): Promise<void> => {
-      if (this.borrowPhrase(root, phrase)) await this.passCircleKeysOn(root);
+      if (this.borrowPhrase(root, phrase)) await this.offerCircleKeys(root);
     };
-    const roots = catalog.open().filter((store) => store.parent === undefined && hasCircles(store));
+    const roots = catalog.open().filter(hasCircles);
     await Promise.all(roots.map((root) => unlock(root).catch(logged("unlock circles"))));
   }
 

@@ -2,12 +2,14 @@
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
 import { hasCircles, loadedCirclesOf, usedCirclesOf, type RootCipher } from "@lattice/keyring";
+import type { RootCircles } from "@lattice/keyring/circles";
 import type { Clock, Random } from "@lattice/model";
 import type { Logged } from "../../../error-log.ts";
 import type { NodeFeature } from "../../../feature.ts";
-import { KEY_DELAY_MS, KEY_DELAY_PER_SESSION_MS } from "../../../limits.ts";
+import { KEY_DELAY_MS, KEY_DELAY_PER_SESSION_MS, REFUSED_CIRCLE_KEYS_MAX } from "../../../limits.ts";
 import type { NodeName } from "../../../stores/node-name.ts";
 import type { Connector } from "../../../sessions/connector.ts";
+import type { Keepers } from "../keepers/keepers.ts";
 
 export interface KeyDistributorOptions {
   readonly clock: Clock;
@@ -27,23 +29,37 @@ interface RootState {
 
 export class KeyDistributor implements NodeFeature {
   readonly #options: KeyDistributorOptions;
+  readonly #keepers: Keepers;
   readonly #stateByRoot = new Map<Store, RootState>();
 
-  constructor(options: KeyDistributorOptions) {
+  constructor(options: KeyDistributorOptions, keepers: Keepers) {
     this.#options = options;
+    this.#keepers = keepers;
   }
 
   /** Writes the keys that are due now. */
   async passOn(root: Store): Promise<void> {
     if (!this.#stateByRoot.has(root) || !mayWriteUnasked(root)) return;
     await (cipherOf(root) as RootCipher).passKeysOn();
-    await this.passOnInCircles(root);
+    if (hasCircles(root)) await this.passOnInCircles(root);
   }
 
   /** Like `passOn`, for the keys of circles alone. If a user has asked for it, it also runs in a restored copy. */
   async passOnInCircles(root: Store, { isAsked = false } = {}): Promise<void> {
     const circles = await usedCirclesOf(root);
-    if (isAsked ? mayWrite(root) : mayWriteUnasked(root)) await circles?.passKeysOn();
+    if (circles === undefined || !mayWrite(root)) return;
+    const isPaused = this.#stateByRoot.get(root)?.pauseCount !== 0;
+    if (isAsked || (!isPaused && mayWriteUnasked(root) && this.#hasRoomFor(root, circles)))
+      await circles.passKeysOn();
+  }
+
+  /** A full keeper takes a removal only after its author's earlier writes, so many keys must not queue up before it. */
+  #hasRoomFor(root: Store, circles: RootCircles): boolean {
+    const keepers = this.#keepers;
+    const quotas = keepers.identitiesOf(root).flatMap((keeper) => keepers.quotas.of([root], keeper));
+    return (
+      !quotas.some(({ isRefusing }) => isRefusing) || circles.withDueKey().length <= REFUSED_CIRCLE_KEYS_MAX
+    );
   }
 
   /** A user has asked for this, so it also runs in a restored copy. Until it has, the keys of a newcomer are only in memory. */
@@ -51,7 +67,9 @@ export class KeyDistributor implements NodeFeature {
     if (!mayWrite(root)) return;
     await (cipherOf(root) as RootCipher).passKeysOn();
     await this.#name(root, name);
-    await this.passOnInCircles(root, { isAsked: true });
+    const circles = await usedCirclesOf(root);
+    if (circles !== undefined && this.#hasRoomFor(root, circles))
+      await this.passOnInCircles(root, { isAsked: true });
   }
 
   /** Does nothing if this node has a name in the store. */

@@ -107,6 +107,7 @@ export class AccountTasks {
     await this.#keepers.runAfresh();
     // Admissions wait until the account is connected to a keeper, so more writes may be due now.
     await this.writes.run();
+    await Promise.all(own.teams().map((root) => own.encryption.offerCircleKeys(root)));
     await tellKeepers([...teams, own.root]);
   }
 

@@ -1,11 +1,13 @@
 /**
- * Warns of the changes that a revocation with a time undoes: removals, returns, lower roles and changes of the keepers.
+ * Warns of the changes that a revocation with a time undoes: removals, also from circles, returns, lower roles and
+ * changes of the keepers.
  *
  * If Ann removes an admin's device as of Monday, all that it has done since then is *cut*, and loses its effect. So a
  * member that it removed on Tuesday is back. After a theft that is the purpose, but Ann may have chosen too early a
  * time.
  */
 import type { Store } from "@lattice/kernel";
+import { loadedCirclesOf } from "@lattice/keyring";
 import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import type { weaver } from "@lattice/proto";
@@ -15,7 +17,7 @@ import { isKeeperOp } from "../../../../stores/keeper-list.ts";
 import { isDevice, isSamePerson } from "../key-checks.ts";
 import type { RevocationPlan } from "../revocation-plan.ts";
 
-/** Returns at most one warning, which names them all. */
+/** Returns at most one warning, which names them all. The root's circles must have loaded. */
 export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {
   const { system } = root;
   const members = new Set<string>();
@@ -41,6 +43,12 @@ export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {
     const label = name || shortForm(key);
     members.add(label);
     changes.add(`${what} ${label}`);
+  }
+
+  for (const { name, person } of loadedCirclesOf(root)?.returningIf((op) => plan.cutsAdminOp(op)) ?? []) {
+    const label = system.personName(person) || shortForm(person);
+    members.add(label);
+    changes.add(`the removal of ${label} from the circle "${name}"`);
   }
 
   if (changes.size === 0) return [];
