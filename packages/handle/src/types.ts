@@ -289,6 +289,8 @@ export interface CircleInfo {
   readonly people: readonly { readonly person: string; readonly isPresent: boolean }[];
   /** Whether this device belongs to one of the present people. */
   readonly isInside: boolean;
+  /** Whether this device is inside, and lacks a key of the circle. Some rows may then not open. */
+  readonly lacksKeys: boolean;
 }
 
 /** A notice for this device. A text that its sender has left out is empty. */

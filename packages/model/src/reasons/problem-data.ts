@@ -94,6 +94,8 @@ export interface ProblemData {
   "invalid-rows": { count: number; table: string; ids: string };
   "deletes-unconfirmed": { members: string };
   orphans: { count: number };
+  /** `circle` is the name, or the names of the other people. `state` is `waiting` or `lost`. */
+  "circle-locked": { id: string; circle: string; state: string };
   // Keepers.
   "keeper-unreachable": Nothing;
   "keeper-not-told": { keeper: string };

@@ -12,6 +12,7 @@ import { checkOptions } from "@lattice/model";
 import { appAccount } from "./account/app-account.ts";
 import { create, join, resume, start, type AppContext } from "./app-calls.ts";
 import type { App, CreateOptions, NewTeamOptions, OpenOptions } from "./app.ts";
+import { checkCircleTables } from "./circles/check-circle-tables.ts";
 import { invalid, tableSchemasOf } from "./schema/table-schema.ts";
 import { isSchema } from "./schema/validate.ts";
 import type { TeamOptions } from "./team-options.ts";
@@ -45,7 +46,8 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
 function appOn(schema: AppSchema, defaultPlace: OpenOptions): App {
   checkSchema(schema);
   warnOfUnknownOptions(defaultPlace);
-  const { tables, presence, window, keeperToken, types } = schema;
+  const { tables, circleTables, presence, window, keeperToken, types } = schema;
+  if (circleTables) checkCircleTables(circleTables, tables);
   const schemas = tableSchemasOf(tables);
   const forAccount = schema.account && { isForAccount: true };
 
@@ -74,6 +76,10 @@ function appOn(schema: AppSchema, defaultPlace: OpenOptions): App {
     // Only an app with store types of its own loads this code. The result has a `device` whose node knows those types.
     // It is spread after the plain `device` below, and so replaces that.
     const forOwnTypes = types && (await import("./types/app-types.ts")).appTypes(device, types);
+    // The calls of circles are synchronous, so their code loads before the team opens.
+    const addCircles =
+      circleTables &&
+      (await import("./circles/team-circles.ts")).addCircles.bind(undefined, { tables, circleTables });
     return {
       device,
       schemas,
@@ -82,6 +88,7 @@ function appOn(schema: AppSchema, defaultPlace: OpenOptions): App {
       keeperToken,
       previews,
       signal,
+      addCircles,
       ...forOwnTypes,
       ...forAccount,
     };
@@ -107,6 +114,7 @@ function appOn(schema: AppSchema, defaultPlace: OpenOptions): App {
 function checkSchema(schema: AppSchema): void {
   checkOptions("defineApp", schema, {
     tables: "object",
+    circleTables: "object?",
     types: "array?",
     account: "object?",
     keeperToken: "function?",

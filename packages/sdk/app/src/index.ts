@@ -27,6 +27,14 @@ export type { Live, Snapshot } from "@lattice/store/live";
 export type { Account, PrivateTables, RecoverOptions } from "./account/account.ts";
 export type { Activity, ActivityEntry } from "./activity/load-activity.ts";
 export type { App, CreateOptions, JoinOptions, NewTeamOptions, OpenOptions, ResumeOptions } from "./app.ts";
+export type {
+  Circle,
+  CircleAccess,
+  CirclePerson,
+  CircleRowOf,
+  KeyHolder,
+  TeamCircles,
+} from "./circles/circle-types.ts";
 export type { OpenText, RichText } from "./content/rich-text.ts";
 export type { StoredFile } from "./content/stored-file.ts";
 export { defineApp } from "./define-app.ts";

@@ -4,15 +4,19 @@
  * They are real nodes, but have no disk, no socket and no port. A test can cut them off from each other, let them
  * write, connect them again, and check what has merged.
  */
-import type { Role } from "@lattice/handle";
+import { windowMsOf, type Device, type Role } from "@lattice/handle";
 import { memoryDevices } from "@lattice/handle/memory";
 import { kvstore } from "@lattice/kvstore";
 import { rows } from "@lattice/rows";
 import { withCalls } from "./account/device-calls.ts";
 import type { App } from "./app.ts";
 import { invalid } from "./schema/table-schema.ts";
+import { TABLES_CHILD } from "./tables-store.ts";
 import { settleReads } from "./team-parts.ts";
 import type { AppSchema, Team } from "./team.ts";
+
+/** As for a team on a keeper. */
+const TABLES_WINDOW = "30d";
 
 /** Describes a member for {@link inMemory}: by its name alone, or with more details. */
 export type MemberInMemory =
@@ -129,7 +133,9 @@ export async function inMemory<Schema extends AppSchema, const Members extends r
       const isOwner = at === 0;
       const firstAt = all.findIndex(({ name }) => name === member.deviceOf);
       if (isOwner) {
-        const team = await ownApp.create("team", { device });
+        const team = ownApp.schema.circleTables
+          ? await createEncrypted(ownApp, device)
+          : await ownApp.create("team", { device });
         teams.push(team);
         // A new root store keeps a format that older releases can read, and `addDevice` needs the newest one.
         await team.store.upgrade();
@@ -159,6 +165,27 @@ export async function inMemory<Schema extends AppSchema, const Members extends r
     close,
     [Symbol.asyncDispose]: close,
   };
+}
+
+/** Circles need an encrypted team. `create` makes one without a keeper only for an app with accounts. */
+async function createEncrypted(app: App, device: Device): Promise<Team> {
+  const { account, window = TABLES_WINDOW } = app.schema;
+  if (account) return await app.create("team", { device });
+  return await withCalls(device, async (calls) => {
+    const team = {
+      name: "team",
+      type: rows.type,
+      child: TABLES_CHILD,
+      windowMs: windowMsOf(window),
+      isAlone: true,
+    };
+    const { id } = await calls.request(
+      "createTeam",
+      { ...team, phrase: undefined, token: undefined, address: undefined },
+      { isWrite: true },
+    );
+    return (await app.resume({ device, store: id }))!;
+  });
 }
 
 function checkedMembers(members: readonly MemberInMemory[]): MemberDetails[] {

@@ -109,6 +109,7 @@ export async function teamOver(
       owner: `${tablesStore.id}:${parts.people.me().key}`,
       client: tablesStore.client,
       unsaved: () => ({ changes: parts.writer.unsavedTyping, texts: parts.texts.unsavedEdits }),
+      isSecret: parts.isSecret,
       flush: () => parts.flush(),
       closed: parts.closed,
     });
@@ -176,7 +177,8 @@ async function fetchTables(tablesStore: StoreHandle<RowsClient>, options: TeamOp
 
 /** Saves a new preview after each change of the loaded rows or of the members, until the team closes. */
 function savePreviews(parts: TeamParts, place: PreviewPlace): void {
-  const { store, tablesStore, follower, members, holdings } = parts;
+  const { store, tablesStore, members, holdings } = parts;
+  const { follower } = parts.tables;
   const currentState = () => {
     const error = follower.error ?? members.read().error;
     const isMember = parts.people.me().role !== undefined;

@@ -24,6 +24,7 @@ export const rowsService: StoreService<RowsClient> = {
     "write",
     "writeRelated",
     "deleteHidden",
+    "clearCircle",
     "pushText",
   ],
 };

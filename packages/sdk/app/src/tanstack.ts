@@ -10,10 +10,11 @@ import type { Fields, RichTextField } from "./schema/fields.ts";
 import type { Query, Row } from "./schema/row-types.ts";
 import { invalid } from "./schema/table-schema.ts";
 import { setPatchOf } from "./tables/set-patch.ts";
+import { sourceOfTable } from "./tables/table-source.ts";
 import type { Table } from "./tables/table.ts";
 import { CollectionFeed, type Sync } from "./tanstack/collection-feed.ts";
 import { subsetConditions } from "./tanstack/subset-conditions.ts";
-import type { AppSchema, Team } from "./team.ts";
+import type { Writer } from "./writing/writer.ts";
 
 /**
  * The fields of a row, without the rich texts. They are not `readonly`, because TanStack DB updates an item
@@ -38,9 +39,12 @@ type Mutation = Pick<PendingMutation<object>, "type" | "original" | "modified" |
   readonly collection: { readonly config: { readonly sync: object } };
 };
 
+type FieldsOf<Of> = Of extends Table<infer Own> ? Own : never;
+
 /** The table behind a collection. */
 interface Source {
-  readonly team: Pick<Team, "transaction">;
+  /** A team and its circles have the same one. */
+  readonly writer: Writer | undefined;
   readonly table: Table;
 }
 
@@ -51,24 +55,24 @@ interface Source {
 const sourceBySync = new WeakMap<object, Source>();
 
 /**
- * Returns the options for `createCollection`. The collection has all rows that the query selects. With
+ * Returns the options for `createCollection`, for a table of a team or a circle. The collection has all rows that the query selects. With
  * `syncMode: "on-demand"`, it has only those of them that its live queries need. `schema?: never` selects the overload
  * of `createCollection` that takes the type of the items from these options.
  */
-export function collectionOptions<Schema extends AppSchema, Name extends keyof Schema["tables"] & string>(
-  team: Team<Schema>,
+export function collectionOptions<Tables extends object, Name extends keyof Tables & string>(
+  owner: { readonly tables: Tables },
   name: Name,
   {
     syncMode = "eager",
     ...query
-  }: Query<Schema["tables"][Name]["fields"]> & { readonly syncMode?: "eager" | "on-demand" } = {},
-): CollectionConfig<Item<Schema["tables"][Name]["fields"]>, string> & { schema?: never } {
-  const table = team.tables[name] as unknown as Table;
+  }: Query<FieldsOf<Tables[Name]>> & { readonly syncMode?: "eager" | "on-demand" } = {},
+): CollectionConfig<Item<FieldsOf<Tables[Name]>>, string> & { schema?: never } {
+  const table = owner.tables[name] as Table;
   if (!["eager", "on-demand"].includes(syncMode)) throw invalid('syncMode must be "eager" or "on-demand"');
   const syncOf = syncMode === "eager" ? eagerSync : onDemandSync;
   // `full`: an update has the whole row, so a field that it lacks is removed from the item.
   const sync: Sync = { rowUpdateMode: "full", sync: syncOf(table, query as Query<Fields>) };
-  sourceBySync.set(sync, { team, table });
+  sourceBySync.set(sync, { writer: sourceOfTable(table)?.writer, table });
   const handlers = { onInsert: persist, onUpdate: persist, onDelete: persist };
   return { getKey: ({ id }) => id, syncMode, sync: sync as never, ...handlers };
 }
@@ -81,13 +85,13 @@ export async function persist({
 }): Promise<void> {
   const { mutations } = transaction;
   const sources = mutations.map(({ collection }) => sourceBySync.get(collection.config.sync));
-  const team = sources[0]?.team;
-  if (sources.some((source) => source === undefined || source.team !== team))
+  const writer = sources[0]?.writer;
+  if (sources.some((source) => source === undefined || source.writer !== writer))
     throw invalid(
       "a transaction must change only collections of one team: use one for each team, and for other collections",
     );
-  // There is no team if there are no mutations.
-  await team?.transaction(() => {
+  // There is no writer if there are no mutations.
+  await writer?.transaction(() => {
     // The promise of the transaction reports the outcome of all its writes.
     for (const [at, mutation] of mutations.entries()) void write(sources[at]!.table, mutation);
   });

@@ -6,16 +6,17 @@
  * Apps destructure a team and pass its functions around, so none of them uses `this`.
  */
 import type { StoreHandle } from "@lattice/handle";
-import { didYouMean, type LatticeError } from "@lattice/model";
+import type { LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
 import { copyTeam } from "./account/copy-team.ts";
 import { destroy, leave } from "./account/end-team.ts";
 import { liveActivity } from "./activity/live-activity.ts";
+import { NO_CIRCLES } from "./circles/no-circles.ts";
 import { storedFileOf } from "./content/stored-file.ts";
 import { pageAddress } from "./devices/page-address.ts";
 import { withTeam } from "./devices/team-address.ts";
-import { saveLeftMarks, tableNews } from "./news/table-news.ts";
+import { saveLeftMarks } from "./news/table-news.ts";
 import { notify } from "./notices/notify.ts";
 import { onNoticeOf } from "./notices/on-notice.ts";
 import type { Person } from "./people/people.ts";
@@ -24,7 +25,7 @@ import { previewedLiveOf } from "./preview/previewed-live.ts";
 import { teamPush } from "./push/team-push.ts";
 import { derived } from "./reading/derived.ts";
 import { invalid } from "./schema/table-schema.ts";
-import { tableOf, type Table } from "./tables/table.ts";
+import { tablesOf } from "./tables/tables-of.ts";
 import type { TeamOptions } from "./team-options.ts";
 import { saveEdits, type TeamParts } from "./team-parts.ts";
 import type { Team } from "./team.ts";
@@ -36,7 +37,8 @@ export function teamOf(
   openTeam: (store: StoreHandle<RowsClient>, options: TeamOptions) => Promise<Team>,
 ): Team {
   const { device, schemas, previews } = teamOptions;
-  const { store, tablesStore, people, members, status, writer, deleted, reads, closed } = parts;
+  const { store, tablesStore, people, members, status, writer, closed } = parts;
+  const { deleted, reads } = parts.tables;
   const { client } = tablesStore;
   const presence = new Presence({ client, schema: teamOptions.presence, people, names: members, closed });
   const localChanges = { watch: (onChange: () => void) => parts.listeners.add(onChange) };
@@ -59,7 +61,8 @@ export function teamOf(
     },
 
     // Data.
-    tables: tablesByName(tablesOf(parts, teamOptions)),
+    tables: tablesOf(parts.tables, parts, teamOptions),
+    ...(teamOptions.addCircles?.(parts, teamOptions) ?? NO_CIRCLES),
     storeOf(type) {
       const ownStore = parts.ownStores.get(type.type);
       if (ownStore) return ownStore.api as never;
@@ -151,7 +154,7 @@ export function teamOf(
       await store.synced(options);
       // The node has the writes now, but the live values may not show them yet.
       await parts.inOwnStores("flush");
-      await new Promise<void>((resolve) => parts.follower.whenCurrent(resolve));
+      await parts.catchUp();
     },
     store,
     tablesStore,
@@ -199,38 +202,4 @@ async function readmitKeyOf(store: StoreHandle<RowsClient>, { id, name }: Person
   const found = devices.find(({ person, role, readmitKey }) => person.id === id && (role ?? readmitKey));
   if (found === undefined) throw invalid(`${name} is not a former member: pass one of team.formerMembers`);
   return found.readmitKey ?? found.key;
-}
-
-function tablesOf(parts: TeamParts, options: TeamOptions): Table[] {
-  const { writer, people, deleted, relations, reads } = parts;
-  const { client } = parts.tablesStore;
-  return options.schemas.map((schema) => {
-    const queries = parts.queries.get(schema.storedName)!;
-    const news = tableNews(schema, parts, options);
-    return tableOf(schema, { client, writer, people, deleted, relations, reads, queries, news });
-  });
-}
-
-/**
- * Returns the object `team.tables`. A name that the app lacks gives a table whose functions throw, with a better
- * message than "undefined has no property insert".
- */
-function tablesByName(tables: readonly Table[]): Readonly<Record<string, Table>> {
-  const names = tables.map(({ name }) => name);
-  const tableByName = Object.freeze(Object.fromEntries(tables.map((table) => [table.name, table])));
-
-  return new Proxy(tableByName, {
-    get(target, name): unknown {
-      // Frameworks and printers look for their own marks on any object, under symbols or names such as `$$typeof`.
-      if (typeof name === "symbol" || name in target || /^[$_@]/.test(name)) return Reflect.get(target, name);
-
-      const refuse = (): never => {
-        const hint = didYouMean(name, names) || `; it has ${names.join(", ")}`;
-        throw invalid(`the app has no table "${name}"${hint}`);
-      };
-      // All tables have the same members, so any one gives their names.
-      const methods = Object.keys(tables[0] ?? {});
-      return { ...Object.fromEntries(methods.map((method) => [method, refuse])), name };
-    },
-  });
 }

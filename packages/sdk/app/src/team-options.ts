@@ -4,6 +4,7 @@
  */
 import type { Device } from "@lattice/handle";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
+import type { TeamCircles } from "./circles/circle-types.ts";
 import type { PreviewPlace } from "./preview/saved-preview.ts";
 import type { TableSchema } from "./schema/table-schema.ts";
 import type { TeamParts } from "./team-parts.ts";
@@ -35,6 +36,8 @@ export interface TeamOptions {
   readonly previews: Previews | undefined;
   /** Set for an app with store types of its own. It adds their stores to the team. */
   readonly addStores?: ((parts: TeamParts) => Promise<void>) | undefined;
+  /** Set for an app with `circleTables`. It returns the team's calls about circles. */
+  readonly addCircles?: ((parts: TeamParts, options: TeamOptions) => TeamCircles) | undefined;
   /** Whether the app gives each person an account, which lists their teams. `team.copy` then adds the copy to it. */
   readonly isForAccount?: boolean;
   /**

@@ -6,28 +6,25 @@
  *   writing   the app ──▶ writer, texts, ownStores ──▶ node; the queries show the writer's changes at once
  *   people    node ──▶ members, holdings ──▶ people, holders ──▶ the names and confirmations that rows show
  *
- * A *slice* is the first rows of one query. The follower keeps all slices current through one stream, and applies each
+ * A *slice* is the first rows of one query. Each *group* of tables has a follower, which keeps its slices current through one stream, and applies each
  * *step* of that stream to all of them at once. Its *position* is the point in the node's log that the last step has
  * reached. A write is *unsaved* until it is on this device's disk.
  */
 import type { Holding, MemberInfo, StoreHandle, StoreStatus } from "@lattice/handle";
-import { fromHex, LatticeError, type PubKey } from "@lattice/model";
-import { forbiddenText, mayWriteRow, rowsV1, type RowsClient } from "@lattice/rows/client";
+import { fromHex, LatticeError, type PubKey, type Reason } from "@lattice/model";
+import { forbiddenText, mayWriteRow, rowsV1, storedName, type RowsClient } from "@lattice/rows/client";
 import { Listeners } from "@lattice/store/live";
 import type { Download } from "./content/stored-file.ts";
 import { Texts } from "./content/texts.ts";
 import { withFileNames } from "./content/with-file-names.ts";
-import { DeletedRows } from "./deleting/deleted-rows.ts";
 import { LATE_PREVIEW_MS } from "./limits.ts";
 import { Holders } from "./people/holders.ts";
 import { People } from "./people/people.ts";
 import { keyOf, savedSlice, type SavedPreview } from "./preview/saved-preview.ts";
-import { Follower } from "./reading/follower.ts";
-import { LiveReads } from "./reading/live-reads.ts";
 import type { RowSlice, SavedSlice } from "./reading/row-slice.ts";
 import { Watched } from "./reading/watched.ts";
 import type { TableSchema } from "./schema/table-schema.ts";
-import { LiveQueries, type QueryServices } from "./tables/live-queries.ts";
+import { TableGroup, type GroupOptions, type GroupServices } from "./tables/table-group.ts";
 import { teamStatusOf, UNKNOWN_STATUS } from "./team-status.ts";
 import type { TeamStatus } from "./team.ts";
 import type { OwnStore } from "./types/own-store.ts";
@@ -40,6 +37,16 @@ export interface TeamStores {
   readonly store: StoreHandle<RowsClient>;
   /** The store with the tables: the root, or a child of it. */
   readonly tablesStore: StoreHandle<RowsClient>;
+}
+
+/** The state that a team's circles have besides their tables. */
+export interface TeamExtension {
+  /** For the team's status. `listeners` must hear of a change. */
+  readonly problems: () => Reason[];
+  /** Resolves when the live values show all that the node has now. It must not reject. */
+  readonly catchUp: () => Promise<void>;
+  /** Names the tables of all circles at once, even of those that this person cannot read. */
+  readonly everyTable: () => Pick<GroupOptions, "client" | "schemas">;
 }
 
 /** The teams that are open in this program. They may hold edits that their node does not have yet. */
@@ -62,7 +69,8 @@ export async function saveEdits({ force }: { readonly force?: boolean | undefine
  * `flush`.
  */
 export async function settleReads(team: Pick<TeamParts, "store">): Promise<void> {
-  for (const { store, reads } of openTeams) if (store === team.store) await reads.settled();
+  for (const { store, groups } of openTeams)
+    if (store === team.store) await Promise.all(Array.from(groups, ({ reads }) => reads.settled()));
 }
 
 export class TeamParts implements TeamStores {
@@ -76,7 +84,7 @@ export class TeamParts implements TeamStores {
 
   /** These are notified when anything that rows show may have changed: fields, own writes, names or confirmations. */
   readonly listeners = new Listeners();
-  /** These are notified only after each step of the follower, for example to save a page's preview. */
+  /** These are notified only after each step of the team's own tables, for example to save a page's preview. */
   readonly steps = new Listeners();
   /** These get each slice before the follower drops it, and whether it was that of a live query. */
   readonly sliceEnds = new Set<(slice: RowSlice, isLive: boolean) => void>();
@@ -97,14 +105,12 @@ export class TeamParts implements TeamStores {
   /** The node's status of the root store, which covers its children too. Apps get `teamStatus`. */
   readonly status: Watched<StoreStatus>;
 
-  readonly follower: Follower;
-  /** The live queries of each table, by its stored name. */
-  readonly queries = new Map<string, LiveQueries>();
-  /** The live values that the node computes, such as totals, the trash and activity. */
-  readonly reads: LiveReads;
-  /** The refs of all tables that *cascade*: deleting the row that such a ref names also hides the row that has it. */
-  readonly relations: rowsV1.Relation[];
-  readonly deleted: DeletedRows;
+  /** The team's own tables. Only their rows are ever saved outside the node. */
+  readonly tables: TableGroup;
+  /** That group, and those of the circles that the app has used. */
+  readonly groups = new Set<TableGroup>();
+  /** Set for an app with circles. */
+  extension: TeamExtension | undefined;
   readonly download: Download;
 
   readonly writer: Writer;
@@ -112,7 +118,9 @@ export class TeamParts implements TeamStores {
   /** The stores of the app's own JSON types, by the name of the type. */
   readonly ownStores = new Map<string, OwnStore>();
 
-  readonly #schemas: readonly TableSchema[];
+  readonly #services: GroupServices;
+  /** By the stored name of each table. */
+  readonly #groupByTable = new Map<string, TableGroup>();
   /** The *preview*: the rows that the app has saved when it last ran, if the team was opened with them. */
   readonly #preview: SavedPreview | undefined;
   /** Each list continues from the preview only once, because the changes since then grow. */
@@ -134,7 +142,6 @@ export class TeamParts implements TeamStores {
     openTeams.add(this);
     this.store = store;
     this.tablesStore = tablesStore;
-    this.#schemas = schemas;
     this.#preview = preview;
     this.opened = opening ?? Promise.resolve();
     const noteOpened = (): void => void (this.#openedMs = performance.now());
@@ -146,10 +153,6 @@ export class TeamParts implements TeamStores {
       fileHolders: (files) => tablesStore.fileHolders(files),
       onChange: () => listeners.notify(),
     });
-    this.reads = new LiveReads(client, closed);
-    this.relations = schemas.flatMap((schema) => schema.relations);
-    // `DeletedRows` reads `this` only when it is used, so the parts below need not exist yet.
-    this.deleted = new DeletedRows(client, this);
 
     // Stores that are open answer at once, and need no saved people.
     const saved = opening && preview;
@@ -179,30 +182,42 @@ export class TeamParts implements TeamStores {
     });
 
     this.download = (file, options) => tablesStore.downloadFile(file, options);
-    this.follower = this.#newFollower();
     this.writer = this.#newWriter();
     this.texts = this.#newTexts();
     listeners.add(() => this.#reportHeldEdits());
 
-    const { writer, texts, download, follower } = this;
-    const previewOf = (slice: RowSlice): SavedSlice | undefined => this.#previewOf(slice);
-    const services: QueryServices = {
-      ...{ people, holders, writer, texts, download, follower, listeners, previewOf },
-      savedListOf: (slice) => this.#savedListOf(slice),
-      onSliceEnd: (slice, isLive) => this.sliceEnds.forEach((listener) => listener(slice, isLive)),
-    };
-    for (const schema of schemas) this.queries.set(schema.storedName, new LiveQueries(schema, services));
+    const { writer, texts, download } = this;
+    this.#services = { people, holders, writer, texts, download, listeners };
+    this.tables = this.addGroup({
+      schemas,
+      client,
+      closed,
+      previews: {
+        position: preview?.position,
+        previewOf: (slice) => this.#previewOf(slice),
+        savedListOf: (slice) => this.#savedListOf(slice),
+        onSliceEnd: (slice, isLive) => this.sliceEnds.forEach((listener) => listener(slice, isLive)),
+        onStep: () => this.steps.notify(),
+      },
+    });
+  }
+
+  /** Gives the team further tables, until it closes. */
+  addGroup(options: GroupOptions): TableGroup {
+    const group = new TableGroup(options, this.#services);
+    this.groups.add(group);
+    for (const table of group.queries.keys()) this.#groupByTable.set(table, group);
+    return group;
   }
 
   /** The node's status, together with what only the app knows. */
   get teamStatus(): TeamStatus {
     return teamStatusOf(this.status, {
       unsavedCount: this.#unsavedCount,
-      tables: this.#schemas.map(({ name, storedName }) => ({
-        name,
-        problemById: this.queries.get(storedName)!.invalid.problems,
-      })),
-      orphanProblems: this.deleted.problems,
+      tables: [...this.groups]
+        .flatMap(({ queries }) => [...queries.values()])
+        .map(({ name, invalid }) => ({ name, problemById: invalid.problems })),
+      otherProblems: [...this.tables.deleted.problems, ...(this.extension?.problems() ?? [])],
     });
   }
 
@@ -226,7 +241,7 @@ export class TeamParts implements TeamStores {
     return () => {
       // The listeners hear of the lower count with the follower's next step, which `#afterWrite` asks for.
       this.#otherUnsavedCount -= 1;
-      this.#afterWrite(whenCurrent);
+      this.#afterWrite(whenCurrent, [this.tables]);
     };
   }
 
@@ -238,8 +253,17 @@ export class TeamParts implements TeamStores {
       this.inOwnStores("flush"),
       this.saveOthers(),
     ]);
-    await new Promise<void>((resolve) => this.follower.whenCurrent(resolve));
+    await this.catchUp();
   }
+
+  /** Resolves when live queries show all that the node has now. */
+  async catchUp(): Promise<void> {
+    const shown = new Promise<void>((resolve) => whenAllCurrent([...this.groups], resolve));
+    await Promise.all([shown, this.extension?.catchUp()]);
+  }
+
+  /** Whether a change has values that must not be stored outside the node, which seals them. */
+  readonly isSecret = ({ table }: rowsV1.Change): boolean => !this.tables.queries.has(table);
 
   /** Live values and later calls fail with `reason`. */
   close(reason: LatticeError = closedError()): Promise<void> {
@@ -256,7 +280,7 @@ export class TeamParts implements TeamStores {
 
     this.#closing.abort(reason);
     this.#reportHeldEdits();
-    this.follower.close(reason);
+    for (const { follower } of this.groups) follower.close(reason);
     // The two handles may be the same one, which can be closed twice.
     await Promise.all([this.inOwnStores("close"), this.tablesStore.close(), this.store.close()]);
   }
@@ -275,30 +299,25 @@ export class TeamParts implements TeamStores {
     return watched;
   }
 
-  #newFollower(): Follower {
-    return new Follower({
-      client: this.tablesStore.client,
-      relations: this.relations,
-      position: this.#preview?.position,
-      onRow: (table, id, row) => this.queries.get(table)!.noteRow(id, row),
-      onStep: () => {
-        for (const { invalid } of this.queries.values()) invalid.noteStep(this.follower);
-        this.listeners.notify();
-        this.steps.notify();
-      },
-    });
-  }
-
   #newWriter(): Writer {
     return new Writer({
-      client: this.tablesStore.client,
-      relations: this.relations,
+      destinationOf: (changes) => {
+        const groups = this.#groupsOf(changes);
+        // A circle's client explains the errors of an older node, and its group comes after that of the team.
+        return { client: groups.at(-1)!.options.client, relations: groups.flatMap((each) => each.relations) };
+      },
       assertWritable: (change) => this.#assertWritable(change),
       show: (change) => this.#show(change),
-      whenCurrent: (callback) => this.#afterWrite(callback),
+      whenCurrent: (callback, changes) =>
+        this.#afterWrite(callback, changes ? this.#groupsOf(changes) : [...this.groups]),
       onChange: () => this.listeners.notify(),
       onError: (error) => this.#reportError(error),
     });
+  }
+
+  #groupsOf(changes: readonly rowsV1.Change[]): TableGroup[] {
+    const written = new Set(changes.map(({ table }) => this.#groupByTable.get(table)));
+    return [...this.groups].filter((group) => written.has(group));
   }
 
   #newTexts(): Texts {
@@ -330,7 +349,8 @@ export class TeamParts implements TeamStores {
     // An equal position shows that the follower has seen no change. But it follows only tables with a slice, so another
     // table can lose a row unnoticed. The saved rows therefore count only for a short time once the node runs.
     const runningMs = this.#openedMs === undefined ? 0 : performance.now() - this.#openedMs;
-    const isUsable = (preview.position ?? "") === this.follower.position && runningMs < LATE_PREVIEW_MS;
+    const isUsable =
+      (preview.position ?? "") === this.tables.follower.position && runningMs < LATE_PREVIEW_MS;
     return isUsable ? savedSlice(preview, slice) : undefined;
   }
 
@@ -342,30 +362,20 @@ export class TeamParts implements TeamStores {
     return saved;
   }
 
-  /**
-   * A condition on `$author` names a person, but the node knows devices. So a new device can change what a total
-   * counts, or what a query selects. `resolve` updates the devices in a slice's conditions, so it must run for each
-   * slice.
-   */
   #noteMembers(infos: readonly MemberInfo[]): void {
     const haveDevicesChanged = this.people.update(infos);
-    if (!haveDevicesChanged) return;
-    this.reads.restart();
-
-    let hasSelectionChanged = false;
-    for (const slice of this.follower.slices) if (slice.resolve(this.people)) hasSelectionChanged = true;
-    if (hasSelectionChanged) this.follower.reload();
+    if (haveDevicesChanged) for (const group of this.groups) group.noteDevices();
   }
 
-  /** Runs when the node has a new write of this team. It calls `whenCurrent` once the slices have that write too. */
-  #afterWrite(whenCurrent: () => void): void {
+  /** Runs when the node has a new write of this team. It calls `whenCurrent` once the slices of `groups` have it too. */
+  #afterWrite(whenCurrent: () => void, groups: readonly TableGroup[]): void {
     this.status.refresh();
     // The account's status listens here, so that it stops calling this team saved before the node reports the write.
     // The loop runs over a copy, because that listener restarts its stream, which removes it and adds it again.
     for (const listener of Array.from(afterWrites)) listener(this.store.id);
     // The write is no longer unsaved, but `listeners` hear of that only at the follower's next step.
     this.#reportHeldEdits();
-    this.follower.whenCurrent(whenCurrent);
+    whenAllCurrent(groups, whenCurrent);
   }
 
   get #unsavedCount(): number {
@@ -383,7 +393,7 @@ export class TeamParts implements TeamStores {
   /** Makes the live queries show a change before the node has it. Returns a function that hides it again. */
   #show(change: rowsV1.Change): () => void {
     const own = { change, author: fromHex(this.people.me().key)!, timeMs: Date.now() };
-    return this.queries.get(change.table)!.show(own);
+    return this.#groupByTable.get(change.table)!.queries.get(change.table)!.show(own);
   }
 
   /**
@@ -400,8 +410,11 @@ export class TeamParts implements TeamStores {
         "permission-denied",
         "this device may only read: ask an admin for the role writer",
       );
-    if (role !== undefined && !mayWriteRow(change, { role, people: [fromHex(id) as PubKey] }))
-      throw new LatticeError("permission-denied", forbiddenText(change));
+    const { schemas, assertWritable } = this.#groupByTable.get(change.table)!.options;
+    assertWritable?.();
+    if (role === undefined || mayWriteRow(change, { role, people: [fromHex(id) as PubKey] })) return;
+    const { name, rule } = schemas.find((schema) => schema.storedName === change.table)!;
+    throw new LatticeError("permission-denied", forbiddenText({ ...change, table: storedName(name, rule) }));
   }
 
   /**
@@ -412,6 +425,16 @@ export class TeamParts implements TeamStores {
     for (const listener of this.errorListeners) queueMicrotask(() => listener(error));
     return this.errorListeners.size > 0;
   }
+}
+
+/** Calls back within the last follower's step, so that the listeners of that step see what the callback has changed. */
+function whenAllCurrent(groups: readonly TableGroup[], callback: () => void): void {
+  let waitingCount = groups.length;
+  const noteCurrent = (): void => {
+    waitingCount -= 1;
+    if (waitingCount === 0) callback();
+  };
+  for (const { follower } of groups) follower.whenCurrent(noteCurrent);
 }
 
 function closedError(): LatticeError {

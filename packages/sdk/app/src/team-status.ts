@@ -31,14 +31,14 @@ interface InvalidTable {
 interface KnownToApp {
   /** The number of writes that are not on this device's disk yet. */
   readonly unsavedCount: number;
-  /** The warning about rows that have lost their parent, if there are any. */
-  readonly orphanProblems: readonly Reason[];
+  /** The warnings about rows that have lost their parent, and about circles that are not open. */
+  readonly otherProblems: readonly Reason[];
   readonly tables: readonly InvalidTable[];
 }
 
 export function teamStatusOf(
   nodeStatus: Watched<StoreStatus>,
-  { unsavedCount, orphanProblems, tables }: KnownToApp,
+  { unsavedCount, otherProblems, tables }: KnownToApp,
 ): TeamStatus {
   const { value: status, isReady } = nodeStatus.read();
   const { isCurrent } = nodeStatus;
@@ -51,7 +51,7 @@ export function teamStatusOf(
   // The node sends a problem only for the warnings that have a code or advice, but the app gets one for each.
   const problems = [
     ...status.warnings.map((text) => status.problems?.find((each) => each.text === text) ?? problemIn(text)),
-    ...orphanProblems.map((each) => problemIn(each)),
+    ...otherProblems.map((each) => problemIn(each)),
     ...invalidTables.map((table) => problemIn(invalidRowsReason(table))),
   ];
 

@@ -26,6 +26,7 @@ import type { JsonQueries, JsonStoreType, StoreType } from "@lattice/store";
 import type { Live } from "@lattice/store/live";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { Activity, ActivityQuery } from "./activity/load-activity.ts";
+import type { TeamCircles } from "./circles/circle-types.ts";
 import type { StoredFile } from "./content/stored-file.ts";
 import type { Orphan } from "./deleting/deleted-types.ts";
 import type { Notice, NoticeText } from "./notices/notice-types.ts";
@@ -50,6 +51,11 @@ interface Cutting<Subject extends unknown[], Options> {
 export interface AppSchema {
   /** The tables of each team, by name. See {@link table}. */
   readonly tables: Readonly<Record<string, TableDefinition>>;
+  /**
+   * The tables of each {@link Circle}, by name. Only a circle's people can read their values. They cannot have files,
+   * rich texts or sets.
+   */
+  readonly circleTables?: Readonly<Record<string, TableDefinition>> | undefined;
   /**
    * The app's own store types, for data that tables cannot merge. A page also needs them in its worker: see the option
    * `types` of `@lattice/vite`.
@@ -93,6 +99,11 @@ export interface AccountSchema {
   readonly tables?: AppSchema["tables"] | undefined;
 }
 
+type CircleTablesOf<Schema extends AppSchema> =
+  NonNullable<Schema["circleTables"]> extends infer Tables extends AppSchema["tables"]
+    ? Tables
+    : AppSchema["tables"];
+
 /** The type of the app's `presence`: its input for `setPresence`, or its output for the states of others. */
 type PresenceOf<Schema, Side extends "input" | "output"> = Schema extends {
   readonly presence: StandardSchemaV1;
@@ -127,7 +138,7 @@ export interface TeamStatus extends StoreStatus {
 /**
  * An open team: its tables, and the people who share them. {@link App.start} returns one. The functions need no `this`.
  */
-export interface Team<Schema extends AppSchema = AppSchema> {
+export interface Team<Schema extends AppSchema = AppSchema> extends TeamCircles<CircleTablesOf<Schema>> {
   /** The id of the root store. It never changes. */
   readonly id: string;
   /** The name that the team had when it was opened. */

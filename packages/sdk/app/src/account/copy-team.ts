@@ -30,7 +30,7 @@ export async function copyTeam(
   const request = { name, token, keeper, phrase, acceptIncomplete, withoutAccount: !isForAccount, signal };
   // A *relation* is a ref that cascades: deleting its parent hides a row. Only the app knows the relations. Without
   // them, the copy would show the hidden rows again, because it has no deleted parents.
-  const relations = parts.relations.length > 0 ? JSON.stringify(parts.relations) : undefined;
+  const relations = parts.tables.relations.length > 0 ? JSON.stringify(parts.tables.relations) : undefined;
   const { id, warnings } = await parts.store.operations.copyTeam({ ...request, relations });
 
   // The team exists by now, and `signal` no longer cancels the call.

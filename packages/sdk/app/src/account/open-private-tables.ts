@@ -30,10 +30,17 @@ export async function openPrivateTables(
     // handle is open, it supplies those for all teams of the device, even if none of them is open.
     if (options.keeperToken !== undefined) store.renewKeepersWith(options.keeperToken);
 
-    // The schema of presence, the stores of the app's own types and the preview of a page are only for teams.
+    // The schema of presence, the stores of the app's own types, circles and the preview of a page are only for teams.
     return await teamOver(
       { store, tablesStore },
-      { ...options, schemas, presence: undefined, addStores: undefined, previews: undefined },
+      {
+        ...options,
+        schemas,
+        presence: undefined,
+        addStores: undefined,
+        addCircles: undefined,
+        previews: undefined,
+      },
     );
   });
 }

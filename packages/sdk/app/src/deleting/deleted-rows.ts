@@ -18,7 +18,7 @@ import { invalid } from "../schema/table-schema.ts";
 import type { LiveQueries } from "../tables/live-queries.ts";
 import type { DeletedRow, Orphan } from "./deleted-types.ts";
 
-/** The team passes itself while it is still being built, so the constructor must not read these fields. */
+/** A group of tables passes itself while it is still being built, so the constructor must not read these fields. */
 export interface DeletedParts {
   readonly relations: rowsV1.Relation[];
   readonly reads: LiveReads;

@@ -15,6 +15,7 @@ import { advice, checkOptions, coded, LatticeError, reason, toHex } from "@latti
 import { shortForm } from "@lattice/model/internal/short-form";
 import { RECEIPTS_WAIT_MS } from "../limits.ts";
 import { heldSeq } from "../people/holders.ts";
+import type { GroupOptions } from "../tables/table-group.ts";
 import type { TeamParts } from "../team-parts.ts";
 import type { Team } from "../team.ts";
 
@@ -25,15 +26,24 @@ export async function emptyTrash(
   options: Parameters<Team["emptyTrash"]>[0] = {},
 ): Promise<void> {
   checkOptions("emptyTrash", options, { force: "boolean?" });
-  const { tablesStore, relations } = parts;
+  const { tablesStore } = parts;
   // The app's own last deletes must reach the node before the checks.
   await parts.flush();
   // `erase` would refuse these cases too, but only after `deleteHidden`. Restoring a parent would then no longer bring
   // its rows back.
   assertErasable(parts);
   if (options.force !== true) await untilDeletesConfirmed(parts, options.signal);
-  await tablesStore.client.deleteHidden({ relations }, { signal: options.signal });
+  const { client, schemas } = allTables(parts);
+  const relations = schemas.flatMap((schema) => schema.relations);
+  await client.deleteHidden({ relations }, { signal: options.signal });
   await tablesStore.erase(options);
+}
+
+/** An erasure covers the whole store, and so all circles, even those that this admin cannot read. */
+function allTables({ tables, extension }: TeamParts): Pick<GroupOptions, "client" | "schemas"> {
+  const own = tables.options;
+  const ofCircles = extension?.everyTable();
+  return ofCircles ? { client: ofCircles.client, schemas: [...own.schemas, ...ofCircles.schemas] } : own;
 }
 
 function assertErasable({ people, store, tablesStore }: TeamParts): void {
@@ -83,10 +93,11 @@ async function untilDeletesConfirmed(parts: TeamParts, signal: AbortSignal | und
  * writes each device has confirmed. It syncs first, to get what the devices wrote before they confirmed.
  */
 async function namesOfLaggingDevices(
-  { store, tablesStore, queries }: TeamParts,
+  parts: TeamParts,
   holdings: readonly Holding[],
   signal: AbortSignal | undefined,
 ): Promise<string[]> {
+  const { store, tablesStore } = parts;
   // With `wait: false`, this throws `unavailable` if nobody is reachable.
   await tablesStore.synced({ wait: false, signal }).catch((cause: unknown) => {
     if (LatticeError.from(cause).code !== "unavailable") throw cause;
@@ -94,11 +105,12 @@ async function namesOfLaggingDevices(
     throw new LatticeError("unavailable", text, { cause });
   });
 
-  // The keys of `queries` are the app's tables. Only `deletions` is needed, which has the latest deletion by each
+  const { client, schemas } = allTables(parts);
+  // Only `deletions` is needed, which has the latest deletion by each
   // device whatever the limit is. So this asks for as few rows as possible. A device that has such a deletion also has
   // its author's earlier ones.
   const replies = await Promise.all(
-    Array.from(queries.keys(), (table) => tablesStore.client.trash({ table, limit: 1 }, { signal })),
+    schemas.map(({ storedName }) => client.trash({ table: storedName, limit: 1 }, { signal })),
   );
   const deletions = replies.flatMap((reply) => reply.deletions);
   const lacksAny = (key: string): boolean => {

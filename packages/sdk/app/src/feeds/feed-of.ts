@@ -10,7 +10,7 @@ import type { Fields } from "../schema/fields.ts";
 import type { Query, Row } from "../schema/row-types.ts";
 import { invalid } from "../schema/table-schema.ts";
 import { liveRowsOf } from "../tables/live-rows.ts";
-import { TABLE_SOURCE, type TableSource } from "../tables/table-source.ts";
+import { sourceOfTable } from "../tables/table-source.ts";
 import type { Table } from "../tables/table.ts";
 import { FeedSource, type FeedSnapshot } from "./feed-source.ts";
 
@@ -62,7 +62,7 @@ export function feedOf<Own extends Fields>(
   table: Table<Own>,
   options: FeedOptions<Own> = {},
 ): LiveFeed<Row<Own>> {
-  const parts = (table as { readonly [TABLE_SOURCE]?: TableSource } | undefined)?.[TABLE_SOURCE];
+  const parts = sourceOfTable(table);
   if (parts === undefined) throw invalid("a feed needs a table of a team, such as team.tables.messages");
   const { schema, queries } = parts;
 

@@ -13,19 +13,17 @@ import { decodeClocks, encodeClocks, type rowsV1 } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
 import { requestFieldsOf } from "../reading/selection.ts";
 import { storeClosed } from "../reading/store-closed.ts";
-import type { TableSchema } from "../schema/table-schema.ts";
 import type { TeamParts } from "../team-parts.ts";
 import { hashedName } from "./mark-rows.ts";
 import { ALL_GROUPS, type Marks } from "./marks.ts";
+import type { NewsSource } from "./news-source.ts";
 import type { UnreadRows } from "./news-types.ts";
 import { ReadMarks } from "./read-marks.ts";
 import { UnreadSet } from "./unread-set.ts";
 
-interface UnreadSource {
-  readonly schema: TableSchema;
+interface UnreadSource extends NewsSource {
   /** The stored name of the field that groups the rows, or empty. */
   readonly by: string;
-  readonly parts: TeamParts;
   readonly device: Device;
 }
 
@@ -49,7 +47,7 @@ export async function followUnread(source: UnreadSource, show: Show, outer: Abor
 }
 
 function readMarksOf({ schema, by, parts, device }: UnreadSource): ReadMarks {
-  const scope = hashedName(parts.store.id, schema.storedName, by);
+  const scope = hashedName(parts.store.id, schema.lastingName ?? schema.storedName, by);
   const byScope = marksByTeam.get(parts) ?? new Map<string, ReadMarks>();
   marksByTeam.set(parts, byScope);
   if (!byScope.has(scope)) byScope.set(scope, new ReadMarks(scope, parts, device));
@@ -70,7 +68,7 @@ async function followRows(
 
   /** The events of the step that is arriving. A mark must not count from half a step, or it could pass unseen rows. */
   let step: rowsV1.UnreadEvent[] = [];
-  const events = source.parts.tablesStore.client.followUnread(requestOf(source, marks), { signal });
+  const events = source.group.options.client.followUnread(requestOf(source, marks), { signal });
   listeners.add(onMarks);
   try {
     for await (const event of events) {
@@ -94,7 +92,7 @@ async function followRows(
   }
 }
 
-function requestOf({ schema, by, parts }: UnreadSource, marks: Marks): rowsV1.UnreadRequest {
+function requestOf({ schema, by, group, parts }: UnreadSource, marks: Marks): rowsV1.UnreadRequest {
   const { table, defaults } = requestFieldsOf(schema, { where: {}, orderBy: [by], limit: undefined });
   // The list includes former devices. A team restarts its live values when it learns of a new one.
   const ownDevices = parts.members.read().value.filter(({ person }) => person.isMe);
@@ -102,11 +100,11 @@ function requestOf({ schema, by, parts }: UnreadSource, marks: Marks): rowsV1.Un
     table,
     by,
     defaults,
-    relations: schema.relations.length > 0 ? parts.relations : [],
+    relations: schema.relations.length > 0 ? group.relations : [],
     ownDevices: ownDevices.map(({ key }) => fromHex(key)!),
     readInAll: encodeClocks(marks.of(ALL_GROUPS)),
     marks: [...marks.byGroup]
-      .filter(([group]) => group !== ALL_GROUPS)
-      .map(([group, clocks]) => ({ group, clocks: encodeClocks(clocks) })),
+      .filter(([name]) => name !== ALL_GROUPS)
+      .map(([name, clocks]) => ({ group: name, clocks: encodeClocks(clocks) })),
   };
 }

@@ -1,15 +1,14 @@
 /** Turns the node's stream `Changes` into the pages of `table.changes`. */
 import { fromClockText, toClockText, type rowsV1 } from "@lattice/rows/client";
 import { storeClosed } from "../reading/store-closed.ts";
-import { invalid, type TableSchema } from "../schema/table-schema.ts";
-import type { TeamParts } from "../team-parts.ts";
+import { invalid } from "../schema/table-schema.ts";
+import type { NewsSource } from "./news-source.ts";
 import type { Changes, ChangesOptions } from "./news-types.ts";
 
 type Row = Changes["added"][number];
 
 export async function* readChanges(
-  schema: TableSchema,
-  parts: TeamParts,
+  { schema, group, parts }: NewsSource,
   { since = "", follow = false, signal }: ChangesOptions,
 ): AsyncIterable<Changes> {
   const fromNow = since === "now";
@@ -23,9 +22,9 @@ export async function* readChanges(
     follow,
     // The schema has checked the name.
     new: true,
-    relations: schema.relations.length > 0 ? parts.relations : [],
+    relations: schema.relations.length > 0 ? group.relations : [],
   };
-  const queries = parts.queries.get(schema.storedName)!;
+  const queries = group.queries.get(schema.storedName)!;
   /** Of the unfinished step. It starts again by itself if the store is switched, or another tab takes over the node. */
   const addedIds = new Set<string>();
 
@@ -50,7 +49,7 @@ export async function* readChanges(
   // Like `list`, the first page includes the app's earlier writes.
   await parts.writer.flush();
   parts.closed.throwIfAborted();
-  for await (const event of parts.tablesStore.client.changes(request, signal && { signal })) {
+  for await (const event of group.options.client.changes(request, signal && { signal })) {
     yield pageOf(event);
     if (signal?.aborted || !(follow || event.more)) return;
   }

@@ -3,9 +3,9 @@ import type { Device } from "@lattice/handle";
 import { checkOptions, retryableImport } from "@lattice/model";
 import type { Live } from "@lattice/store/live";
 import { checkOptionNames, isScalar } from "../reading/selection.ts";
-import { invalid, type TableSchema } from "../schema/table-schema.ts";
+import { invalid } from "../schema/table-schema.ts";
 import type { TeamOptions } from "../team-options.ts";
-import type { TeamParts } from "../team-parts.ts";
+import type { NewsSource } from "./news-source.ts";
 import type { Changes, ChangesOptions, LiveUnread, UnreadRows } from "./news-types.ts";
 import type { MarkableRows } from "./unread-set.ts";
 
@@ -17,23 +17,24 @@ const NOTHING_UNREAD: UnreadRows = Object.freeze({ total: 0, count: () => 0, has
 /** Equal calls share a live value, and so they return the same object. */
 const unreadByLive = new WeakMap<Live<UnreadRows>, LiveUnread>();
 
-export function tableNews(schema: TableSchema, parts: TeamParts, { device, isForAccount }: TeamOptions) {
+export function tableNews(source: NewsSource, { device, isForAccount }: TeamOptions) {
+  const { schema, group } = source;
   return {
     unread(options: { readonly by?: string | undefined } = {}): LiveUnread {
       const what = `${schema.name}.unread`;
       checkOptions(what, options, { by: "string?" });
       checkOptionNames(what, options, ["by"]);
-      if (options.by !== undefined && schema.field(options.by).kind !== "value")
+      if (options.by !== undefined && schema.queriedField(options.by).kind !== "value")
         throw invalid(`${what} cannot group by ${options.by}: name a plain field or a ref`);
       if (!isForAccount)
         throw invalid(`${what} keeps its marks in the person's account: give defineApp the option account`);
 
       const by = schema.storedField(options.by ?? "");
-      const live = parts.reads.streamed({
+      const live = group.reads.streamed({
         key: JSON.stringify([what, by]),
         empty: NOTHING_UNREAD,
         run: async (show, signal) =>
-          await (await importUnread()).followUnread({ schema, by, parts, device }, show, signal),
+          await (await importUnread()).followUnread({ ...source, by, device }, show, signal),
       });
       if (!unreadByLive.has(live)) unreadByLive.set(live, withMarkRead(live));
       return unreadByLive.get(live)!;
@@ -44,7 +45,7 @@ export function tableNews(schema: TableSchema, parts: TeamParts, { device, isFor
       checkOptions(what, options, { since: "string?", follow: "boolean?" });
       checkOptionNames(what, options, ["since", "follow", "signal"]);
       return (async function* () {
-        yield* (await importChanges()).readChanges(schema, parts, options);
+        yield* (await importChanges()).readChanges(source, options);
       })();
     },
   };

@@ -5,10 +5,12 @@ import { invalid } from "../schema/table-schema.ts";
 import type { TeamParts } from "../team-parts.ts";
 import type { NoticeText } from "./notice-types.ts";
 
+/** `recipientsOf` may refuse the people or name others. It runs when the earlier writes are on disk. */
 export async function notify(
   parts: TeamParts,
   to: readonly (Person | string)[],
   text: NoticeText,
+  recipientsOf = async (ids: string[]): Promise<string[]> => ids,
 ): Promise<void> {
   const ids =
     Array.isArray(to) && to.map((each?: Person | string) => (each as Person | undefined)?.id ?? each);
@@ -23,7 +25,8 @@ export async function notify(
   // The first step lets a transaction around this call end. `flush` then waits for its write too.
   const sent = Promise.resolve()
     .then(() => Promise.all([parts.writer.flush(), parts.texts.flush(), parts.inOwnStores("save")]))
-    .then(() => parts.tablesStore.operations.notify({ to: ids, title, body, url, tag }));
+    .then(() => recipientsOf(ids))
+    .then((recipients) => parts.tablesStore.operations.notify({ to: recipients, title, body, url, tag }));
   // Only the caller gets the error, because a saving step must not reject.
   const saved = Promise.allSettled([sent]).then(parts.noteUnsaved());
   const save = (): Promise<void> => saved;

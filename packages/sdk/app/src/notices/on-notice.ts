@@ -9,7 +9,8 @@ import type { TeamParts } from "../team-parts.ts";
 import type { Team } from "../team.ts";
 import type { Notice } from "./notice-types.ts";
 
-export function onNoticeOf({ tablesStore, follower, people, closed }: TeamParts): Team["onNotice"] {
+export function onNoticeOf(parts: TeamParts): Team["onNotice"] {
+  const { tablesStore, people, closed } = parts;
   const listeners = new Set<(notice: Notice) => Promise<unknown>>();
   const report = (info: NoticeInfo): void => {
     if (closed.aborted) return;
@@ -23,7 +24,7 @@ export function onNoticeOf({ tablesStore, follower, people, closed }: TeamParts)
     async read(signal) {
       // Live queries must first show the rows that were written before the notice.
       for await (const info of tablesStore.watchNotices({ signal, cursor }))
-        follower.whenCurrent(() => report(info));
+        void parts.catchUp().then(() => report(info));
     },
     // The team's status shows a failed store. A tab of an older release lacks the call, and a newer one may take over.
     onError: () => undefined,

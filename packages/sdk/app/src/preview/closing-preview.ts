@@ -45,7 +45,7 @@ export function keepClosingPreview(
     const earlier = byKey.get(key);
     // The next start most likely begins with the first queries of this one.
     if (earlier === undefined && byKey.size === PREVIEW_QUERY_COUNT_MAX) return;
-    const copy = copyOf(slice, parts.follower.position);
+    const copy = copyOf(slice, parts.tables.follower.position);
     if (copy) byKey.set(key, { ...copy, isLive: isLive || earlier?.isLive === true });
   };
 
@@ -70,7 +70,7 @@ export function keepClosingPreview(
 
   parts.sliceEnds.add(remember);
   parts.closingSteps.add(async () => {
-    for (const slice of parts.follower.slices) remember(slice, true);
+    for (const slice of parts.tables.follower.slices) remember(slice, true);
     if (byKey.size === 0) return;
     // The next start works without a preview.
     await save().catch(() => undefined);
@@ -100,7 +100,7 @@ function copyOf(slice: RowSlice, followed: string): Omit<Remembered, "isLive"> |
 
 /** Applies the changes since each slice's position. Leaves out the slices that would need a query. */
 async function catchUp(
-  { tablesStore, relations }: TeamParts,
+  { tablesStore, tables: { relations } }: TeamParts,
   all: readonly Remembered[],
   signal: AbortSignal,
 ): Promise<{ current: Remembered[]; position: string }> {

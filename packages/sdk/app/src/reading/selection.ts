@@ -182,7 +182,7 @@ function authorConditionOf(schema: TableSchema, condition: unknown): Condition {
 /** Throws `invalid-argument` unless the field is built in, or is of one of these kinds. */
 export function checkComparable(schema: TableSchema, name: string, kinds: readonly string[]): void {
   if (BUILT_IN_FIELDS.includes(name)) return;
-  const { kind } = schema.field(name);
+  const { kind } = schema.queriedField(name);
   if (!kinds.includes(kind))
     throw invalid(
       `${schema.name}.${name} is a ${kind === "text" ? "rich text" : kind}, which a query cannot compare`,

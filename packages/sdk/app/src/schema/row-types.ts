@@ -37,6 +37,14 @@ type InputOf<Field> =
 /** The names of the fields of one kind. */
 type NamesOf<Own, Kind> = { [Name in keyof Own]: Own[Name] extends Kind ? Name : never }[keyof Own] & string;
 
+/** Marks a field of a circle that the node cannot compare. It exists only in the types. */
+export interface Sealed {
+  readonly "~sealed": true;
+}
+
+/** The names of the fields of one kind that the node can compare. */
+type QueriedNames<Own, Kind> = Exclude<NamesOf<Own, Kind>, NamesOf<Own, Sealed>>;
+
 /** The names of the fields that a write can set. A rich text is edited through its document. */
 type Writable<Own> = Exclude<keyof Own, NamesOf<Own, RichTextField>>;
 
@@ -144,7 +152,7 @@ export type RowEdit<Own extends Fields> = {
 
 /** The fields that a condition can name, with their types. Queries cannot see files or rich texts. */
 type Comparable<Own extends Fields> = {
-  [Name in NamesOf<Own, StandardSchemaV1 | SetField>]: ValueOf<Own[Name]>;
+  [Name in QueriedNames<Own, StandardSchemaV1 | SetField>]: ValueOf<Own[Name]>;
 } & { id: string; $created: number; $updated: number };
 
 /** The values that a condition can compare a field with. A missing field equals `null`. */
@@ -202,7 +210,7 @@ type Conditions<Own extends Fields> = {
     | undefined;
 };
 
-type OrderName<Own> = NamesOf<Own, StandardSchemaV1> | "id" | "$created" | "$updated";
+type OrderName<Own> = QueriedNames<Own, StandardSchemaV1> | "id" | "$created" | "$updated";
 
 /**
  * The name of a field to sort by. A "-" before it reverses the order, as in `"-$updated"`. With a language, as in
@@ -226,7 +234,7 @@ export interface Query<Own extends Fields> {
 }
 
 /** The names by which `totals` can group rows. */
-export type GroupName<Own extends Fields> = NamesOf<Own, StandardSchemaV1 | SetField> | "$author";
+export type GroupName<Own extends Fields> = QueriedNames<Own, StandardSchemaV1 | SetField> | "$author";
 
 /**
  * The names of the fields that can hold a number: their type includes `number`, or is unknown. The brackets are the
@@ -251,7 +259,7 @@ export interface TotalsQuery<Own extends Fields, By = undefined> {
    */
   readonly by?: By;
   /** The field to add up. */
-  readonly sum?: NumberName<Own> | undefined;
+  readonly sum?: Exclude<NumberName<Own>, NamesOf<Own, Sealed>> | undefined;
 }
 
 /** The count and the sum of some rows, from `totals`. */
@@ -263,7 +271,7 @@ export interface Total {
 }
 
 /** The names by which `unread` can group rows. */
-export type PlainName<Own extends Fields> = NamesOf<Own, StandardSchemaV1>;
+export type PlainName<Own extends Fields> = QueriedNames<Own, StandardSchemaV1>;
 
 /** The values by which `unread` names its groups. A row without a value counts for `null`. */
 export type UnreadGroup<Own extends Fields, By> = By extends keyof Own

@@ -11,7 +11,9 @@ import type { Field, TableDefinition } from "./fields.ts";
  * The result of {@link storedAs}. A schema loses its methods, such as `optional()`, because their results would lose
  * the name.
  */
-type Stored<Inner> = Inner extends StandardSchemaV1 ? Pick<Inner, "~standard"> : Inner;
+type Stored<Inner> = Inner extends StandardSchemaV1
+  ? Pick<Inner, "~standard" | ("~lattice" & keyof Inner)>
+  : Inner;
 
 /**
  * Renames a field or a table in the app, and keeps `name` in the data. So older versions of the app share the same

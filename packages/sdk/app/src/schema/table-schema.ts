@@ -22,7 +22,13 @@ import { MISSING_RANK } from "./order.ts";
 import { nameInData } from "./stored-as.ts";
 import { isPlainObject, isSchema, validate, validateToStore, type Verdict } from "./validate.ts";
 
-type Tables = Readonly<Record<string, TableDefinition>>;
+export type Tables = Readonly<Record<string, TableDefinition>>;
+
+/** The tables that a ref can name. */
+interface Scope {
+  readonly tables: Tables;
+  readonly storedNameOf: (table: string) => string;
+}
 
 /** The private table in which `unread` keeps its marks. */
 export const MARKS_TABLE = "$read";
@@ -64,8 +70,20 @@ export class TableSchema {
   readonly #storedNameByName = new Map<string, string>();
   readonly #nameByStoredName = new Map<string, string>();
 
-  /** It takes all tables of the app, because refs name other tables, and two tables must not share a stored name. */
-  constructor(name: string, tables: Tables) {
+  /** Set for a circle's table, whose `storedName` changes with its fields. */
+  declare lastingName?: string;
+  /** Set for a circle's table. These have the app's names. */
+  declare readonly sealedFields?: ReadonlySet<string>;
+
+  /**
+   * It takes all tables of the app, because refs name other tables, and two tables must not share a stored name.
+   * `storedNameOf` gives the name by which the node knows each.
+   */
+  constructor(
+    name: string,
+    tables: Tables,
+    storedNameOf = (table: string): string => storedTableName(table, tables),
+  ) {
     const definition = tables[name]!;
     // Only the name in the data reaches nodes, so only that must be valid. `nameInData` accepts any definition.
     checkTableName(nameInData(name, definition));
@@ -77,14 +95,14 @@ export class TableSchema {
 
     this.name = name;
     this.rule = definition.write;
-    this.storedName = storedTableName(name, tables);
+    this.storedName = storedNameOf(name);
     const duplicate = Object.keys(tables).find(
-      (other) => other !== name && storedTableName(other, tables) === this.storedName,
+      (other) => other !== name && storedNameOf(other) === this.storedName,
     );
     if (duplicate !== undefined) throw sameStoredName(name, duplicate);
 
     for (const [fieldName, field] of Object.entries(definition.fields))
-      this.#addField(fieldName, field, tables);
+      this.#addField(fieldName, field, { tables, storedNameOf });
   }
 
   /** Returns the stored name of a field. Other names, such as `id`, stay as they are. */
@@ -113,6 +131,11 @@ export class TableSchema {
     throw invalid(`${this.name} has no field "${name}"${hint}`);
   }
 
+  /** Like `field`, for one that the node must compare, group by or add up. */
+  queriedField(name: string): FieldSchema {
+    return this.field(name);
+  }
+
   /**
    * Validates a stored row, given a function that reads its fields by their stored names, and supplies their defaults.
    * Returns the values and sets that the app sees, or as a text the problem of the first field that fails. Files and
@@ -130,13 +153,13 @@ export class TableSchema {
     return values;
   }
 
-  #addField(name: string, definition: Field, tables: Tables): void {
+  #addField(name: string, definition: Field, scope: Scope): void {
     const path = `${this.name}.${name}`;
     // Unlike a table's, the app's name for a field is checked too: it must not clash with `id` or `$created` in a row.
     checkFieldName(name);
     // Rows and patches are objects, so one that lacks a field such as `constructor` would still seem to have it.
     if (name in Object.prototype) throw invalid(`${path}: every object has that name; use another`);
-    const field = fieldSchemaOf(path, definition, tables);
+    const field = fieldSchemaOf(path, definition, scope);
     // A rule cannot protect a rich text, so nodes refuse this too. Such a text is a Yjs document, in which each letter
     // has an id. An edit that breaks the rule still uses up its ids, as deleted letters. So any member could take the
     // ids that the author will use next, and the author's letters would then count as deleted.
@@ -211,7 +234,7 @@ function validateSet(element: StandardSchemaV1, stored: Json | undefined = []): 
 }
 
 /** `path` names the field in errors, as in `tasks.title`. An app without types can pass anything as `definition`. */
-function fieldSchemaOf(path: string, definition: unknown, tables: Tables): FieldSchema {
+function fieldSchemaOf(path: string, definition: unknown, { tables, storedNameOf }: Scope): FieldSchema {
   const kind = latticeKindOf(definition);
   if (kind === "text" || kind === "file") return { kind };
 
@@ -232,7 +255,7 @@ function fieldSchemaOf(path: string, definition: unknown, tables: Tables): Field
   return {
     kind: kind === "set" ? "set" : "value",
     schema,
-    refersTo: refersTo && storedTableName(refersTo, tables),
+    refersTo: refersTo && storedNameOf(refersTo),
     ...(kind === "order" && { isOrder: true }),
   };
 }
@@ -241,7 +264,7 @@ function fieldSchemaOf(path: string, definition: unknown, tables: Tables): Field
  * Returns the mark that `setOf`, `ref`, `order`, `richText` and `file` put on their results. A library's schema has
  * none.
  */
-function latticeKindOf(definition: unknown): string | undefined {
+export function latticeKindOf(definition: unknown): string | undefined {
   return (definition as { "~lattice"?: string } | undefined)?.["~lattice"];
 }
 
@@ -249,7 +272,7 @@ function cascades(definition: Field): boolean {
   return Boolean((definition as RefField).onDelete);
 }
 
-function storedTableName(name: string, tables: Tables): string {
+export function storedTableName(name: string, tables: Tables): string {
   return storedName(nameInData(name, tables[name]), tables[name]?.write);
 }
 

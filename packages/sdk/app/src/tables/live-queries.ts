@@ -37,11 +37,11 @@ export interface QueryServices extends RowServices {
    * Returns the *preview* of a slice: the rows that the page saved for it when it was last open. Undefined if there are
    * none, or if they may be too old.
    */
-  readonly previewOf: (slice: RowSlice) => SavedSlice | undefined;
+  readonly previewOf?: (slice: RowSlice) => SavedSlice | undefined;
   /** Like `previewOf`, for a read that shows nothing before it is current. */
-  readonly savedListOf: (slice: RowSlice) => SavedSlice | undefined;
+  readonly savedListOf?: (slice: RowSlice) => SavedSlice | undefined;
   /** Runs before the follower drops a slice. */
-  readonly onSliceEnd: (slice: RowSlice, isLive: boolean) => void;
+  readonly onSliceEnd?: (slice: RowSlice, isLive: boolean) => void;
 }
 
 interface SharedSlice {
@@ -106,7 +106,7 @@ export class LiveQueries {
     // `follower.add` may fill the new slice from other slices without asking the node, so those must be current first.
     await new Promise<void>((resolve) => follower.whenCurrent(resolve));
     slice.resolve(people);
-    slice.reset(savedListOf(slice));
+    slice.reset(savedListOf?.(slice));
     follower.add(slice);
     try {
       const reader = new QueryReader(this.#readerParts, filter);
@@ -188,7 +188,7 @@ export class LiveQueries {
     slice.resolve(people);
     // The preview is looked up by the selection, so it comes after `resolve`, which adds the devices of the people that
     // a condition on `$author` names.
-    slice.reset(previewOf(slice));
+    slice.reset(previewOf?.(slice));
     if (!slice.saved) slice.startFrom(Array.from(this.#sharedByKey.values(), (each) => each.slice));
     const isStarted = slice.isLoaded;
     follower.add(slice);
@@ -201,7 +201,7 @@ export class LiveQueries {
   }
 
   #remove(slice: RowSlice, { isLive }: { readonly isLive: boolean }): void {
-    this.#services.onSliceEnd(slice, isLive);
+    this.#services.onSliceEnd?.(slice, isLive);
     this.#overlay.forget(slice);
     this.#services.follower.remove(slice);
   }

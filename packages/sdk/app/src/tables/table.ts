@@ -179,7 +179,7 @@ export function tableOf(schema: TableSchema, parts: TableParts): Table {
   const ownId: Table["ownId"] = (name, person) =>
     schema.rule === "author" ? authorsId(person?.id ?? people.me().id, name) : name;
   return Object.freeze<Table & { readonly [TABLE_SOURCE]: TableSource }>({
-    [TABLE_SOURCE]: { schema, queries },
+    [TABLE_SOURCE]: { schema, queries, writer },
     name: schema.name,
     fields: Object.fromEntries(Array.from(schema.fields, ([name, { kind }]) => [name, kind])),
     ownId,

@@ -9,6 +9,7 @@
 import { CHOICE_COUNT_MAX, CONDITION_COUNT_MAX } from "@lattice/rows/client";
 import type { LoadSubsetOptions } from "@tanstack/db";
 import { BUILT_IN_FIELDS, isBound, isScalar } from "../reading/selection.ts";
+import { sourceOfTable } from "../tables/table-source.ts";
 import type { Table } from "../tables/table.ts";
 
 type Conditions = Record<string, object>;
@@ -27,8 +28,9 @@ export function subsetConditions(table: Table, predicate: Predicate): Conditions
   const [left, right] = args;
   if (left?.type !== "ref" || left.path.length !== 1 || right?.type !== "val") return {};
   const field = left.path[0]!;
-  // Sets, files and rich texts cannot be compared with a constant.
-  const isComparable = table.fields[field] === "value" || BUILT_IN_FIELDS.includes(field);
+  // Sets, files, rich texts and the sealed fields of a circle cannot be compared with a constant.
+  const isSealed = sourceOfTable(table)?.schema.sealedFields?.has(field) ?? false;
+  const isComparable = (table.fields[field] === "value" && !isSealed) || BUILT_IN_FIELDS.includes(field);
   const condition = conditionOf(name, right.value);
   return isComparable && condition !== undefined ? { [field]: condition } : {};
 }

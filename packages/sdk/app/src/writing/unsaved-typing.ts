@@ -22,6 +22,8 @@ export interface UnsavedTypingOptions {
   readonly client: Pick<Methods<RowsClient>, "write" | "pushText">;
   /** Returns what is not on disk at this moment. */
   readonly unsaved: () => Unsaved;
+  /** Such a change is of a circle, and is never left in `localStorage`. */
+  readonly isSecret: (change: rowsV1.Change) => boolean;
   /** Writes all of that in the usual way. */
   readonly flush: () => Promise<void>;
   /** Aborts when the team closes. */
@@ -55,7 +57,7 @@ export async function keepUnsavedTyping(options: UnsavedTypingOptions): Promise<
  * After `visibilitychange`, a page keeps running, so it only writes its typing at once, whether it is now hidden or
  * shown. After `pagehide` it may end, so it also leaves the typing in `localStorage`.
  */
-function saveWhenPageEnds(prefix: string, { unsaved, flush, closed }: UnsavedTypingOptions): void {
+function saveWhenPageEnds(prefix: string, { unsaved, isSecret, flush, closed }: UnsavedTypingOptions): void {
   const onEvent = ({ type }: Event): void => {
     const { changes, texts } = unsaved();
     if (changes.length + texts.length === 0) return;
@@ -63,7 +65,9 @@ function saveWhenPageEnds(prefix: string, { unsaved, flush, closed }: UnsavedTyp
     // The random suffix separates the entries of two tabs that close in the same millisecond.
     const key = prefix + Date.now() + toHex(crypto.getRandomValues(new Uint8Array(4)));
     const entry: Entry = {
-      changes: changes.map((change) => toHex(rowsV1.Change.toBinary(change))),
+      changes: changes
+        .filter((change) => !isSecret(change))
+        .map((change) => toHex(rowsV1.Change.toBinary(change))),
       texts: texts.map((text) => toHex(rowsV1.PushTextRequest.toBinary(text))),
     };
     if (type === "pagehide") withStorage((storage) => storage.setItem(key, JSON.stringify(entry)));

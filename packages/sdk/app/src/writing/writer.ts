@@ -23,19 +23,23 @@ const Kind = rowsV1.Change_Kind;
 
 type FieldValues = Readonly<Record<string, Json>>;
 
-export interface WriterOptions {
+interface Destination {
   readonly client: Pick<Methods<RowsClient>, "write" | "writeRelated">;
   /**
    * The refs of the schema that *cascade*: deleting a parent row also hides the rows that refer to it. The store does
    * not know them, so each write names them.
    */
   readonly relations: rowsV1.Relation[];
+}
+
+export interface WriterOptions {
+  readonly destinationOf: (changes: readonly rowsV1.Change[]) => Destination;
   /** Throws if this device may not write the change now. */
   readonly assertWritable: (change: rowsV1.Change) => void;
   /** Makes live queries show a change, and returns a function that hides it again. */
   readonly show: (change: rowsV1.Change) => () => void;
-  /** Is called after a write. It calls back when live queries have loaded all that the node has now. */
-  readonly whenCurrent: (callback: () => void) => void;
+  /** Is called after a write. It calls back when live queries have loaded its changes, or without those all that the node has. */
+  readonly whenCurrent: (callback: () => void, changes?: readonly rowsV1.Change[]) => void;
   /** Is called when the shown changes or the state of undo have changed. */
   readonly onChange: () => void;
   /** Reports a failed write, and returns whether the app listens for such errors. */
@@ -271,7 +275,7 @@ export class Writer {
       this.#unsaved.delete(batch);
       // Hiding the changes any earlier would show the old rows for a moment. No `onChange` is needed here, unlike in
       // `#rollBack`, because live queries notify the app themselves right after this callback.
-      this.#options.whenCurrent(() => batch.hide());
+      this.#options.whenCurrent(() => batch.hide(), batch.changes);
       batch.reply.resolve(undo.length > 0 ? undo : batch.fallbackInverse);
     } catch (caught) {
       this.#rollBack(batch, LatticeError.from(caught));
@@ -293,7 +297,7 @@ export class Writer {
     changes: rowsV1.Change[],
     { mayWaitForFiles }: { readonly mayWaitForFiles: boolean },
   ): Promise<rowsV1.WriteReply> {
-    const { client, relations } = this.#options;
+    const { client, relations } = this.#options.destinationOf(changes);
     const deletesParent = changes.some(
       ({ kind, table }) => kind === Kind.DELETE && relations.some(({ parent }) => parent === table),
     );

@@ -102,6 +102,7 @@ function toMessage(circle: SealedCircle): daemon.Circle {
     name: "name" in address ? address.name : "",
     people: view.everPeople.map((person) => ({ person, isPresent: isPresent(person) })),
     isInside: circle.isInside(),
+    lacksKeys: circle.isInside() && circle.lacksKeys(),
   };
 }
 

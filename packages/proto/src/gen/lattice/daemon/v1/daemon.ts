@@ -3983,6 +3983,12 @@ export interface Circle {
      * @generated from protobuf field: bool is_inside = 4
      */
     isInside: boolean;
+    /**
+     * Whether this node is inside, and lacks a key of the circle. Some rows may then not open.
+     *
+     * @generated from protobuf field: bool lacks_keys = 5
+     */
+    lacksKeys: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.CirclePerson
@@ -7919,7 +7925,8 @@ class Circle$Type extends MessageType<Circle> {
             { no: 1, name: "id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "people", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => CirclePerson },
-            { no: 4, name: "is_inside", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 4, name: "is_inside", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "lacks_keys", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }

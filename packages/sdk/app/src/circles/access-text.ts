@@ -1,0 +1,29 @@
+/** Words a circle's `access` for its user. */
+import type { CircleAccess, KeyHolder } from "./circle-types.ts";
+
+const EITHER = new Intl.ListFormat("en", { type: "disjunction" });
+
+export function accessText({ state, waitsFor }: Omit<CircleAccess, "text">, isNamed: boolean): string {
+  if (state === "open") return "";
+  if (state === "outside")
+    return isNamed ? "You are not in this circle: an admin can add you." : "You are no longer in this team.";
+  if (state === "lost") return "Some entries are lost, because nobody in this circle has their key any more.";
+  return `Some entries are locked: ${remedy(waitsFor)}.`;
+}
+
+/** Names only the easiest way, and one that the user can take alone comes first. */
+function remedy(holders: readonly KeyHolder[]): string {
+  const inside = holders.filter(({ isInside }) => isInside);
+  const devices = inside.filter(({ isPhrase }) => !isPhrase);
+  const wait = `wait until ${namesOf(devices)} is online`;
+  if (inside.some(({ isPhrase, person }) => isPhrase && person.isMe))
+    return devices.length > 0 ? `enter your recovery phrase, or ${wait}` : "enter your recovery phrase";
+  if (devices.length > 0) return wait;
+  if (inside.length > 0) return `${namesOf(inside)} must enter their recovery phrase`;
+  return `an admin must add ${namesOf(holders)} to this circle again`;
+}
+
+function namesOf(holders: readonly KeyHolder[]): string {
+  const names = holders.map(({ person }) => (person.isMe ? `your device "${person.device}"` : person.name));
+  return EITHER.format(new Set(names));
+}

@@ -1,0 +1,38 @@
+/** Checks the option `circleTables`. It runs in `defineApp`, before the other code of circles has loaded. */
+import { utf8 } from "@lattice/model";
+import type { RefField } from "../schema/fields.ts";
+import { nameInData } from "../schema/stored-as.ts";
+import { invalid, latticeKindOf, storedTableName, TableSchema, type Tables } from "../schema/table-schema.ts";
+
+/** The id of the circle takes the rest of a stored name. */
+const NAME_BYTES_MAX = 40;
+
+/** Throws `invalid-argument` for the first mistake. A ref names a table of its own kind first, so names can repeat. */
+export function checkCircleTables(circleTables: Tables, tables: Tables): void {
+  const all = { ...tables, ...circleTables };
+  // The prefix only keeps the two kinds of tables apart.
+  const storedNameOf = (name: string): string =>
+    (name in circleTables ? "\0" : "") + storedTableName(name, all);
+  for (const [name, definition] of Object.entries(circleTables)) {
+    const { fields, relations } = new TableSchema(name, all, storedNameOf);
+    if (utf8(nameInData(name, definition)).length > NAME_BYTES_MAX)
+      throw invalid(`${name}: the name of a circle's table has at most ${NAME_BYTES_MAX} bytes`);
+    for (const [field, { kind }] of fields)
+      if (kind !== "value")
+        throw invalid(
+          `${name}.${field}: a circle cannot have files, rich texts or sets; use a text or an array`,
+        );
+    for (const { field, parent } of relations)
+      if (!parent.startsWith("\0"))
+        throw invalid(`${name}.${field}: a ref from a circle to the team cannot cascade; remove onDelete`);
+  }
+
+  for (const [name, definition] of Object.entries(tables))
+    for (const [field, given] of Object.entries(definition?.fields ?? {})) {
+      const { table } = given as RefField;
+      if (latticeKindOf(given) === "ref" && table in circleTables && !(table in tables))
+        throw invalid(
+          `${name}.${field}: the team's tables cannot refer to a circle's; keep the id in a text`,
+        );
+    }
+}

@@ -1,0 +1,141 @@
+/** Builds the `Circle` object that an app gets. `circle-types.ts` documents each of its members. */
+import type { Problem } from "@lattice/handle";
+import { checkOptions, LatticeError } from "@lattice/model";
+import { liveOf } from "@lattice/store/live";
+import { liveActivity } from "../activity/live-activity.ts";
+import { notify } from "../notices/notify.ts";
+import type { Person } from "../people/people.ts";
+import { derived } from "../reading/derived.ts";
+import { checkOptionNames } from "../reading/selection.ts";
+import { invalid } from "../schema/table-schema.ts";
+import type { TableGroup } from "../tables/table-group.ts";
+import { tablesOf } from "../tables/tables-of.ts";
+import type { TeamOptions } from "../team-options.ts";
+import type { TeamParts } from "../team-parts.ts";
+import { messageOf } from "./address.ts";
+import type { CircleList } from "./circle-list.ts";
+import { circleSchemasOf, type AppTables } from "./circle-schema.ts";
+import type { CircleStanding } from "./circle-standing.ts";
+import type { Circle } from "./circle-types.ts";
+import { idOfPerson, idsOfPeople } from "./find-people.ts";
+import type { OlderNode } from "./older-node.ts";
+
+/** What all circles of a team share. */
+export interface CircleHost {
+  readonly app: AppTables;
+  readonly parts: TeamParts;
+  readonly options: TeamOptions;
+  readonly node: OlderNode;
+  readonly list: CircleList;
+}
+
+export function circleOf(standing: CircleStanding, host: CircleHost): Circle {
+  const { parts, options, node, list } = host;
+  // A circle that is only listed gets no tables.
+  let group: TableGroup | undefined;
+  let tables: Circle["tables"] | undefined;
+  const ownGroup = (): TableGroup => (group ??= newGroup(standing, host));
+  const accessSource = {
+    read: () => standing.accessSource,
+    watch: (onChange: () => void) => list.watch(onChange),
+  };
+
+  return Object.freeze<Circle>({
+    id: standing.id,
+    name: standing.name,
+    get tables() {
+      return (tables ??= tablesOf(ownGroup(), parts, options));
+    },
+    people: liveOf(derived([list], () => standing.people)),
+    access: liveOf(derived([accessSource], () => standing.access)),
+    add: (person, { signal } = {}) => setPerson(standing, host, { person, isIn: true, signal }),
+    remove: (person, { signal } = {}) => setPerson(standing, host, { person, isIn: false, signal }),
+    async clear({ signal } = {}) {
+      await parts.writer.flush();
+      const cleared = node.client.clearCircle({ circle: messageOf(standing.address) }, signal && { signal });
+      await cleared.finally(parts.noteUnsaved());
+      await parts.catchUp();
+    },
+    async notify(text, given = {}) {
+      checkOptions("notify", given, { to: "array?" });
+      checkOptionNames("notify", given, ["to"]);
+      const chosen = given.to && idsOfPeople(given.to, parts.members);
+      await notify(parts, [], text, async () => {
+        await list.catchUp();
+        return recipientsOf(standing, host, chosen);
+      });
+    },
+    activity: ((query) => {
+      const {
+        options: { client, schemas },
+        people,
+        reads,
+      } = ownGroup();
+      return liveActivity({ client, schemas, people, reads }, query);
+    }) as Circle["activity"],
+    get orphans() {
+      return ownGroup().deleted.orphans;
+    },
+  });
+}
+
+/** The group has no `previews`, so its rows stay in memory. */
+function newGroup(standing: CircleStanding, { app, parts, node }: CircleHost): TableGroup {
+  const { closed } = parts;
+  const group = parts.addGroup({
+    schemas: circleSchemasOf(app, standing.address),
+    client: node.client,
+    // Node warns if one signal has many listeners.
+    closed: AbortSignal.any([closed]),
+    assertWritable: () => standing.assertInside(),
+  });
+  if (closed.aborted) group.follower.close(LatticeError.from(closed.reason));
+  return group;
+}
+
+interface PersonChange {
+  readonly person: Person | string;
+  readonly isIn: boolean;
+  readonly signal: AbortSignal | undefined;
+}
+
+async function setPerson(
+  { name }: CircleStanding,
+  { parts, node }: CircleHost,
+  { person, isIn, signal }: PersonChange,
+): Promise<Problem[]> {
+  if (name === undefined)
+    throw invalid(
+      "the people of this circle never change: call circleWith with others, or use a named circle",
+    );
+  // The node syncs before it looks for the person, so it may know more people than this team.
+  const word = typeof person === "string" ? person : idOfPerson(person, parts.members);
+  // An admin who removes themselves must not overtake their own last writes.
+  await parts.writer.flush();
+  const { warnings } = await node.call(
+    parts.store.operations.setCirclePerson({ name, person: word, isIn, signal }),
+  );
+  await parts.catchUp();
+  return warnings;
+}
+
+/** Like `team.notify`, this skips the people who have left the team. */
+function recipientsOf(
+  standing: CircleStanding,
+  { list, parts }: CircleHost,
+  chosen: string[] | undefined,
+): string[] {
+  const { error } = list.read();
+  if (error !== undefined) throw error;
+  standing.assertInside();
+  const present = standing.people.filter(({ isPresent }) => isPresent);
+  if (chosen === undefined) return present.filter(({ isMe }) => !isMe).map(({ id }) => id);
+
+  const presentIds = present.map(({ id }) => id);
+  const outsider = parts.people.members.find(({ id }) => chosen.includes(id) && !presentIds.includes(id));
+  if (outsider === undefined) return chosen.filter((id) => presentIds.includes(id));
+  throw new LatticeError(
+    "permission-denied",
+    `${outsider.name} is not in this circle: leave them out, or use team.notify`,
+  );
+}

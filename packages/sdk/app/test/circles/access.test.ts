@@ -1,0 +1,117 @@
+/** What a device without a key is told, in a team on a keeper. */
+import { LocalDevice } from "@lattice/handle/host";
+import { expect, it, onTestFinished } from "vitest";
+import { Mesh } from "../../../../../test/harness/nodes/mesh.ts";
+import { defineApp, type Circle, type CircleAccess } from "../../src/index.ts";
+import { MESH_OPTIONS } from "../mesh-app.ts";
+import { watched } from "../tracker.ts";
+import { clubTables, texts } from "./club.ts";
+
+function meshApps(options: { firstLevel?: number } = {}) {
+  const mesh = new Mesh({ ...MESH_OPTIONS, ...options });
+  onTestFinished(() => mesh[Symbol.asyncDispose]());
+  async function appOf(name: string) {
+    const node = await mesh.node(name);
+    await node.setName(name);
+    const device = new LocalDevice({
+      start: async () => ({ node, close: async () => undefined }),
+      erase: () => undefined,
+    });
+    return defineApp(clubTables).on({ device });
+  }
+  return { mesh, appOf };
+}
+
+/** Only Ben is on the board, and has written a note. */
+async function benHasWritten({ hasPhrase }: { hasPhrase: boolean }) {
+  const { mesh, appOf } = meshApps();
+  const keeper = mesh.keeper();
+  keeper.start();
+  const ann = await (await appOf("ann")).create({ name: "club", token: keeper.token() });
+  const bensApp = await appOf("ben");
+  const phrase = await bensApp.newPhrase();
+  const ben = await bensApp.join(await ann.invite(), hasPhrase ? { phrase } : {});
+  await ann.circle("board").add("ben");
+  await ann.confirmed();
+  await ben.synced();
+  await ben.circle("board").tables.notes.insert({ text: "Agenda" });
+  await mesh.pass(5_000);
+
+  const accessWhen = async ({ access }: Pick<Circle, "access">, text: RegExp): Promise<CircleAccess> => {
+    const { now } = await watched(access);
+    await mesh.until(() => text.test(now().text));
+    return now();
+  };
+  const others = ["ann", "keeper", "phone"].map((name) => ({ self: mesh.signer(name).publicKey }));
+  const benAndOthers = [mesh.device("ben").node, ...others] as const;
+  const takeBenOffline = (): void => mesh.cut(...benAndOthers);
+  return { mesh, appOf, ann, ben, phrase, accessWhen, benAndOthers, takeBenOffline };
+}
+
+it("names the person to wait for, and shows the rows when their key arrives", async () => {
+  const { mesh, ann, accessWhen, benAndOthers, takeBenOffline } = await benHasWritten({ hasPhrase: false });
+  takeBenOffline();
+  const status = await watched(ann.status);
+  const locked = () => status.now().problems.filter(({ code }) => code === "circle-locked");
+  const board = ann.circle("board");
+  await board.add("ann");
+
+  await mesh.until(() => locked().length > 0);
+  expect(locked()).toMatchObject([{ data: { id: board.id, circle: "board", state: "waiting" } }]);
+  expect(await accessWhen(board, /locked/)).toMatchObject({
+    state: "waiting",
+    waitsFor: [{ person: { name: "ben" }, isPhrase: false, isInside: true }],
+    text: "Some entries are locked: wait until ben is online.",
+  });
+  const notes = await watched(board.tables.notes.query());
+  await board.tables.notes.insert({ text: "Mine" });
+  expect(texts(notes.now())).toEqual(["Mine"]);
+
+  mesh.heal(...benAndOthers);
+  await mesh.until(() => notes.now().length === 2);
+  expect((await accessWhen(board, /^$/)).state).toBe("open");
+  expect(locked()).toEqual([]);
+});
+
+it("says that an admin must add the holder again, and then that the rows are lost", async () => {
+  const { ann, accessWhen, takeBenOffline } = await benHasWritten({ hasPhrase: false });
+  takeBenOffline();
+  const board = ann.circle("board");
+  await board.add("ann");
+  expect(await board.remove("ben")).toMatchObject([{ text: expect.stringMatching(/add ben again/) }]);
+  expect((await accessWhen(board, /an admin must add ben/)).state).toBe("waiting");
+
+  await ann.remove("ben", { force: true });
+  expect(await accessWhen(board, /lost/)).toMatchObject({ state: "lost", waitsFor: [] });
+  await board.clear();
+  expect((await accessWhen(board, /^$/)).state).toBe("open");
+});
+
+it("asks a new device for the phrase, which opens the past", async () => {
+  const { appOf, ben, phrase, accessWhen, takeBenOffline } = await benHasWritten({ hasPhrase: true });
+  const invite = await ben.addDevice();
+  await ben.confirmed();
+  takeBenOffline();
+  const app = await appOf("phone");
+  const phone = await app.join(invite);
+  const board = phone.circle("board");
+  const notes = await watched(board.tables.notes.query());
+  await accessWhen(board, /enter your recovery phrase, or wait until your device "ben" is online/);
+
+  await expect(phone.unlockCircles({ phrase: await app.newPhrase() })).rejects.toThrow(/never been your/);
+  expect(await phone.unlockCircles({ phrase })).toEqual([]);
+
+  expect([texts(notes.now()), (await board.access.ready()).state]).toEqual([["Agenda"], "open"]);
+});
+
+it("asks for an upgrade in a team below level 4", async () => {
+  const { mesh, appOf } = meshApps({ firstLevel: 3 });
+  const keeper = mesh.keeper();
+  keeper.start();
+  const ann = await (await appOf("ann")).create({ name: "club", token: keeper.token() });
+  const ben = await (await appOf("ben")).join(await ann.invite());
+  await ann.synced();
+
+  await expect(ann.circle("board").add("ann")).rejects.toThrow(/level 4/);
+  await expect(ben.circleWith(["ann"]).tables.notes.insert({ text: "Hello" })).rejects.toThrow(/level 4/);
+});

@@ -1,0 +1,113 @@
+/** What circles ask of the node, and what happens if it refuses. */
+import type { Calls } from "@lattice/handle";
+import { memoryDevices } from "@lattice/handle/memory";
+import { kvstore } from "@lattice/kvstore";
+import { LatticeError } from "@lattice/model";
+import { rows } from "@lattice/rows";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { until } from "../../../../../test/harness/until.ts";
+import { shareOf } from "../../src/account/device-calls.ts";
+import { titles, valueWhen, watched } from "../tracker.ts";
+import { club, texts } from "./club.ts";
+
+/** Ann has a note on the board. `onCall` sees each later call to her node as a text, and may throw in its place. */
+async function closedTeam(onCall: (call: string) => void) {
+  const network = memoryDevices(["ann"], { types: [rows, kvstore] });
+  onTestFinished(network.close);
+  const app = club.on({ device: network.devices[0] });
+  const { calls } = shareOf(network.devices[0]!);
+  const team = await app.create("club");
+  await team.circle("board").add("ann");
+  await team.circle("board").tables.notes.insert({ text: "Agenda" });
+  await team.close();
+
+  const textOf = (call: unknown[]): string =>
+    JSON.stringify(call.slice(0, 2), (_key, value: unknown) =>
+      value instanceof Uint8Array ? new TextDecoder().decode(value) : value,
+    );
+  const [request, stream] = [calls.request.bind(calls), calls.stream.bind(calls)];
+  vi.spyOn(calls, "request").mockImplementation((async (...call: Parameters<Calls["request"]>) => {
+    onCall(textOf(call));
+    return await request(...call);
+  }) as never);
+  vi.spyOn(calls, "stream").mockImplementation(async function* (...call: Parameters<Calls["stream"]>) {
+    onCall(textOf(call));
+    yield* stream(...call);
+  } as never);
+  return async () => {
+    const opened = (await app.resume())!;
+    onTestFinished(opened.close);
+    return opened;
+  };
+}
+
+const hasOpenName = (call: string): boolean => call.includes("\\u001e");
+
+it("asks for nothing to list circles with their people and access, and writes without restarting the others", async () => {
+  const calls: string[] = [];
+  const team = await (await closedTeam((call) => calls.push(call)))();
+  for (let at = 0; at < 5; at++) await team.circle(`circle ${at}`).add("ann");
+  calls.length = 0;
+
+  const circles = await team.circles.ready();
+  for (const { people, access } of circles) await Promise.all([watched(people), watched(access)]);
+  expect([circles.length, calls]).toEqual([6, []]);
+
+  await watched(team.circle("board").tables.notes.query());
+  const other = team.circle("circle 0").tables.notes;
+  await watched(other.query());
+  calls.length = 0;
+  await other.insert({ text: "Hello" });
+  await valueWhen(
+    other.query(),
+    ([row]) => row !== undefined && calls.some((call) => call.includes("Follow")),
+  );
+  expect(calls.filter((call) => call.includes("board"))).toEqual([]);
+});
+
+it("explains the refusals of a node of release 0.5, keeps the team working, and recovers", async () => {
+  let isOld = true;
+  const open = await closedTeam((call) => {
+    if (!isOld) return;
+    if (/Circle|FollowAccess/.test(call)) throw new LatticeError("unimplemented", "there is no such call");
+    if (hasOpenName(call)) throw new LatticeError("invalid-argument", "the name has control characters");
+  });
+  const team = await open();
+  const board = team.circle("board");
+  const { notes } = board.tables;
+  const explained = { code: "unimplemented", message: expect.stringMatching(/reload or close/) };
+  const lives = [notes.query(), notes.totals(), notes.trash(), board.access, board.people, team.circles];
+  for (const live of lives) onTestFinished(live.subscribe(() => undefined));
+  const events = await watched(team.tables.events.query());
+
+  for (const live of lives) await expect(live.ready()).rejects.toMatchObject(explained);
+  for (const call of [
+    notes.list,
+    notes.count,
+    board.clear,
+    () => board.add("ann"),
+    async () => await notes.insert({ text: "No" }),
+  ])
+    await expect(call()).rejects.toMatchObject(explained);
+  await team.tables.events.insert({ title: "Fair" });
+  await team.flush();
+  expect(titles(events.now())).toEqual(["Fair"]);
+
+  isOld = false;
+  await until(() => lives.every((live) => live.getSnapshot().error === undefined));
+  await notes.insert({ text: "Budget" });
+  expect(texts(await notes.query().ready())).toEqual(["Agenda", "Budget"]);
+});
+
+it("keeps the team's queries current while one circle fails", async () => {
+  const open = await closedTeam((call) => {
+    if (hasOpenName(call)) throw new LatticeError("failed-precondition", "this circle is broken");
+  });
+  const team = await open();
+  const events = await watched(team.tables.events.query());
+
+  await expect(team.circle("board").tables.notes.query().ready()).rejects.toThrow(/broken/);
+  await team.tables.events.insert({ title: "Fair" });
+  await team.flush();
+  expect([titles(events.now()), events.seen.filter(({ error }) => error)]).toEqual([["Fair"], []]);
+});
