@@ -244,6 +244,23 @@ it("promises the keeper only for an invite that it has, and its advice lets the 
   expect((await allOf(ben.client.node.joinTeam({ token }))).at(-1)!.store!.name).toBe("flat");
 });
 
+it("streams a team's circles as plain JSON, now and after each change", async () => {
+  await using mesh = new Mesh();
+  await (await mesh.node("ann")).setName("ann");
+  await mesh.device("ann").client.store.create({ name: "flat", encrypt: true });
+  const store = appOn(mesh, "ann").handleOn({ id: "flat", name: "", type: "", parent: undefined }, kvstore);
+  const lists = store.watchCircles();
+  expect((await lists.next()).value).toEqual([]);
+  const person = toHex(mesh.device("ann").self);
+  for (const isIn of [true, false]) {
+    await store.operations.setCirclePerson({ name: "board", person, isIn });
+    expect((await lists.next()).value).toEqual([
+      { id: expect.any(String), name: "board", people: [{ person, isPresent: isIn }], isInside: isIn },
+    ]);
+  }
+  await lists.return();
+});
+
 it("gives apps plain JSON, and refuses what it does not know", async () => {
   await using mesh = new Mesh();
   await mesh.node("ann");

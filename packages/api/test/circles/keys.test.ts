@@ -83,6 +83,26 @@ describe("passing keys on", () => {
     await club.mesh.until(() => opens(phone, hello));
   });
 
+  it("includes what only the phrase has, before a whole person leaves", async () => {
+    const { club, ben, phone, phrase } = await phoneWithoutKey();
+    await Promise.all([phone.stop(), club.ann.start()]);
+    await club.choose(club.ann, "+ben");
+    const agenda = await club.say(ben, BOARD);
+    await ben.stop();
+    const cara = await club.admit("cara");
+    await club.choose(club.ann, "+cara");
+    await club.stopAll();
+
+    await phone.start();
+    await stall(phone);
+    const tablet = await club.link(phone, "tablet");
+    await phone.stop();
+    expect(await opens(tablet, agenda)).toBe(false);
+    await tablet.client.store.leaveAsPerson({ store, phrase, force: true });
+    await cara.start();
+    await club.mesh.until(() => opens(cara, agenda));
+  });
+
   it("comes before a sign-out, which is refused while a key is due", async () => {
     const { club, ben, phone, hello, stalled } = await phoneWithoutKey();
     const account = await ben.node.account();

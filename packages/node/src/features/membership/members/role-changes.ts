@@ -19,7 +19,7 @@ import {
   type Reason,
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { usedCirclesOf } from "@lattice/keyring";
+import { hasCircles, usedCirclesOf } from "@lattice/keyring";
 import { Role } from "@lattice/systemstore";
 import type { Features } from "../../../feature.ts";
 import { Rescue, type Rescued, type RescueOptions } from "../../copies/custody/rescue.ts";
@@ -184,6 +184,9 @@ export class RoleChanges {
     // The sync may have shown that this node is out. Its ops would then count only in its own copy.
     if (this.#options.departures.isOutside(root)) throw notAMember();
     assertNotLastOwner(root, { isPerson: true });
+    // Only the phrase may have some keys of a circle, and a person who has left passes none on.
+    if (request.phrase !== undefined && request.isDryRun !== true && hasCircles(root))
+      await this.#options.features.emit("onPhraseUsed", root, request.phrase);
 
     // This node leaves afterwards, and a recovery key that acts steps down below.
     const isSkipped = (key: PubKey): boolean =>
