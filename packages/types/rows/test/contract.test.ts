@@ -116,7 +116,14 @@ const place = { table, id, field };
 const change = fc
   .record({ id, fields, kind: fc.constantFrom(INSERT, UPSERT, DELETE, RESTORE) })
   .map(changeOf);
+/** The suite's stores are not encrypted, so these always fail there. The folder `circles` tests them. */
+const FOR_CIRCLES = ["followAccess", "clearCircle"];
+const service = {
+  ...rows.service,
+  methods: rows.service.methods.filter(({ localName }) => !FOR_CIRCLES.includes(localName)),
+};
 const methods = new Map(Array.from(rows.methods, ([name, method]) => [name, endless(method)]));
+for (const name of FOR_CIRCLES) methods.delete(name);
 
 /** Most methods need a row, which few random stores have. */
 function withRow(requests: fc.Arbitrary<object>, { isDeleted = false } = {}) {
@@ -130,7 +137,7 @@ function withRow(requests: fc.Arbitrary<object>, { isDeleted = false } = {}) {
 const any = withRow(fc.constant({}));
 
 describeStore<RowsClient>(
-  { ...rows, methods },
+  { ...rows, service, methods },
   {
     runs: effort(4, 16),
     ops: fc.oneof(
