@@ -1,10 +1,9 @@
 /** An encrypted team at level 4 with a store of rows. Ann owns it, and Ben, Cara and Eve write. */
 import type { Store } from "@lattice/kernel";
 import { unlock } from "@lattice/kernel/internal";
-import type { CircleAddress } from "@lattice/store/internal/circles";
+import { circleIdOf, type CircleAddress } from "@lattice/store/internal/circles";
 import { Device } from "../../../../../test/harness/stores/device.ts";
 import { logOf } from "../../../../../test/harness/stores/team.ts";
-import { circleIdOf } from "../../../../store/src/circles.ts";
 import { openTableName, storedCircleTable, type CircleTable } from "../../src/circles/index.ts";
 import { rows, rowsV1, type RowsClient } from "../../src/index.ts";
 import { changeOf, type Draft } from "../replicas.ts";
@@ -91,7 +90,7 @@ export async function club(): Promise<Record<"ann" | "ben" | "cara" | "eve", Mem
   await owner.root.raise({ level: 4 });
   const devices = [await owner.admit("ben"), await owner.admit("cara"), await owner.admit("eve")];
   await owner.put("the first key", "is written");
-  const ann = new Member(owner, await owner.createChild(rows));
+  const ann = new Member(owner, await owner.createChild(rows, { windowMs: 60_000 }));
   const others: Member[] = [];
   for (const device of devices) {
     await device.pull(owner);
