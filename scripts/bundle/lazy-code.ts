@@ -21,7 +21,11 @@ const PARTS: Readonly<Record<string, readonly string[]>> = {
   push: ["node/src/features/secrecy/keepers/push/push-client.ts"],
   past: ["handle/src/host/past-calls.ts"],
   notices: ["api/src/notices/notice-handlers.ts"],
-  circles: ["keyring/src/circles/root-circles.ts", "node/src/features/secrecy/circles/circle-calls.ts"],
+  circles: [
+    "keyring/src/circles/root-circles.ts",
+    "types/rows/src/circles/rows-in-circles.ts",
+    "node/src/features/secrecy/circles/circle-calls.ts",
+  ],
   files: ["sdk/browser/src/files/index.ts"],
   webrtc: ["net/src/page/webrtc.ts"],
   webtransport: ["net/src/page/webtransport.ts"],

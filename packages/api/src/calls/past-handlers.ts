@@ -1,7 +1,7 @@
 /** Reads and restores the past of a store. Pages serve these handlers too, and load them on first use. */
 import type { Store } from "@lattice/kernel";
 import { Past, type ArchiveFinder, type RestoreReport } from "@lattice/kernel/internal";
-import { LatticeError } from "@lattice/model";
+import { counted, LatticeError } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
@@ -54,7 +54,7 @@ export async function restoreStore(
   return {
     ...fieldsOf(report),
     undoMs: BigInt(report.undoMs ?? 0),
-    warnings: opened.isOpen ? node.storeWarnings(opened) : [],
+    warnings: [...sealedWarnings(report), ...(opened.isOpen ? node.storeWarnings(opened) : [])],
   };
 }
 
@@ -71,7 +71,7 @@ export async function revertWrites(
     ...fieldsOf(report),
     keptCount: report.keptCount,
     kept: report.kept,
-    warnings: opened.isOpen ? node.storeWarnings(opened) : [],
+    warnings: [...sealedWarnings(report), ...(opened.isOpen ? node.storeWarnings(opened) : [])],
   };
 }
 
@@ -92,6 +92,12 @@ function fieldsOf(report: RestoreReport): Omit<daemon.RestoreStoreReply, "undoMs
     })),
     missingFiles: report.missingFiles,
   };
+}
+
+function sealedWarnings({ sealedCount }: RestoreReport): string[] {
+  if (sealedCount === undefined) return [];
+  const rows = counted(sealedCount, "row of a circle is", "rows of circles are");
+  return [`${rows} left out, because this device cannot open the values: ask somebody in the circle`];
 }
 
 function archivesOf(node: NodeCore, store: Store): { findArchive: ArchiveFinder } {

@@ -13,6 +13,8 @@ export interface RestoreReport {
   readonly changes: RestoredItem[];
   /** The subjects of the first items whose file is missing. */
   readonly missingFiles: Uint8Array[];
+  /** The items that stay as they are, because this device cannot open their values. Absent if there are none. */
+  sealedCount?: number;
   /** Only a revert has items that keep a later or concurrent change. */
   keptCount: number;
   /** The subjects of the first of them. */
@@ -103,6 +105,10 @@ function notingUndo(
 
 function add(report: RestoreReport, item: RestoredItem): void {
   const { action, subject, hadConflict } = item;
+  if (item.isSealed === true) {
+    report.sealedCount = (report.sealedCount ?? 0) + 1;
+    return;
+  }
   if (item.keepsLaterChange === true) {
     report.keptCount += 1;
     if (report.kept.length < RESTORE_CHANGE_COUNT_MAX) report.kept.push(subject);

@@ -36,7 +36,6 @@ import { CELLS, SEEN_FIELD } from "./state/keys.ts";
 import { loadedEditing, loadEditing } from "./text/load-editing.ts";
 import { followTotals } from "./totals/follow-totals.ts";
 import { prepareErasure } from "./write/prepare-erasure.ts";
-import { restoreRows } from "./write/restore-rows.ts";
 import { inOrder } from "./write/when-linked.ts";
 import { write } from "./write/write.ts";
 import { ROWS_TYPE } from "./type-name.ts";
@@ -48,10 +47,10 @@ import { ROWS_TYPE } from "./type-name.ts";
  */
 const RULES_SCHEMA = 2;
 
-// Most pages never import, export, revert or ask what is new. So that code is loaded on first use.
+// Most pages never import, export, restore, revert or ask what is new. So that code is loaded on first use.
 const importLoad = retryableImport(() => import("./methods/load.ts"));
 const importDump = retryableImport(() => import("./methods/dump.ts"));
-const importRevert = retryableImport(() => import("./write/revert-rows.ts"));
+const importPast = retryableImport(() => import("./write/past.ts"));
 const importChanges = retryableImport(() => import("./news/changes.ts"));
 const importUnread = retryableImport(() => import("./news/follow-unread.ts"));
 
@@ -94,9 +93,11 @@ export const rows: StoreType<RowsClient> = defineStore({
   recreate,
   describe,
   past: {
-    restore: restoreRows,
+    async *restore(context, task) {
+      yield* (await importPast()).restorePast(context, task);
+    },
     async *revert(context, task) {
-      yield* (await importRevert()).revertRows(context, task);
+      yield* (await importPast()).revertPast(context, task);
     },
   },
 

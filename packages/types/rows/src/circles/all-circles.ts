@@ -27,6 +27,7 @@ export async function clearCircle(
   if (context.role === "writer" || context.role === "reader")
     throw new LatticeError("permission-denied", "only admins may clear a circle: ask one");
   const circle = circleAt(await circlesOf(context), request.circle);
+  // The writes that were sent earlier come first, so their rows are deleted too.
   await inOrder(context, async () => await context.pause?.());
 
   for (const names of batchesIn(context.read, circle)) {

@@ -9,7 +9,7 @@ import { utf8 } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { Circle, ValuePlace } from "@lattice/store/internal/circles";
 import type { CellWrite, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
-import { contentOf } from "../state/content.ts";
+import { contentOf, REMOVED } from "../state/content.ts";
 import { FIELD, NO_ELEMENT, SEEN_FIELD, type RowName } from "../state/keys.ts";
 import type { Lens, RowReader, WrittenRow } from "../state/lens.ts";
 import { StoredRow, versionsOf } from "../state/stored-row.ts";
@@ -72,9 +72,9 @@ export class CircleLens implements Lens {
     return openValue(this.circle, place, value);
   }
 
-  /** Takes an element or a file. Only the marks of a deletion and removals are allowed. */
-  protected keeps({ field, value, file }: CellWrite): boolean {
-    return file === undefined && (field === SEEN_FIELD || value === "");
+  /** Takes the write of an element or a file. */
+  protected keeps(cell: CellWrite): boolean {
+    return isRemovalOrMark(cell);
   }
 
   #openHead({ table, id }: RowName, field: string, head: Head): Head | undefined {
@@ -92,4 +92,9 @@ export function isLocked(circle: Circle, row: StoredRow): boolean {
 
 export function writtenValueOf(head: Head): WrittenValue {
   return { content: contentOf(head), author: head.author };
+}
+
+/** Besides values, a circle's row may have only these cells. */
+export function isRemovalOrMark({ field, element, value, file }: CellWrite): boolean {
+  return file === undefined && (value === REMOVED || (field === SEEN_FIELD && element !== NO_ELEMENT));
 }

@@ -2,6 +2,7 @@
 import type * as v1 from "../gen/lattice/rows/v1/rows.ts";
 import { clearCircle, deleteHiddenInCircles } from "./all-circles.ts";
 import { followAccess } from "./follow-access.ts";
+import { restoreInCircles, revertInCircles } from "./past-in-circles.ts";
 import { activityInCircles, countInCircles, dumpInCircles, trashInCircles } from "./queries-in-circles.ts";
 import {
   changesInCircles,
@@ -26,6 +27,8 @@ export interface RowsInCircles {
   readonly followUnread: typeof summaryInCircles<v1.UnreadRequest, v1.UnreadEvent>;
   readonly changes: typeof changesInCircles;
   readonly followAccess: typeof followAccess;
+  readonly restore: typeof restoreInCircles;
+  readonly revert: typeof revertInCircles;
 }
 
 export const rowsInCircles: RowsInCircles = {
@@ -43,4 +46,6 @@ export const rowsInCircles: RowsInCircles = {
   followUnread: summaryInCircles,
   changes: changesInCircles,
   followAccess,
+  restore: restoreInCircles,
+  revert: revertInCircles,
 };

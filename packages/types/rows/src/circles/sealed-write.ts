@@ -20,7 +20,7 @@ interface Sealing {
 }
 
 /** The circle must be ready if the write has a value. */
-export function sealWrite(write: RowWrite, sealing: Sealing): RowWrite {
+export function sealWrite(write: RowWrite, sealing: Omit<Sealing, "read">): RowWrite {
   const { table, id } = write;
   const cells = write.cells.map((cell) => {
     const { field, value } = cell;

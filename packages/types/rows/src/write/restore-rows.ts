@@ -11,6 +11,7 @@ import type { RestoredItem, RestoreTask, StateRange, StateReader } from "@lattic
 import { PART_BYTES_MAX } from "@lattice/yjs/internal";
 import type { RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "../limits.ts";
+import { isCircleTable } from "../names.ts";
 import { shownName, splitName } from "../rules.ts";
 import { isFile, REMOVED } from "../state/content.ts";
 import { rangeUnder, recordKey, rowKey, rowNameOf, type RowName } from "../state/keys.ts";
@@ -19,6 +20,7 @@ import { StoredRow, versionsOf } from "../state/stored-row.ts";
 import { documentName, hasTexts, textFieldsOf } from "../text/document-name.ts";
 import { loadEditing, type Editing } from "../text/load-editing.ts";
 import { decodeUtf8 } from "../utf8.ts";
+import type { Outcome, PastSealer } from "./past-sealer.ts";
 import { RowDraft } from "./row-draft.ts";
 import { assertAllowed, opOf, rowBytes, type Context } from "./submit.ts";
 
@@ -26,13 +28,8 @@ export interface Task extends Omit<RestoreTask, "prefix"> {
   readonly context: Context;
   /** The code that needs Yjs. Undefined if neither state has rich texts. */
   readonly editing: typeof Editing | undefined;
-}
-
-interface Outcome {
-  /** What the user is told. Undefined for a row that exists in neither state. */
-  readonly item: RestoredItem | undefined;
-  /** Undefined if the row stays as it is. */
-  readonly write: RowWrite | undefined;
+  /** Only in a store with circles. */
+  readonly sealer: PastSealer | undefined;
 }
 
 export interface Plan extends Outcome {
@@ -51,9 +48,13 @@ interface TextOfRow {
  * Passes over all rows of both states in short steps, and yields a report after each. The caller pauses at each report,
  * so there is one even if no row of the step has the task's prefix.
  */
-export async function* restoreRows(context: Context, given: RestoreTask): AsyncIterable<RestoredItem[]> {
+export async function* restoreRows(
+  context: Context,
+  given: RestoreTask,
+  sealer?: PastSealer,
+): AsyncIterable<RestoredItem[]> {
   const editing = hasTexts(context.read) || hasTexts(given.past) ? await loadEditing() : undefined;
-  const task = { ...given, context, editing };
+  const task = { ...given, context, editing, sealer };
 
   let range: StateRange | undefined = {};
   while (range !== undefined) {
@@ -75,7 +76,7 @@ export async function restoreSome<Name extends RowName>(
   task: Task,
   plan: (name: Name) => Plan,
 ): Promise<{ items: RestoredItem[]; doneCount: number }> {
-  const { context, dryRun } = task;
+  const { context, dryRun, sealer } = task;
 
   // History keeps only the reference to a file, so its content may be gone. `holdFile` gets the content onto this node.
   // A dry run calls it too, because it must report the same as a real run. `holdFile` is absent on a node that keeps no
@@ -88,13 +89,16 @@ export async function restoreSome<Name extends RowName>(
     }
   }
 
+  for (let keying; (keying = sealer?.whenReady(names, plan));) await keying;
+
   // Others may have written during the transfer of a file, so the plans that count are made only now.
   const items: RestoredItem[] = [];
   const rows: RowWrite[] = [];
   let doneCount = 0;
   let bytes = 0;
   for (const name of names) {
-    const { item, write } = lackingFile.has(name) ? missingFile(name) : plan(name);
+    const planned = lackingFile.has(name) ? missingFile(name) : plan(name);
+    const { item, write } = sealer?.seal(planned) ?? planned;
     if (write !== undefined) {
       bytes += rowBytes(write);
       if (bytes > WRITE_BYTES_MAX && rows.length > 0) break;
@@ -191,7 +195,8 @@ function restoreTexts(draft: RowDraft, earlier: StoredRow, task: Task): void {
 export function restoreText(text: TextOfRow, task: Task): void {
   const { draft, field } = text;
   const update = textUpdateOf(text, task);
-  if (update === undefined) return;
+  // Only a forger gives a circle's row a rich text.
+  if (update === undefined || isCircleTable(draft.stored.table)) return;
   // A larger update would need several ops, and a row is restored in one.
   if (update.length > PART_BYTES_MAX)
     throw new LatticeError(

@@ -9,6 +9,7 @@ import { rowKey, type RowName } from "../state/keys.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { hasTexts } from "../text/document-name.ts";
 import { loadEditing } from "../text/load-editing.ts";
+import type { PastSealer } from "./past-sealer.ts";
 import { findReferencedRows, type AddedRow } from "./referenced-rows.ts";
 import { restoreSome, type Plan, type Task } from "./restore-rows.ts";
 import type { RowDraft } from "./row-draft.ts";
@@ -23,6 +24,7 @@ interface WrittenRow extends RowName {
 export async function* revertRows(
   context: Context,
   given: RevertTask<RowsOp>,
+  sealer?: PastSealer,
 ): AsyncIterable<RestoredItem[]> {
   const rows = new Map<string, WrittenRow>();
   for (const { id, author, payload } of given.ops) {
@@ -32,7 +34,7 @@ export async function* revertRows(
   }
 
   const editing = hasTexts(context.read) ? await loadEditing() : undefined;
-  const task = { context, past: given.past, dryRun: given.dryRun, editing };
+  const task = { context, past: given.past, dryRun: given.dryRun, editing, sealer };
   const all = [...rows.values()].reverse();
   const referenced = yield* referencedAmong(rows, task);
   const plan = (row: WrittenRow): Plan =>
