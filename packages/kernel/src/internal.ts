@@ -35,3 +35,4 @@ export { PoisonReason } from "./state/poison-reasons.ts";
 export { MissingType } from "./state/missing-type.ts";
 export { decodeStoreLink, roleName } from "@lattice/systemstore";
 export { timeText } from "./past/time-text.ts";
+export { decodeMessage } from "./state/decode-ops.ts";

@@ -1,4 +1,5 @@
 /** Turns a key into a system op, and back. Core. */
+import { decodeMessage } from "@lattice/kernel/internal";
 import { keys, weaver } from "@lattice/proto";
 
 export function toSystemOp(key: keys.Key): weaver.SystemOp {
@@ -8,9 +9,5 @@ export function toSystemOp(key: keys.Key): weaver.SystemOp {
 /** Undefined if the op is of another kind, or malformed. */
 export function keyIn(op: weaver.SystemOp): keys.Key | undefined {
   if (op.op.oneofKind !== undefined) return undefined;
-  try {
-    return keys.KeyOp.fromBinary(weaver.SystemOp.toBinary(op)).key;
-  } catch {
-    return undefined;
-  }
+  return decodeMessage(keys.KeyOp, weaver.SystemOp.toBinary(op))?.key;
 }

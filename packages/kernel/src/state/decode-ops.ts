@@ -1,16 +1,17 @@
 /** Decodes the ops of an intention. Returns undefined if they are invalid. */
 import type { Intention } from "@lattice/model";
 import { weaver } from "@lattice/proto";
-import { BinaryReader, type BinaryReadOptions, type IMessageType } from "@protobuf-ts/runtime";
+import { BinaryReader, type BinaryReadOptions, type IMessageType, type WireType } from "@protobuf-ts/runtime";
 
 /** The defaults of protobuf-ts, which would create a decoder for each message. That takes longer than the rest. */
 const DECODER = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const READING: BinaryReadOptions = {
   readUnknownField: true,
-  readerFactory: (bytes) => new ShortTextReader(bytes),
+  readerFactory: (bytes) => new OpReader(bytes),
 };
 /** A decoder is slower for shorter texts, such as most names. */
 const SHORT_BYTES = 12;
+const GROUP_DEPTH_MAX = 100;
 
 export function decodeOps(intention: Intention): weaver.Ops | undefined {
   return decodeMessage(weaver.Ops, intention.ops);
@@ -30,12 +31,21 @@ export function decodeMessage<T extends object>(
   }
 }
 
-class ShortTextReader extends BinaryReader {
+class OpReader extends BinaryReader {
   readonly #bytes: Uint8Array;
+  #groupDepth = 0;
 
   constructor(bytes: Uint8Array) {
     super(bytes, DECODER);
     this.#bytes = bytes;
+  }
+
+  /** Unknown groups are skipped by recursion. Without a limit, the free stack would decide whether an op is valid. */
+  override skip(wireType: WireType): Uint8Array {
+    if (this.#groupDepth++ > GROUP_DEPTH_MAX) throw new RangeError("too many nested groups");
+    const skipped = super.skip(wireType);
+    this.#groupDepth--;
+    return skipped;
   }
 
   override string(): string {

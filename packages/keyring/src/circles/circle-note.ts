@@ -1,5 +1,5 @@
 /** Turns a circle's note into a system op, and back (circles.md §1). Core. */
-import type { Origin } from "@lattice/kernel/internal";
+import { decodeMessage, type Origin } from "@lattice/kernel/internal";
 import type { PubKey, Random } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import { CircleNote, CircleOp } from "@lattice/proto/circle";
@@ -29,33 +29,19 @@ export function toCircleOp({ address, content }: Note, sealing: Sealing, random:
 /** Undefined if the op is of another kind, or malformed. */
 export function sealedNoteIn(op: weaver.SystemOp): Uint8Array | undefined {
   if (op.op.oneofKind !== undefined) return undefined;
-  try {
-    const { sealedNote } = CircleOp.fromBinary(weaver.SystemOp.toBinary(op));
-    return sealedNote.length === 0 ? undefined : sealedNote;
-  } catch {
-    // Any member can write such an op, and all nodes ignore it.
-    return undefined;
-  }
+  const sealed = decodeMessage(CircleOp, weaver.SystemOp.toBinary(op))?.sealedNote;
+  return sealed?.length === 0 ? undefined : sealed;
 }
 
 /** Undefined if the note is not from this author, or is malformed. */
 export function openNote(sealed: Uint8Array, { key, author }: Sealing): Note | undefined {
   const plain = key.open(sealed, originOf(author));
-  const note = plain && decodeNote(plain);
+  const note = plain && decodeMessage(CircleNote, plain);
   if (note === undefined || (note.name !== "" && note.people.length > 0)) return undefined;
   // The people are copied, because a view would keep the whole note in memory.
   const people = note.people.map((person) => new Uint8Array(person) as PubKey);
   const address = note.name === "" ? { people } : { name: note.name };
   return addressProblem(address) === undefined ? { address, content: note.note } : undefined;
-}
-
-function decodeNote(plain: Uint8Array): CircleNote | undefined {
-  try {
-    return CircleNote.fromBinary(plain);
-  } catch {
-    // Any member can write such a note, and all nodes ignore it.
-    return undefined;
-  }
 }
 
 function originOf(author: PubKey): Origin {

@@ -1,4 +1,7 @@
 /** The rules of circles.md §2: who is in a circle, and whose writes count. */
+import { concatBytes } from "@lattice/model";
+import { weaver } from "@lattice/proto";
+import { CircleNote, CircleOp } from "@lattice/proto/circle";
 import { describe, expect, it } from "vitest";
 import { keyOf } from "../../../../test/harness/system-script.ts";
 import { StoreKey } from "../../src/index.ts";
@@ -81,6 +84,19 @@ describe("a named circle", () => {
     );
     expect(team.peopleOf(BOARD)).toEqual([]);
   });
+});
+
+it.each([
+  [100, ["ben"]],
+  [2_000, []],
+])("judges a note with %i nested groups by their number, and not by the free stack", (depth, people) => {
+  const team = new ScriptedTeam();
+  const note = CircleNote.toBinary({ ...BOARD, people: [], note: added("ben") });
+  const groups = [0x7b, 0x7c].map((tag) => new Uint8Array(depth).fill(tag));
+  const origin = { storeId: new Uint8Array(), author: keyOf("ann"), purpose: "circle" } as const;
+  const sealedNote = team.keyringOf("ann").firstKey()!.seal(concatBytes(note, ...groups), origin, team.random);
+  team.add("ann", { ...weaver.SystemOp.fromBinary(CircleOp.toBinary({ sealedNote })), schema: 1 });
+  expect(team.peopleOf(BOARD)).toEqual(people);
 });
 
 describe("a list", () => {

@@ -7,7 +7,7 @@
  * written it and no revocation has cut it.
  */
 import type { Store } from "@lattice/kernel";
-import { isByAdmin, keySourceOf, type KeySource } from "@lattice/kernel/internal";
+import { decodeMessage, isByAdmin, keySourceOf, type KeySource } from "@lattice/kernel/internal";
 import {
   bytesFromKey,
   bytesKey,
@@ -140,16 +140,10 @@ export function isKeeperOp(op: weaver.SystemOp): boolean {
 }
 
 function changeIn(op: weaver.SystemOp): Change | undefined {
-  try {
-    const { identity, addresses, isPresent } = keepers.KeeperOp.fromBinary(
-      weaver.SystemOp.toBinary(op),
-    ).setKeeper!;
-    if (!isIdentityKey(identity)) return undefined;
-    return { identity: identity.slice() as PubKey, addresses: usable(addresses), isPresent };
-  } catch {
-    // It is an op of another kind, or malformed.
-    return undefined;
-  }
+  const change = decodeMessage(keepers.KeeperOp, weaver.SystemOp.toBinary(op))?.setKeeper;
+  if (change === undefined || !isIdentityKey(change.identity)) return undefined;
+  const { identity, addresses, isPresent } = change;
+  return { identity: identity.slice() as PubKey, addresses: usable(addresses), isPresent };
 }
 
 function usable(addresses: readonly string[]): string[] {
