@@ -69,7 +69,7 @@ export class CircleLog {
     }
     const hasLost = this.#entries.keys().some((name) => !entries.has(name));
     this.#entries = entries;
-    return { ...sorted(entries.values()), hasLost };
+    return { ...grouped(entries.values()), hasLost };
   }
 
   get #system(): SystemState {
@@ -125,7 +125,7 @@ function keyReader(readAgain: () => Note): () => keys.Key {
   return () => (readAgain().content as { key: keys.Key }).key;
 }
 
-function sorted(entries: Iterable<Entry>): Pick<LogContent, "circles" | "memberOps"> {
+function grouped(entries: Iterable<Entry>): Pick<LogContent, "circles" | "memberOps"> {
   const circles = new Map<string, CircleNotes>();
   const memberOps: SystemOpAt[] = [];
   for (const entry of entries) {

@@ -68,7 +68,7 @@ function everPeopleOf(address: CircleAddress, changes: readonly PersonChange[]):
   return sortedPeople("name" in address ? added : address.people);
 }
 
-/** For each person, an admin's last change that is not cut decides. An addition ends when the person is out of the team. */
+/** For each person, the last change that counts as an admin's decides. An addition ends when the person is out of the team. */
 function chosenPeople(changes: readonly PersonChange[], team: TeamView, source: KeySource): PubKey[] {
   const lastByPerson = new Map<string, PersonChange>();
   for (const change of changes)

@@ -7,8 +7,11 @@ export class MemberHistory {
   readonly #ops = new Map<string, SystemOpAt[]>();
   /** By person. */
   readonly #claimedKeys = new Map<string, PubKey[]>();
+  /** The `bytesKey` of each key that was ever an owner. */
+  readonly #owners: ReadonlySet<string>;
 
-  constructor(memberOps: readonly SystemOpAt[]) {
+  constructor(memberOps: readonly SystemOpAt[], owners: readonly PubKey[]) {
+    this.#owners = new Set(owners.map(bytesKey));
     for (const at of memberOps) {
       const named = keyNamedBy(at);
       if (named === undefined) continue;
@@ -32,9 +35,12 @@ export class MemberHistory {
     const ids: IntentionId[] = [];
     // The loop also visits the names that it adds.
     for (const name of names)
-      for (const { id, author } of this.#ops.get(name) ?? []) {
+      for (const { id, author, op } of this.#ops.get(name) ?? []) {
         ids.push(id);
         names.add(bytesKey(author));
+        // The step down of the last owner is void, so it depends on all others.
+        const isOwnersStepDown = op.op.oneofKind === "stepDown" && this.#owners.has(name);
+        if (isOwnersStepDown) for (const owner of this.#owners) names.add(owner);
       }
     return ids.sort(compareBytes);
   }

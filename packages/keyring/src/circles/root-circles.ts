@@ -181,6 +181,7 @@ export class RootCircles implements Circles {
     for (const circle of this.visible()) circle.openWith(identity);
     return () => {
       try {
+        // Listing the circles tries their latest keys, while the identity is still there.
         this.visible();
       } finally {
         identities.delete(identity);

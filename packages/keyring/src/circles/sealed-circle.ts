@@ -6,6 +6,7 @@ import {
   LatticeError,
   sha256,
   sha256Parts,
+  toHex,
   utf8,
   type Hash,
   type PubKey,
@@ -88,7 +89,7 @@ export class SealedCircle implements Circle {
 
   version(): string {
     const { root, view, isInside } = this.#current;
-    return [root.lossCount, isInside, view.everPeople.length, view.offers.length, this.#missing.size].join();
+    return [root.lossCount, isInside, toHex(view.basis), view.offers.length, this.#missing.size].join();
   }
 
   whenReady(): Promise<void> | undefined {

@@ -1,6 +1,6 @@
 /** What circles need to know about the members of a root, for one set of the ops about them. Core. */
 import { bytesKey, compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
-import { Affiliations, type SystemOpAt, type SystemState } from "@lattice/systemstore";
+import { Affiliations, Role, type SystemOpAt, type SystemState } from "@lattice/systemstore";
 import { MemberHistory } from "./member-history.ts";
 import { presentSince } from "./present-since.ts";
 
@@ -13,7 +13,8 @@ export class TeamView {
   #affiliations: Affiliations | undefined;
 
   constructor(system: SystemState, memberOps: readonly SystemOpAt[]) {
-    this.history = new MemberHistory(memberOps);
+    const owners = system.allKeys().filter((key) => system.highestRole(key) === Role.OWNER);
+    this.history = new MemberHistory(memberOps, owners);
     this.#system = system;
     this.#memberOps = memberOps;
     const keys = [...system.memberKeys(), ...system.servedRecoveryKeys()];
@@ -39,7 +40,7 @@ export class TeamView {
   /** Ignores cuts. Otherwise the removal of a thief's device would take the keys that honest people have used. */
   hasBelonged(key: Uint8Array, person: PubKey): boolean {
     if (equalBytes(key, person)) return true;
-    // The first two steps only save checking the signatures of all admissions.
+    // These two shortcuts mostly spare `Affiliations`, which checks the signatures of all admissions.
     if (!this.history.claimedKeysOf(person).some((each) => equalBytes(each, key))) return false;
     if (equalBytes(this.#system.personOf(key as PubKey), person)) return true;
     return (this.#affiliations ??= this.#findAffiliations()).has(key, person);

@@ -77,6 +77,19 @@ describe("the key", () => {
     expect(keyIdOf(await team.seal("ben", chat))).not.toBe(keyIdOf(first));
   });
 
+  it("changes when an owner's leaving is void for a while, because they were the last", async () => {
+    const team = new ScriptedTeam("ann admit dan owner; ann write; w: ann write; ann write");
+    team.play("s: ann step-down none");
+    const list = listOf("ann", "ben");
+    const first = await team.seal("ben", list);
+    team.play("dan step-down none before=w");
+    await team.on("ben").passKeysOn();
+    expect(team.opens("ann", first)).toBe(true);
+    team.play("ann admit heir owner before=s");
+    expect(team.peopleOf(list)).toEqual(["ben"]);
+    expect(keyIdOf(await team.seal("ben", list))).not.toBe(keyIdOf(first));
+  });
+
   it.each([
     ["from somebody who has left the circle", "cara", (wraps: Uint8Array) => wraps],
     ["with a further wrap", "ben", (wraps: Uint8Array) => concatBytes(wraps, new Uint8Array(88))],

@@ -94,7 +94,10 @@ it.each([
   const note = CircleNote.toBinary({ ...BOARD, people: [], note: added("ben") });
   const groups = [0x7b, 0x7c].map((tag) => new Uint8Array(depth).fill(tag));
   const origin = { storeId: new Uint8Array(), author: keyOf("ann"), purpose: "circle" } as const;
-  const sealedNote = team.keyringOf("ann").firstKey()!.seal(concatBytes(note, ...groups), origin, team.random);
+  const sealedNote = team
+    .keyringOf("ann")
+    .firstKey()!
+    .seal(concatBytes(note, ...groups), origin, team.random);
   team.add("ann", { ...weaver.SystemOp.fromBinary(CircleOp.toBinary({ sealedNote })), schema: 1 });
   expect(team.peopleOf(BOARD)).toEqual(people);
 });
