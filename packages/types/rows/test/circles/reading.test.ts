@@ -1,10 +1,12 @@
 import { toHex } from "@lattice/model";
+import { allTables } from "@lattice/store";
 import { MemoryReplica } from "@lattice/testkit";
 import { expect, it, vi } from "vitest";
 import { storedCircleTable } from "../../src/circles/index.ts";
 import { rows, rowsV1 } from "../../src/index.ts";
 import { GRAPH_COUNT_MAX, NAME_COUNT_MAX } from "../../src/limits.ts";
 import { graphs } from "../../src/parents/hidden.ts";
+import { indexOf, type IndexContext } from "../../src/select/table-indexes.ts";
 import { DELETE, INSERT, RESTORE, UPSERT, write } from "../replicas.ts";
 import { BOARD, club, firstOf, NOTES, reading, STORED_NOTES, syncAll, tableIn } from "./club.ts";
 
@@ -152,6 +154,31 @@ it("opens only the rows that it sends", async () => {
   open.mockClear();
   await firstOf(ben.methods.followUnread({ table: NOTES, ownDevices: [ben.key] }));
   expect(open).not.toHaveBeenCalled();
+});
+
+it("keeps opened values out of the state, the indexes and the graphs, even of a field that a later app calls plain", async () => {
+  const { ben } = await club();
+  const text = "a planted secret";
+  await ben.write({ kind: INSERT, fields: { text } });
+  const table = tableIn(BOARD, { plainFields: ["text"] });
+  const relations = [{ table, field: "text", parent: table }];
+  const { read, cached } = ben.store.state!.parts.queryContext;
+  const ask = async (): Promise<unknown[]> => [
+    await ben.select({ table, orderBy: ["text"] }),
+    await ben.select({ table, where: JSON.stringify({ text }) }),
+    await ben.select({ table, where: '{"text":{"contains":"planted"}}' }),
+    (await firstOf(ben.methods.followOrphans({ relations }))).orphans,
+  ];
+  await ask();
+  // An index reads a row again after a write, in another way than at first.
+  await ben.write({ fields: { rank: 1 } });
+  expect((await ask()).slice(1)).toEqual([[], [], []]);
+  expect(indexOf({ read, cached } as IndexContext, STORED_NOTES).column("text", null).keys).not.toContain(
+    text,
+  );
+
+  const entries = allTables(rows).flatMap((name) => [...read.table(name).range()].flat());
+  expect(Buffer.concat(entries).includes(text)).toBe(false);
 });
 
 it("lists the tables of circles only with a prefix, where they crowd out no other, and copies none", async () => {
