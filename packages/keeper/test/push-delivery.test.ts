@@ -80,7 +80,7 @@ it.each([
   expect([keeper.figures().openedCount, posts.sent.length]).toEqual([0, 2]);
 });
 
-it("neither loses nor repeats a push when the store switches to a checkpoint", async () => {
+it("pushes only the fallback for an erased notice that waits, and neither loses nor repeats a push", async () => {
   await using mesh = new Mesh();
   const { ann, ben, posts } = await pushTeam(mesh, { windowMs: 30 * DAY_MS });
   await notify(mesh, ann, [ben], "delivered before");
@@ -96,17 +96,17 @@ it("neither loses nor repeats a push when the store switches to a checkpoint", a
   await mesh.pass(IDLE_WAIT_MS);
   const sent = posts.all.filter(({ answer }) => answer === "sent");
   expect(new Set(sent.map(({ noticeId }) => noticeId)).size).toBe(3);
-  expect(sent.map(({ parcel }) => parcel !== undefined)).toEqual([true, true, true]);
+  expect(sent.map(({ parcel }) => parcel !== undefined)).toEqual([true, false, true]);
 });
 
-it("pushes the notices that a checkpoint replaces just after their arrival", async () => {
+it("loses no push for notices that a checkpoint replaces just after their arrival", async () => {
   await using mesh = new Mesh();
   const { ann, ben, posts } = await pushTeam(mesh, { windowMs: 30 * DAY_MS });
   for (const title of ["first", "second"]) await notify(mesh, ann, [ben], title);
   await onKeeper(ann);
   await ann.client.store.erase(NOTES);
   await mesh.pass(60_000);
-  expect(posts.all.map(({ parcel }) => parcel !== undefined)).toEqual([true, true]);
+  expect(posts.sent).toEqual(["ben", "ben"]);
 });
 
 it("keeps 50 pushes for a device that is away, at the cost of the sender with the most", async () => {

@@ -10,8 +10,6 @@ export const PUSHES_PER_TEAM_MAX = 20_000;
 
 /** The pushes that wait for one device. */
 export const OWED_PER_DEVICE_MAX = 50;
-/** The parcels in the memory of a process. Each has at most 1.3 kB. */
-export const PARCELS_MAX = 10_000;
 /** How often a device may change its subscription between two sweeps. Each change costs a flush, and can end a pause. */
 export const CHANGES_PER_DEVICE_MAX = 20;
 

@@ -11,7 +11,6 @@ import {
   decodeNotice,
   NOTICE_LIFE_MS,
   noticeIdOf,
-  parcelFor,
   type SealedNotice,
 } from "@lattice/keyring/notices";
 import { fromHex, hlcToMs, toHex, type Clock, type PubKey } from "@lattice/model";
@@ -156,10 +155,7 @@ export class NoticeFollower {
     const owed = ledger.queue(notice, { person: toHex(root.system.personOf(author)), devices });
     ledger.noteRead(notice.store, arrivedMs);
     let droppedCount = devices.length - owed.length;
-    for (const push of owed) {
-      const device = fromHex(push.device) as PubKey;
-      droppedCount += outbox.add(push, parcelFor(sealed, { root: root.genesisHash, author, device }));
-    }
+    for (const push of owed) droppedCount += outbox.add(push);
     onQueued(droppedCount);
   }
 }

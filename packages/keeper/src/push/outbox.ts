@@ -54,10 +54,7 @@ export class Outbox {
   constructor(ports: OutboxPorts) {
     this.#ports = ports;
     ports.signal.addEventListener("abort", () => {
-      for (const { pushes, wake } of this.#queues.values()) {
-        for (const push of pushes) ports.gateway.parcels.delete(this.#keyOf(push));
-        wake.abort();
-      }
+      for (const { wake } of this.#queues.values()) wake.abort();
     });
   }
 
@@ -66,12 +63,11 @@ export class Outbox {
   }
 
   /** The push must be in the ledger. Returns the number of pushes that were dropped to make room. */
-  add(push: OwedPush, parcel?: Uint8Array): number {
-    const { gateway, ledger, clock } = this.#ports;
+  add(push: OwedPush): number {
+    const { ledger, clock } = this.#ports;
     const known = this.#queues.get(push.device);
     const queue = known ?? { pushes: [], failureCount: 0, wake: new AbortController() };
     queue.pushes.push({ ...push, dueMs: steadyNow(clock) + SETTLE_MS });
-    if (parcel !== undefined) gateway.parcels.set(this.#keyOf(push), parcel);
     if (known === undefined) {
       this.#queues.set(push.device, queue);
       void this.#drain(push.device, queue);
@@ -138,8 +134,7 @@ export class Outbox {
   async #post(push: Waiting, queue: Queue, subscription: PushSubscription): Promise<number> {
     const { id, gateway, subscriptions, signal } = this.#ports;
     const { noticeId, device, expiresMs } = push;
-    const parcel = gateway.parcels.get(this.#keyOf(push)) ?? this.#parcelInLog(push);
-    if (parcel !== undefined) gateway.parcels.set(this.#keyOf(push), parcel);
+    const parcel = this.#parcelInLog(push);
     queue.posted = push;
     const outcome = await gateway.poster.post(subscription, { noticeId, parcel, expiresMs }, signal);
     if (signal.aborted) return 0;
@@ -168,7 +163,6 @@ export class Outbox {
 
   #forget(push: Waiting, { pushes }: Queue): void {
     pushes.splice(pushes.indexOf(push), 1);
-    this.#ports.gateway.parcels.delete(this.#keyOf(push));
   }
 
   #serviceOf(device: string): string {
@@ -176,11 +170,10 @@ export class Outbox {
     return endpoint === undefined ? "" : serviceOf(endpoint);
   }
 
-  #keyOf({ device, noticeId }: OwedPush): string {
-    return `${this.#ports.id} ${device} ${noticeId}`;
-  }
-
-  /** Undefined if the notice has no wrap for the device, or the log no longer has it. The device then shows its fallback. */
+  /**
+   * Undefined if the notice has no wrap for the device, or the log no longer has it. The device then shows its fallback.
+   * Each post reads the log again, because a copy would outlast an erasure.
+   */
   #parcelInLog({ store, write, device }: OwedPush): Uint8Array | undefined {
     const { id, team } = this.#ports;
     const intention = team.store(store)?.history.local.get(fromHex(write) as IntentionId)?.intention;

@@ -1,7 +1,6 @@
-/** What the teams of a keeper share if push is on: the poster, the bounds on posts and parcels, the counts and the log. Service. */
+/** What the teams of a keeper share if push is on: the poster, the bounds on posts, the counts and the log. Service. */
 import type { Clock, Log } from "@lattice/model";
 import { FAILURE_LOG_PAUSE_MS } from "./limits.ts";
-import { Parcels } from "./parcels.ts";
 import { PostSlots } from "./post-slots.ts";
 import type { PushOutcome } from "./web-push/push-outcome.ts";
 import { PushPoster, type PushPosterOptions } from "./web-push/push-poster.ts";
@@ -46,7 +45,6 @@ export class PushGateway {
 
   readonly poster: PushPoster;
   readonly slots = new PostSlots();
-  readonly parcels: Parcels = new Parcels();
   readonly ended: PushCounts = { sent: 0, gone: 0, refused: 0, expired: 0, dropped: 0, cancelled: 0 };
   retryCount = 0;
 

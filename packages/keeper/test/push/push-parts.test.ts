@@ -6,9 +6,8 @@ import { MemoryStorage } from "@lattice/storage";
 import { FakeClock } from "@lattice/testkit";
 import { expect, it, vi } from "vitest";
 import { partOf } from "../../../../test/harness/part-of.ts";
-import { PARCELS_MAX, SETTLE_MS } from "../../src/push/limits.ts";
+import { SETTLE_MS } from "../../src/push/limits.ts";
 import { Outbox } from "../../src/push/outbox.ts";
-import { Parcels } from "../../src/push/parcels.ts";
 import { PushGateway } from "../../src/push/push-gateway.ts";
 import { PushLedger } from "../../src/push/push-ledger.ts";
 import { PushRows } from "../../src/push/push-rows.ts";
@@ -154,13 +153,6 @@ it("asks for each device once, however often a notice names its person", () => {
   const people = Array.from({ length: 1_024 }, (_, at) => devices[at % 32]!);
   expect(targetsOf(partOf<TeamView>({ root: () => root, serves }), people, devices[0]!)).toHaveLength(31);
   expect(serves).toHaveBeenCalledTimes(32);
-});
-
-it("keeps only the newest parcels in memory", () => {
-  const parcels = new Parcels();
-  const parcel = Uint8Array.of(1);
-  for (let at = 0; at <= PARCELS_MAX; at++) parcels.set(`${at}`, parcel);
-  expect([parcels.get("0"), parcels.get("1")]).toEqual([undefined, parcel]);
 });
 
 it("logs a refusal among retries, and no host that a member has made up", () => {
