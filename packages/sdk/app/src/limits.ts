@@ -70,16 +70,3 @@ export const PREVIEW_HEAD_START_MS = 50;
  * not, because a row may have been deleted since.
  */
 export const LATE_PREVIEW_MS = 5_000;
-
-/** A push must have room for the fallback and a notice. */
-export const FALLBACK_BYTES_MAX = 200;
-/** An open page checks its subscription and its teams' keepers this often. It asks a keeper only if something differs. */
-export const PUSH_CHECK_MS = 30_000;
-/** A browser that cannot reach its push service may never answer. */
-export const SUBSCRIBE_MS = 30_000;
-/** The service worker shows the fallback if the database takes longer. */
-export const PUSH_READ_MS = 8_000;
-/** After a click on a notification, the service worker loads the link in a page that has not answered by then. */
-export const LINK_ANSWER_MS = 3_000;
-/** A page loads that link again if the app has not rendered it by then. */
-export const LINK_RENDER_MS = 2_000;

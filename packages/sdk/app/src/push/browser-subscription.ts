@@ -1,7 +1,7 @@
 /** The browser's one push subscription for a service worker. */
 import { registrationOf, withDeadline } from "@lattice/browser/internal/push";
 import { LatticeError, toHex } from "@lattice/model";
-import { SUBSCRIBE_MS } from "../limits.ts";
+import { SUBSCRIBE_MS } from "./limits.ts";
 import { fromBase64Url } from "./from-base64-url.ts";
 import type { Subscriber, Subscription } from "./push-sync.ts";
 

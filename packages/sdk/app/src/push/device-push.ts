@@ -18,7 +18,7 @@ import {
 import { PUSH_MARK } from "@lattice/browser/internal/push-mark";
 import type { Device, MemberInfo } from "@lattice/handle";
 import { Listeners } from "@lattice/store/live";
-import { PUSH_CHECK_MS } from "../limits.ts";
+import { PUSH_CHECK_MS } from "./limits.ts";
 import { browserSubscriber } from "./browser-subscription.ts";
 import { sendersOf, WatchedTeam } from "./watched-team.ts";
 import { dropSubscription, PushSync, type Failures } from "./push-sync.ts";
@@ -55,6 +55,7 @@ export class DevicePush {
       saved: { read: () => this.#saved.read(), update: (change) => this.#update(change) },
       subscriber: browserSubscriber(scope, (endpoint) => withPushLock(() => this.#noteOwner(endpoint))),
       open: async (id) => await this.#watch(id).opened(),
+      now: () => performance.now(),
     });
     this.#channel = new BroadcastChannel(`lattice:push:${scope}`);
     this.#channel.onmessage = () => inBackground(this.refresh());

@@ -1,6 +1,6 @@
 /** Shows the link of a notification in this page, if possible without loading the page again. */
 import { withTeam } from "../devices/team-address.ts";
-import { LINK_RENDER_MS } from "../limits.ts";
+import { LINK_RENDER_MS } from "./limits.ts";
 
 /** The service worker sends it with a port, on which the page answers that it follows the link. */
 export interface LinkMessage {

@@ -3,7 +3,7 @@ import type { Device } from "@lattice/handle";
 import { checkOptions, LatticeError, utf8 } from "@lattice/model";
 import type { Snapshot } from "@lattice/store/live";
 import { shareOf } from "../account/device-calls.ts";
-import { FALLBACK_BYTES_MAX } from "../limits.ts";
+import { FALLBACK_BYTES_MAX } from "./limits.ts";
 import type { TeamParts } from "../team-parts.ts";
 import { DevicePush } from "./device-push.ts";
 import { followLink, type LinkMessage } from "./follow-link.ts";

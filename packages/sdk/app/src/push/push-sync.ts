@@ -7,6 +7,7 @@
 import type { PushRecord, SavedPush, SavedSubscription, SavedTeam } from "@lattice/browser/internal/push";
 import type { KeeperInfo, StoreHandle } from "@lattice/handle";
 import { withTeam } from "../devices/team-address.ts";
+import { PUSH_MOVE_MS } from "./limits.ts";
 
 /** Keys are in hex. */
 export interface Subscription {
@@ -37,6 +38,8 @@ export interface PushSyncOptions {
   readonly saved: Pick<SavedPush, "read" | "update">;
   readonly subscriber: Subscriber;
   readonly open: (team: string) => Promise<PushTeam>;
+  /** A steady time in milliseconds. */
+  readonly now: () => number;
 }
 
 interface EnabledTeam extends SavedTeam {
@@ -68,6 +71,8 @@ export class PushSync {
   readonly #answered = new Map<string, string>();
   /** The teams that have had the subscription replaced, and have not been served since. They cannot do that again. */
   readonly #renewedFor = new Set<string>();
+  /** For each team: when this page has last been connected to its holder. */
+  readonly #seenMs = new Map<string, number>();
 
   constructor(options: PushSyncOptions) {
     this.#options = options;
@@ -154,22 +159,27 @@ export class PushSync {
   /** Gives the subscription to its holder, or else to the first keeper that takes it. Returns whether it must be replaced. */
   async #serve(team: EnabledTeam, subscription: () => Promise<WithPair>): Promise<boolean> {
     const { id, keepers } = team;
+    const own = keepers.filter(({ key }) => key === team.holder);
+    if (own[0]?.isOnline) this.#seenMs.set(id, this.#options.now());
     if (this.#answered.get(id) === situationOf(team)) return false;
     this.#answered.delete(id);
-    const own = keepers.filter(({ key }) => key === team.holder);
     if (team.holder !== undefined && own.length === 0)
       await this.#note(id, { keeper: undefined, holder: undefined });
 
+    const hasOtherOnline = keepers.some(({ key, isOnline }) => isOnline && key !== team.holder);
     const states: string[] = [];
     for (const { key, isOnline } of new Set([...own, ...keepers])) {
       const isHolder = key === team.holder;
-      let state = isOnline ? await this.#offerOf(team, key) : "unreachable";
+      // Asking dials the holder, so it does not lose the subscription only because another keeper has connected first.
+      const isAsked = isOnline || (isHolder && hasOtherOnline);
+      let state = isAsked ? await this.#offerOf(team, key) : "unreachable";
       if (state === "ended") {
-        // A holder that refuses today may push again tomorrow, so the next keeper needs another subscription.
+        // A holder that refuses or is away today may push again tomorrow, so the next keeper needs another subscription.
         if (!isHolder && own.length > 0) return this.#mayRenewFor(id);
+        if (isOnline) this.#seenMs.set(id, this.#options.now());
         state = await this.#give(team, key, subscription);
         // A keeper whose answer was lost may have the subscription, and a second one would send each push again.
-        if (state === "unreachable") return false;
+        if (state === "unreachable" && !isHolder) return false;
         if (state === "on") {
           this.#answered.set(id, situationOf({ ...team, keeper: key }));
           this.#renewedFor.delete(id);
@@ -178,9 +188,11 @@ export class PushSync {
         if (state === "gone" && this.#mayRenewFor(id)) return true;
         if (!isHolder) await this.#note(id, { holder: undefined });
       }
-      // A holder that is only away still has the subscription.
-      if (isHolder && state === "unreachable") return false;
+      const isHolderAway = isHolder && state === "unreachable";
+      // If no keeper is connected, this device may be the one that is away, and the holder goes on pushing.
+      if (isHolderAway && !hasOtherOnline) return false;
       if (isHolder) await this.#note(id, { keeper: undefined });
+      if (isHolderAway && this.#hasSeenHolderLately(id)) return false;
       states.push(state);
     }
     const refusal = refusalIn(states);
@@ -188,6 +200,11 @@ export class PushSync {
     await this.#note(id, { refusal });
     this.#answered.set(id, situationOf({ ...team, keeper: undefined }));
     return false;
+  }
+
+  /** The wait outlasts a restart, and bounds how often keepers that come and go can move the subscription. */
+  #hasSeenHolderLately(id: string): boolean {
+    return this.#options.now() - (this.#seenMs.get(id) ?? -Infinity) < PUSH_MOVE_MS;
   }
 
   /** All teams share the subscription, so one faulty keeper must not have it replaced again and again. */

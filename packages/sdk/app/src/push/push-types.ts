@@ -20,7 +20,7 @@ export type PushReason =
 
 /** The value of {@link TeamPush.status}. */
 export interface PushStatus {
-  /** With `pending`, push is enabled, but no keeper has the subscription yet. The page keeps trying. */
+  /** With `pending`, push is enabled, but no keeper has the subscription yet, or that keeper is away while another one answers. The page keeps trying. */
   readonly state: "off" | "on" | "pending" | "unavailable";
   /** Set if the state is `unavailable`. */
   readonly reason?: PushReason;

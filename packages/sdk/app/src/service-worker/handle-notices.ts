@@ -1,6 +1,6 @@
 /** Shows each push of a keeper as a notification, and opens its link at a click (notices.md). */
 import { endPush, pushOwners, SavedPush, withDeadline, withPushLock } from "@lattice/browser/internal/push";
-import { PUSH_READ_MS } from "../limits.ts";
+import { PUSH_READ_MS } from "../push/limits.ts";
 import { notificationOf, urlInApp, type Saved, type Shown } from "./notification-of.ts";
 import { openLink } from "./open-link.ts";
 import { pushMessageOf } from "./push-message.ts";

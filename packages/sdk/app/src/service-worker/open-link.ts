@@ -1,5 +1,5 @@
 /** Opens the link of a notification that was clicked, in a window of the app if there is one. */
-import { LINK_ANSWER_MS } from "../limits.ts";
+import { LINK_ANSWER_MS } from "../push/limits.ts";
 import type { LinkMessage } from "../push/follow-link.ts";
 import type { Clients, WindowClient } from "./worker-scope.ts";
 

@@ -1,11 +1,20 @@
 /** The rounds that keep a subscription at the keepers, with plain objects in place of the browser and the node. */
 import type { PushRecord } from "@lattice/browser/internal/push";
 import { expect, it } from "vitest";
-import { dropSubscription, PushSync, type PushTeam, type Subscription } from "../../src/push/push-sync.ts";
+import { PUSH_MOVE_MS } from "../../src/push/limits.ts";
+import {
+  dropSubscription,
+  PushSync,
+  type PushSyncOptions,
+  type PushTeam,
+  type Subscription,
+} from "../../src/push/push-sync.ts";
 
 interface FakeKeeper {
   readonly key: string;
   isOnline: boolean;
+  /** It is not connected yet, but answers if it is dialled. */
+  isSlow?: boolean;
   /** Its answer to the question for an offer. */
   offer: string;
   /** Its answer to a subscription. */
@@ -25,6 +34,7 @@ function scene(keepersByTeam: Record<string, FakeKeeper[]>) {
     isAllowed: true,
     isSignedOut: false,
     count: 0,
+    nowMs: 0,
     current: undefined as Subscription | undefined,
     onSubscribe: (): void => undefined,
   };
@@ -33,6 +43,7 @@ function scene(keepersByTeam: Record<string, FakeKeeper[]>) {
     operations: {
       async setPush({ keeper: key, dryRun, endpoint, vapidPrivateKey } = {}) {
         const keeper = keepersByTeam[id]!.find((each) => each.key === key)!;
+        if (!keeper.isOnline && !keeper.isSlow) return { keeper: "", state: "unreachable", droppedCount: 0 };
         if (dryRun !== true) keeper.got.push(`${endpoint} ${vapidPrivateKey}`);
         return {
           keeper: keeper.key,
@@ -42,7 +53,8 @@ function scene(keepersByTeam: Record<string, FakeKeeper[]>) {
       },
     },
   });
-  const sync = new PushSync({
+  const options: PushSyncOptions = {
+    now: () => browser.nowMs,
     scope: "https://example.org/",
     open: async (id) => storeOf(id),
     saved: {
@@ -62,9 +74,12 @@ function scene(keepersByTeam: Record<string, FakeKeeper[]>) {
         return { ...browser.current, vapidPublicKey: "", vapidPrivateKey: `k${number}` };
       },
     },
-  });
+  };
+  const sync = new PushSync(options);
   const run = async (): Promise<void> => expect(await sync.run()).toEqual(new Map());
-  return { record, browser, sync, run };
+  const runInNewPage = async (): Promise<void> =>
+    expect(await new PushSync(options).run()).toEqual(new Map());
+  return { record, browser, sync, run, runInNewPage };
 }
 
 it("gives one subscription to one keeper of each team, and again only at a visit or a reconnection", async () => {
@@ -77,10 +92,10 @@ it("gives one subscription to one keeper of each team, and again only at a visit
   expect([a.got, spare.got, b.got]).toEqual([["e1 k1"], [], ["e1 k1"]]);
   expect(record.teams["club"]).toMatchObject({ keeper: "a", droppedCount: 3 });
 
-  a.isOnline = false;
+  a.isOnline = spare.isOnline = false;
   await run();
   expect(record.teams["club"]!.keeper).toBe("a");
-  a.isOnline = true;
+  a.isOnline = spare.isOnline = true;
   await run();
   expect([a.got.length, spare.got.length, b.got.length]).toEqual([2, 0, 1]);
   sync.askAgain();
@@ -161,6 +176,59 @@ it("stays with a keeper whose answer was lost", async () => {
   Object.assign(a, { isOnline: true, answer: () => "on" });
   await run();
   expect([record.teams["club"]!.keeper, b.got]).toEqual(["a", []]);
+});
+
+it("moves from a dead keeper at a visit, with a new subscription, and stays when that keeper returns", async () => {
+  const a = keeperOf("a");
+  const b = keeperOf("b");
+  const { record, run, runInNewPage } = scene({ club: [a, b] });
+  await run();
+  a.isOnline = false;
+  await runInNewPage();
+  expect([record.teams["club"]!.keeper, b.got]).toEqual(["b", ["e2 k2"]]);
+  a.isOnline = true;
+  await runInNewPage();
+  expect([record.teams["club"]!.keeper, a.got, b.got]).toEqual(["b", ["e1 k1"], ["e2 k2", "e2 k2"]]);
+});
+
+it("stays with a keeper that only connects later than another", async () => {
+  const a = keeperOf("a");
+  const { record, browser, run, runInNewPage } = scene({ club: [a, keeperOf("b")] });
+  await run();
+  Object.assign(a, { isOnline: false, isSlow: true });
+  await runInNewPage();
+  expect([record.teams["club"]!.keeper, browser.count]).toEqual(["a", 1]);
+});
+
+it("is pending while an open page waits for its keeper, and waits again before each move", async () => {
+  const a = keeperOf("a");
+  const b = keeperOf("b");
+  const { record, browser, run } = scene({ club: [a, b] });
+  const after = async (passedMs: number, online: FakeKeeper[]) => {
+    browser.nowMs += passedMs;
+    for (const keeper of [a, b]) keeper.isOnline = online.includes(keeper);
+    await run();
+    return [record.teams["club"]!.keeper, browser.count];
+  };
+  expect(await after(0, [a, b])).toEqual(["a", 1]);
+  expect(await after(PUSH_MOVE_MS, [a, b])).toEqual(["a", 1]);
+  expect(await after(1, [b])).toEqual([undefined, 1]);
+  expect(await after(1, [a, b])).toEqual(["a", 1]);
+  expect(await after(PUSH_MOVE_MS, [b])).toEqual(["b", 2]);
+  expect(await after(PUSH_MOVE_MS - 1, [a])).toEqual([undefined, 2]);
+  expect(await after(1, [a])).toEqual(["a", 3]);
+});
+
+it("is pending, and keeps the subscription, while its keeper is away and the other has no push", async () => {
+  const a = keeperOf("a");
+  const { record, run, runInNewPage } = scene({ club: [a, keeperOf("off", { offer: "keeper-off" })] });
+  await run();
+  a.isOnline = false;
+  await runInNewPage();
+  expect(record.teams["club"]).toMatchObject({ keeper: undefined, refusal: undefined });
+  a.isOnline = true;
+  await runInNewPage();
+  expect([record.teams["club"]!.keeper, a.got]).toEqual(["a", ["e1 k1", "e1 k1"]]);
 });
 
 it("passes over a keeper that has never taken the subscription, without a new one", async () => {
