@@ -50,7 +50,8 @@ it("releases only the closed teams that cannot owe pushes", () => {
   const records = new Map([
     ["owing", { pushDuty: "owed", isOpen: false }],
     ["crashed", { pushDuty: "subscribed", isOpen: true }],
-    ["done", { pushDuty: "subscribed", isOpen: false }],
+    ["done", { pushDuty: "subscribed", isOpen: false, pushedMs: 2, activeMs: 2 }],
+    ["unread", { pushDuty: "subscribed", isOpen: false, pushedMs: 1, activeMs: 2 }],
   ]);
   const released: string[] = [];
   const held = [...records.keys()].map((team) => ({

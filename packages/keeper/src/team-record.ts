@@ -42,6 +42,8 @@ export interface TeamRecord {
   readonly hostlessMs?: number | undefined;
   /** Undefined if no device has a push subscription. */
   readonly pushDuty?: PushDuty | undefined;
+  /** The `activeMs` of its last closing by a process that had push on. Release 0.5 leaves it unchanged. */
+  readonly pushedMs?: number | undefined;
   /** When it was last open. */
   readonly activeMs: number;
 }
@@ -49,9 +51,12 @@ export interface TeamRecord {
 /** `owed` means that the team has closed before it had delivered all pushes. */
 export type PushDuty = "subscribed" | "owed";
 
-/** Whether a closed team must open for its pushes, even if no member comes. A crash leaves its record open. */
-export function mayOwePushes({ pushDuty, isOpen }: TeamRecord): boolean {
-  return pushDuty === "owed" || (pushDuty === "subscribed" && isOpen);
+/**
+ * Whether a closed team must open for its pushes, even if no member comes. A crash leaves its record open. A process without
+ * push may have taken notices, which nobody has read since.
+ */
+export function mayOwePushes({ pushDuty, isOpen, pushedMs, activeMs }: TeamRecord): boolean {
+  return pushDuty === "owed" || (pushDuty === "subscribed" && (isOpen || pushedMs !== activeMs));
 }
 
 /** Each person of a team has one. */

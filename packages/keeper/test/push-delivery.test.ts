@@ -80,6 +80,25 @@ it.each([
   expect([keeper.figures().openedCount, posts.sent.length]).toEqual([0, 2]);
 });
 
+it("pushes what has arrived while push was off, although no member comes, and opens the team only once for it", async () => {
+  await using mesh = new Mesh();
+  const { ann, ben, posts } = await pushTeam(mesh);
+  await Promise.all([ben.stop(), mesh.keeper().stop()]);
+  mesh.keeper().start();
+  await notify(mesh, ann, [ben]);
+  await onKeeper(ann);
+  await ann.stop();
+  await mesh.keeper().stop();
+
+  mesh.keeper().start(PUSH);
+  await mesh.until(() => posts.sent.length === 1, 60_000);
+  await mesh.pass(DELIVERY_MS);
+  await mesh.keeper().stop();
+  const keeper = mesh.keeper().start(PUSH);
+  await mesh.pass(DELIVERY_MS);
+  expect([keeper.figures().openedCount, posts.sent]).toEqual([0, ["ben"]]);
+});
+
 it("pushes only the fallback for an erased notice that waits, and neither loses nor repeats a push", async () => {
   await using mesh = new Mesh();
   const { ann, ben, posts } = await pushTeam(mesh, { windowMs: 30 * DAY_MS });

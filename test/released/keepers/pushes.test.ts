@@ -11,7 +11,7 @@ it("a keeper of 0.5 is too old for pushes, but serves a directory with subscript
   const old = newKeeper({ ...place, release: "0.5" });
   const today = newKeeper({ ...place, env: { NODE_EXTRA_CA_CERTS: service.caFile } });
   await today.start(...pushFlags(service));
-  const { ben, notifyBen, subscribeBen } = await pushingTeam(await today.token(), service);
+  const { ann, ben, notifyBen, subscribeBen } = await pushingTeam(await today.token(), service);
   expect(await subscribeBen()).toBe("on");
   await today.stop();
 
@@ -20,6 +20,7 @@ it("a keeper of 0.5 is too old for pushes, but serves a directory with subscript
   await ben.stop();
   await notifyBen();
   expect(await old.answer("keeper", "verify")).toBe("ok");
+  await ann.stop();
   await old.stop();
 
   await today.start(...pushFlags(service));

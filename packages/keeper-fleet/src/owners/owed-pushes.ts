@@ -16,7 +16,8 @@ import type { OwnedTeams } from "./owned-teams.ts";
 /** The condition on the record is `mayOwePushes`. A team that this process has just lost may still name it as its owner. */
 const FIND_OWING = `select t.id from lattice.teams t join lattice.records r on r.team = t.id
   where (t.owner = $1 or not exists (select from lattice.processes p where p.id = t.owner and expires > now()))
-    and (record ->> 'pushDuty' = 'owed' or (record ->> 'pushDuty' = 'subscribed' and record ->> 'isOpen' = 'true'))`;
+    and (record ->> 'pushDuty' = 'owed' or (record ->> 'pushDuty' = 'subscribed'
+      and (record ->> 'isOpen' = 'true' or record -> 'pushedMs' is distinct from record -> 'activeMs')))`;
 
 /** A team that never opens must not cause a search and an error at each tick. */
 const RETRY_MS = MINUTE_MS;

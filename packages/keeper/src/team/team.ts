@@ -255,6 +255,7 @@ export class Team {
       await this.#node.close();
     }
     for (const id of ids) this.#quota.measure(id, this.#parts.placeOf(id));
+    const activeMs = this.#options.clock.now();
     // If the root has not opened, any member may make it try again.
     return {
       ...this.#record,
@@ -262,7 +263,8 @@ export class Team {
       // An open record would keep a released team indefinitely, although nobody may be left to send its log.
       ...(certainReleaseMs(this.#record) !== undefined && { isOpen: false }),
       hasLeftovers,
-      activeMs: this.#options.clock.now(),
+      activeMs,
+      ...(this.#options.pushGateway !== undefined && { pushedMs: activeMs }),
     };
   }
 
