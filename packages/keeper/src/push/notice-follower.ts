@@ -7,12 +7,7 @@
  */
 import type { Store } from "@lattice/kernel";
 import { NoticeReader, type NoticeWrite } from "@lattice/kernel/internal";
-import {
-  decodeNotice,
-  NOTICE_LIFE_MS,
-  noticeIdOf,
-  type SealedNotice,
-} from "@lattice/keyring/notices";
+import { decodeNotice, NOTICE_LIFE_MS, noticeIdOf, type SealedNotice } from "@lattice/keyring/notices";
 import { fromHex, hlcToMs, toHex, type Clock, type PubKey } from "@lattice/model";
 import { pause } from "@lattice/model/internal/waiting";
 import type { Pacer } from "../pacing.ts";

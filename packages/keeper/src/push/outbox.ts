@@ -143,7 +143,8 @@ export class Outbox {
     queue.failureCount = 0;
     const isGone = outcome.kind === "gone";
     if (isGone) subscriptions.noteGone(device, subscription.endpoint);
-    else subscriptions.noteAnswer(device, subscription.endpoint, { isRefused: outcome.kind === "refused" });
+    if (outcome.kind === "sent" || outcome.kind === "refused")
+      subscriptions.noteAnswer(device, subscription.endpoint, { isRefused: outcome.kind === "refused" });
     // The device may have subscribed again during the post.
     if (!isGone || subscriptions.get(device) === undefined) this.#end(push, queue, { isGone });
     return 0;

@@ -19,7 +19,7 @@ export interface PushCounts {
   expired: number;
   /** A daily limit was reached, or too many pushes waited for its device. */
   dropped: number;
-  /** Its sender or its target lost the right, or the target has unsubscribed. */
+  /** Its sender or its target lost the right, the target has unsubscribed, or its service is no longer allowed. */
   cancelled: number;
 }
 
@@ -35,6 +35,8 @@ const LOG_MESSAGES = {
   retry: "a push has failed, and is tried again",
   refused: "a push was refused",
   gone: "a push service has ended a subscription",
+  cancelled: "a push was cancelled",
+  expired: "a push has expired",
 } as const;
 
 export class PushGateway {

@@ -22,12 +22,12 @@ service.trustInThisProcess();
 afterAll(() => service.close());
 
 /** Queues three pushes for one device, and returns once they have ended or their queue pauses. */
-async function pushThree(answer: PushAnswer, { hasOtherKey = false } = {}) {
+async function pushThree(answer: PushAnswer, { hasOtherKey = false, hosts = [service.host] } = {}) {
   service.answerWith(answer);
   const clock = new FakeClock();
   const lines: string[] = [];
   const gateway = new PushGateway(
-    { contact: "mailto:ops@example.com", hosts: [service.host] },
+    { contact: "mailto:ops@example.com", hosts },
     { clock, log: (_, what, fields) => lines.push(`${what}: ${fields?.["text"]}`) },
   );
   const rows = new PushRows(new MemoryStorage({ tables: ["settings"] }));
@@ -87,6 +87,15 @@ it.each([
     postCount: 1,
     needsRenewal: true,
     lines: [`a push service has ended a subscription: HOST answered ${text}`],
+  });
+});
+
+it("cancels the pushes to a host that is no longer listed, and does not blame the subscription", async () => {
+  expect(await pushThree(201, { hosts: [] })).toEqual({
+    ended: { cancelled: 3 },
+    postCount: 0,
+    needsRenewal: false,
+    lines: ["a push was cancelled: HOST is not an allowed push service"],
   });
 });
 

@@ -113,7 +113,7 @@ describe("a push", () => {
       expect(service.received.at(-1)!.headers["ttl"]).toBe(ttl);
     }
     const outcome = await newPoster().post(subscribe(), { ...PUSH, expiresMs: nowMs });
-    expect(outcome).toEqual({ kind: "refused", cause: "the notice has expired" });
+    expect(outcome).toEqual({ kind: "expired", cause: "the notice has expired" });
   });
 
   test("reuses its token for an hour", async () => {
@@ -306,7 +306,7 @@ describe("a subscription", () => {
     `https://${service.host}/a`,
   ])("may not be at %s", async (endpoint) => {
     expect(poster.checkSubscription({ ...valid, endpoint })).toBe("service-not-allowed");
-    expect(await poster.post({ ...valid, endpoint }, PUSH)).toMatchObject({ kind: "refused" });
+    expect(await poster.post({ ...valid, endpoint }, PUSH)).toMatchObject({ kind: "cancelled" });
     expect(posted).toEqual([]);
   });
 
@@ -325,7 +325,7 @@ describe("a subscription", () => {
     ["a long URL", { appUrl: valid.appUrl.padEnd(APP_URL_BYTES_MAX + 1, "a") }],
   ])("is invalid with %s", async (_name, change) => {
     expect(poster.checkSubscription({ ...valid, ...change })).toBe("invalid");
-    expect(await poster.post({ ...valid, ...change }, PUSH)).toMatchObject({ kind: "refused" });
+    expect(await poster.post({ ...valid, ...change }, PUSH)).toMatchObject({ kind: "cancelled" });
     expect(posted).toEqual([]);
   });
 });

@@ -9,7 +9,9 @@ export type PushOutcome =
   /** `afterMs` is the pause that the service has asked for. */
   | ({ readonly kind: "retry"; readonly afterMs?: number } & Explanation)
   /** The same push would fail again. */
-  | ({ readonly kind: "refused" } & Explanation);
+  | ({ readonly kind: "refused" } & Explanation)
+  /** The keeper has not asked the service. */
+  | ({ readonly kind: "cancelled" | "expired" } & Explanation);
 
 /** For the operator's log. */
 interface Explanation {

@@ -47,10 +47,10 @@ export class PushPoster {
   async post(subscription: PushSubscription, push: Push, signal?: AbortSignal): Promise<PushOutcome> {
     // The operator may have dropped a host since the subscription was stored.
     const verdict = this.checkSubscription(subscription);
-    if (verdict === "invalid") return { kind: "refused", cause: "the subscription is invalid" };
+    if (verdict === "invalid") return { kind: "cancelled", cause: "the subscription is invalid" };
     const host = loggedHost(subscription.endpoint);
-    if (verdict !== "ok") return { kind: "refused", cause: `${host} is not an allowed push service` };
-    if (push.expiresMs <= this.#clock.now()) return { kind: "refused", cause: "the notice has expired" };
+    if (verdict !== "ok") return { kind: "cancelled", cause: `${host} is not an allowed push service` };
+    if (push.expiresMs <= this.#clock.now()) return { kind: "expired", cause: "the notice has expired" };
 
     return this.#send(subscription.endpoint, await this.#request(subscription, push), signal);
   }
