@@ -1,4 +1,5 @@
 /** Sends notices, and prints those that arrive. */
+import { LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import type { CommandArguments } from "../commands/command.ts";
 import { explainOldNode } from "../compat/old-node.ts";
@@ -28,7 +29,11 @@ export async function sendNotice(context: Context, args: CommandArguments): Prom
     .notify(request, { signal })
     .catch((error: unknown) => explainOldNode(error, "notices"));
   for (const text of reply.warnings) output.warn(text);
-  if (reply.id === "") output.warn("nothing was sent, because the recipients have no device except this one");
+  if (reply.id === "")
+    throw new LatticeError(
+      "failed-precondition",
+      "nothing was sent, because the recipients have no device in the team except this one: name another member with --to",
+    );
   output.show("NotifyReply", reply, () => []);
 }
 

@@ -59,10 +59,23 @@ test("says who gets no notice, and what is wrong with one", async () => {
   expect((await ann.run("store notify Hi --to ben --url https://example.com")).err).toContain(
     "must stay in the app",
   );
-  expect((await ann.run("store notify Hi --to ann")).err).toMatch(/^warning: nothing was sent/);
+  expect(await ann.refusal("store notify Hi --to ann")).toContain("nothing was sent");
+});
+
+test("fails if nobody gets the notice, and only warns if somebody does", async () => {
+  const [ann] = await club();
+  const cara = await RealNode.serving("cara");
+  await cara.answer(`team join ${await ann.answer("peer invite")}`);
+  await cara.answer("insert messages --new id=b --wait ann");
   await ann.answer("peer revoke ben --yes");
-  const { code, err } = await ann.run("store notify Hi --to ben");
-  expect([code, err]).toEqual([0, expect.stringMatching(/^warning: ben has no device in the team/)]);
+  expect(await ann.run("store notify Hi --to ben")).toMatchObject({
+    code: 1,
+    err: expect.stringMatching(/^warning: ben has no device in the team.*\n.*nothing was sent/),
+  });
+  expect(await ann.run("store notify Hi --to ben --to cara")).toMatchObject({
+    code: 0,
+    err: expect.stringMatching(/^warning: ben has no device in the team.*\n$/),
+  });
 });
 
 test("an HTTP client sends a notice, and another one watches", async () => {
