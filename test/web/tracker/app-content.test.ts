@@ -57,19 +57,23 @@ const MAIN = `
 
 let building: Promise<PageFiles> | undefined;
 
-async function build(): Promise<PageFiles> {
+async function build(base = "/"): Promise<PageFiles> {
   // Below this package, the app finds its dependencies.
   using folder = mkdtempDisposableSync(join(CREATE, "dist/app-content-"));
   const root = join(folder.path, "app");
   cpSync(join(CREATE, "template"), root, { recursive: true });
   writeFileSync(join(root, "src/main.tsx"), MAIN);
-  await buildTemplate(join(folder.path, "site"), { root });
+  await buildTemplate(join(folder.path, "site", base), { root, base });
   return filesIn(join(folder.path, "site"));
 }
 
 describeInBrowser("an app's content", () => {
   const newSite = () => new Site(() => (building ??= build()));
-  const sites = { switching: newSite(), failing: newSite(), ann: newSite(), ben: newSite() };
+  const club = new Site(async () => {
+    const files = await build("/club/");
+    return new Map([...files, ["index.html", files.get("club/index.html")!]]);
+  });
+  const sites = { switching: newSite(), failing: newSite(), ann: newSite(), ben: newSite(), club };
   const keeper = new KeeperForPages();
   const browser = new Browser({ reducedMotion: "reduce", viewport: PHONE });
 
@@ -77,7 +81,7 @@ describeInBrowser("an app's content", () => {
     for (const site of Object.values(sites)) site.serve = signUp({ keeperDirectory: keeper.dataDirectory });
   });
 
-  async function withTeam(site: Site, team: string, name: string): Promise<User> {
+  async function withTeam(site: Pick<Site, "url">, team: string, name: string): Promise<User> {
     const watched = await browser.open();
     await watched.page.goto(site.url());
     const user = Object.assign(new StarterUser(watched.page), { watched });
@@ -116,6 +120,20 @@ describeInBrowser("an app's content", () => {
     expect(await run(page, "return [...visits].sort()")).toEqual(
       ["Chess", "Go", "Rowing"].flatMap((team) => [`${team} /`, `${team} /${team}`]),
     );
+  });
+
+  it("has the same paths under a base, and its addresses stay in that", async () => {
+    const ann = await withTeam({ url: () => `${club.url()}club/` }, "Chess", "Ann");
+    const { page } = ann.watched;
+    const path = () => new URL(page.url()).pathname;
+    await follow(ann, "/Chess");
+    await ann.sees("Chess at /Chess.");
+    expect(path()).toBe("/club/Chess");
+    expect(new URL(await ann.invite()).pathname).toBe("/club/");
+    await ann.open("Teams", "New team");
+    await ann.submit("Team name", "Rowing");
+    await ann.sees("Rowing at /.");
+    expect(path()).toBe("/club/");
   });
 
   it("waits and fails below the header, says why, and recovers", async () => {

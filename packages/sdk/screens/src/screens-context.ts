@@ -7,6 +7,7 @@ export interface Screens {
   readonly app: App;
   readonly account: App["account"];
   readonly keeperToken: () => Promise<string>;
+  /** It includes the app's base. */
   readonly home: string | undefined;
   readonly onError: ((problem: Problem) => void) | undefined;
   readonly texts: FirstTexts;

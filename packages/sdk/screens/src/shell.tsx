@@ -15,6 +15,7 @@ import { showProblems, showUncaught } from "./errors.ts";
 import { Header } from "./header.tsx";
 import { TeamNotices } from "./notices.tsx";
 import { NotificationHost } from "./notifications/notification-host.tsx";
+import { withBase } from "./routes/base.ts";
 import { useTeamAddress, type TeamAddress } from "./routes/use-team-address.ts";
 import { ScreensContext, useScreens, type Screens } from "./screens-context.ts";
 import { LinkRequest } from "./start/link-request.tsx";
@@ -34,7 +35,7 @@ export interface ShellProps<Schema extends AppSchema = AppSchema> {
   readonly texts?: Partial<Texts> | undefined;
   /** Shown above the children. Default: `<Header />`. With `null`, open the dialogs from your own buttons. */
   readonly header?: ReactNode;
-  /** The path to which a switch of teams, an invite and a device link lead, such as "/". Default: the path stays. */
+  /** The path to which a switch of teams, an invite and a device link lead, such as "/". It gets Vite's `base`. Default: the path stays. */
   readonly home?: string | undefined;
   /** Returns the token for a team that the user creates or copies, so it may ask them. Default: that of the app. */
   readonly keeperToken?: (() => Promise<string>) | undefined;
@@ -104,7 +105,7 @@ function screensOf({
     app,
     account: app.account,
     keeperToken,
-    home,
+    home: home && withBase(home),
     onError,
     texts: { ...firstTexts, ...Object.fromEntries(given) },
   };

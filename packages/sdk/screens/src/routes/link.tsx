@@ -1,10 +1,12 @@
 import { useTeam } from "@lattice/react";
 import type { ComponentProps, MouseEvent, ReactNode } from "react";
 import { useScreens } from "../screens-context.ts";
+import { withBase } from "./base.ts";
 import { goTo } from "./use-path.ts";
 
 /**
  * Leads to a path of the app without a reload. Its address names the open team, so members can share it.
+ * A path that begins with `/` gets Vite's `base`.
  *
  * @example
  * ```tsx
@@ -18,7 +20,7 @@ export function Link({
   onClick,
   ...anchor
 }: { to: string } & Omit<ComponentProps<"a">, "href">): ReactNode {
-  const href = useTeam(useScreens().app).url(to);
+  const href = useTeam(useScreens().app).url(withBase(to));
 
   function follow(event: MouseEvent<HTMLAnchorElement>) {
     onClick?.(event);

@@ -1,7 +1,8 @@
 import { useSyncExternalStore } from "react";
+import { withoutBase } from "./base.ts";
 
 /**
- * Returns the path of the page's address, and follows each `Link`, Back and Forward.
+ * Returns the path of the page's address without Vite's `base`, and follows each `Link`, Back and Forward.
  *
  * @example
  * ```tsx
@@ -13,7 +14,7 @@ import { useSyncExternalStore } from "react";
 export function usePath(): string {
   return useSyncExternalStore(
     subscribe,
-    () => location.pathname,
+    () => withoutBase(location.pathname),
     () => "/",
   );
 }
