@@ -27,8 +27,8 @@ export interface Circle {
   readonly address: CircleAddress;
   /** Whether this device belongs to one of the circle's present people. */
   isInside(): boolean;
-  /** Whether any of its people is in the team. */
-  hasPeople(): boolean;
+  /** Whether it has no people, and nobody in the team has any of its keys. */
+  isAbandoned(): boolean;
   /** Whether a device has ever belonged to somebody who was ever in the circle. Only the writes of such a device count. */
   counts(author: Uint8Array): boolean;
   /** Changes whenever `isInside`, `open` or `lacksKeyOf` may give other results. */

@@ -79,8 +79,11 @@ export class SealedCircle implements Circle {
     return this.#current.isInside;
   }
 
-  hasPeople(): boolean {
-    return this.view.people.length > 0;
+  isAbandoned(): boolean {
+    const { root, view } = this.#current;
+    if (view.people.length > 0) return false;
+    const present = root.team.allPresentKeys();
+    return !view.offers.some((offer) => hasWrapForAny(offer.read(), present));
   }
 
   counts(author: Uint8Array): boolean {

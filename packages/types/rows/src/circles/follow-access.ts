@@ -85,7 +85,7 @@ class Access {
     const circle = this.#circle;
     const written = Array.from(this.#written, rowNameOf);
     this.#written.clear();
-    const mayHaveOne = circle.isInside() ? circle.lacksKeys() : !circle.hasPeople();
+    const mayHaveOne = circle.isInside() ? circle.lacksKeys() : circle.isAbandoned();
     if (!mayHaveOne) {
       this.#scanned = this.#unreadable = undefined;
       return false;
@@ -109,7 +109,7 @@ class Access {
     return undefined;
   }
 
-  /** Outside, this is asked only if the circle has no people, so nobody can read any of its rows. */
+  /** Outside, this is asked only if the circle is abandoned, so nobody can read any of its rows. */
   #isUnreadable(name: RowName): boolean {
     const circle = this.#circle;
     const row = new StoredRow(this.#context.read, name);

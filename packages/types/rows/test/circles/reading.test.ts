@@ -82,7 +82,23 @@ it("makes a newcomer wait for the key, and then reloads all their streams", asyn
   expect(await orphans()).toMatchObject({ orphans: [{ table, parentTable: table, row: { id: "a" } }] });
 });
 
-it("is open while no row needs the missing key, and lost once nobody is left, until an admin clears it", async () => {
+it("is lost without people only once no member has a key, and until an admin clears it", async () => {
+  const { ann, ben, cara } = await club();
+  const state = async () => (await firstOf(ann.methods.followAccess({ circle: BOARD }))).state;
+  await ben.write(NOTE);
+  await ann.pull(ben);
+  await ann.choose(ben, false);
+  await ann.choose(cara, false);
+  expect(await state()).toBe("outside");
+  await ann.device.remove(ben.device);
+  expect(await state()).toBe("outside");
+  await ann.device.remove(cara.device);
+  expect(await state()).toBe("lost");
+  await ann.methods.clearCircle({ circle: BOARD });
+  expect(await state()).toBe("outside");
+});
+
+it("is open while no row needs the missing key, and lost once no holder is left", async () => {
   const { ann, ben, cara, eve } = await club();
   await ben.write(NOTE, { ...NOTE, table: tableIn(BOARD, { name: "more" }) }, { ...NOTE, table: "t" });
   await ann.pull(ben);
@@ -90,12 +106,10 @@ it("is open while no row needs the missing key, and lost once nobody is left, un
   expect((await access()).state).toBe("outside");
   await ann.choose(ben, false);
   await ann.choose(cara, false);
-  expect((await access()).state).toBe("lost");
   await expect(eve.methods.clearCircle({ circle: BOARD })).rejects.toMatchObject({
     code: "permission-denied",
   });
   await ann.methods.clearCircle({ circle: BOARD });
-  expect((await access()).state).toBe("outside");
   expect([(await ann.methods.tables({ prefix: "$" })).tables, await ann.read({ table: "t" })]).toEqual([
     [],
     { a: NOTE.fields },

@@ -1576,7 +1576,7 @@ export interface FollowAccessRequest {
 export interface AccessEvent {
     /**
      * "open", "outside", "waiting" if a row needs a key that this device lacks, or "lost" if nobody has that key. A circle with
-     * rows and without people is "lost" too.
+     * rows and without people is "lost" for everybody, once nobody in the team has any of its keys.
      *
      * @generated from protobuf field: string state = 1
      */
