@@ -10,9 +10,10 @@ interface World {
 }
 
 export const WORLDS: Readonly<Record<string, World>> = {
-  life: { ciSeeds: 10, soakPercent: 20 },
-  kernel: { ciSeeds: 30, soakPercent: 15 },
-  year: { ciSeeds: 4, soakPercent: 25 },
+  life: { ciSeeds: 10, soakPercent: 17 },
+  circles: { ciSeeds: 6, soakPercent: 8 },
+  kernel: { ciSeeds: 30, soakPercent: 13 },
+  year: { ciSeeds: 4, soakPercent: 22 },
   // Its first seeds are the cells in which each two values meet.
   table: { ciSeeds: 209, soakPercent: 10 },
   rows: { ciSeeds: 2, soakPercent: 10 },

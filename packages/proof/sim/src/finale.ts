@@ -20,7 +20,7 @@ import {
   whatIsLeftBehind,
   whoIsSplit,
 } from "./churn/churn-finale.ts";
-import { circlesOf, copiesOf, type Circle } from "./circles.ts";
+import { copyGroupsOf, copiesOf, type CopyGroup } from "./copy-groups.ts";
 import type { Machine } from "./machine.ts";
 import { join } from "./plan/deeds.ts";
 import { mend } from "./plan/machine-faults.ts";
@@ -71,7 +71,7 @@ export async function finale(world: World): Promise<number> {
     if (!mayBeArchived) break;
     mayBeArchived = false;
     countAllScenes(world);
-    if (!circlesOf(world).some(isClosed)) break;
+    if (!copyGroupsOf(world).some(isClosed)) break;
     checkStandings(world);
     await settle(world, reopenAll(world));
   }
@@ -222,18 +222,18 @@ function whatDiffers(world: World): string {
       return `${machine.name} does not run properly: ${say(closed?.problem ?? "the node is down")}`;
     }
   }
-  for (const circle of circlesOf(world)) {
-    const { number, known, root, machines, copies } = circle;
+  for (const group of copyGroupsOf(world)) {
+    const { number, known, root, machines, copies } = group;
     const stranger = copies.find(({ machine }) => {
       const system = machine.storeOf(root.genesisHash)?.system;
       return (system?.roleNow(machine.key) ?? Role.UNSPECIFIED) === Role.UNSPECIFIED;
     });
-    // A former member is alone in its circle.
+    // A former member is alone in its group.
     if (stranger !== undefined && !(world.hasChurn && machines.length === 1)) {
       const { machine, store } = stranger;
       return `${machine.name} holds ${store.log.head.wseq} intentions of store ${number} but does not know that it is a member`;
     }
-    const absent = known.parent === undefined ? [] : absentChildren(world, circle);
+    const absent = known.parent === undefined ? [] : absentChildren(world, group);
     if (absent.length > 0) return `${absent[0]!.name} does not have store ${number}`;
     const [first, ...others] = copies;
     if (first === undefined) continue;
@@ -273,7 +273,7 @@ function whatDiffers(world: World): string {
 }
 
 function whichReceiptDiffers(world: World): string {
-  for (const { number, copies } of circlesOf(world)) {
+  for (const { number, copies } of copyGroupsOf(world)) {
     const wrong = wrongReceipt(copies);
     if (wrong !== "") return `${wrong} in store ${number}`;
   }
@@ -282,7 +282,7 @@ function whichReceiptDiffers(world: World): string {
 
 /** Each member must reach each other one, even if their writes arrive by way of a third. */
 function whoIsApart(world: World): string {
-  for (const { number, copies } of circlesOf(world)) {
+  for (const { number, copies } of copyGroupsOf(world)) {
     for (const { machine, store } of copies) {
       const reached = new Set([machine.key, ...machine.node!.livePeers(store)].map(bytesKey));
       const apart = copies.find((other) => !reached.has(bytesKey(other.machine.key)));
@@ -295,7 +295,7 @@ function whoIsApart(world: World): string {
 
 /** After a wiped disk, a member may wait only for one that is gone, or because it was removed meanwhile. */
 function whoStillWaits(world: World): string {
-  for (const { number, copies } of circlesOf(world)) {
+  for (const { number, copies } of copyGroupsOf(world)) {
     for (const { machine, store } of copies) {
       const reason = say(blockReason(store.gate.find("returning")));
       const isRefused = world.hasChurn && machine.node!.departures.stateOf(store)?.kind === "removed";
@@ -315,7 +315,7 @@ function heldBack({ replica }: Store): string {
   return reasons.length === 0 ? "" : `; ${reasons.length} float (the first: ${reasons[0]})`;
 }
 
-function absentChildren(world: World, { known, root, machines }: Circle): Machine[] {
+function absentChildren(world: World, { known, root, machines }: CopyGroup): Machine[] {
   if (!isNamed(world, known, machines)) return [];
   return machines.filter((machine) => {
     const above = machine.storeOf(root.genesisHash);
@@ -398,20 +398,20 @@ async function check(world: World): Promise<void> {
   checkUnauthorised(world);
   if (world.hasChurn) checkStandings(world);
   checkAcknowledged(world);
-  for (const circle of circlesOf(world)) {
-    const { number, copies } = circle;
+  for (const group of copyGroupsOf(world)) {
+    const { number, copies } = group;
     // The check is slow and all copies have the same digest, so only the first and the last are verified.
     for (const { machine, store } of copies.filter((_, at) => at === 0 || at === copies.length - 1)) {
       const { problems } = await settle(world, verifyStore(store));
       if (problems.length > 0)
         throw new Violation("verify", `${machine.name}, store ${number}: ${problems.join("; ")}`);
     }
-    if (!isClosed(circle)) await checkContents(world, circle);
+    if (!isClosed(group)) await checkContents(world, group);
   }
   await checkMirrors(world);
 }
 
-/** The copies of a circle have the same set, so a write that one of them holds has reached all that it can. */
+/** The copies of a group have the same set, so a write that one of them holds has reached all that it can. */
 function checkAcknowledged(world: World): void {
   for (const [number, known] of world.stores) {
     const copies = copiesOf(world.honest, known);
@@ -424,7 +424,7 @@ function checkAcknowledged(world: World): void {
   }
 }
 
-async function checkContents(world: World, { known, root, copies: [first] }: Circle): Promise<void> {
+async function checkContents(world: World, { known, root, copies: [first] }: CopyGroup): Promise<void> {
   if (first === undefined || known.workload.check === undefined) return;
   const { authors } = world;
   const { machine, store } = first;

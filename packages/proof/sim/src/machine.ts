@@ -51,7 +51,8 @@ interface RunningMachine {
 export class Machine {
   readonly #options: MachineOptions;
   readonly name: string;
-  readonly #seed: Uint8Array | undefined;
+  /** Undefined for a copy of another machine. */
+  readonly seed: Uint8Array | undefined;
   readonly signer: Signer;
   readonly disk: SimDisk;
   readonly clockError = new ClockError();
@@ -76,8 +77,8 @@ export class Machine {
     this.#options = options;
     this.name = name;
     this.isUpdated = options.isUpdated;
-    this.#seed = options.signer === undefined ? random.fork("key").bytes(SEED_BYTES) : undefined;
-    this.signer = options.signer ?? signerFromSeed(this.#seed!);
+    this.seed = options.signer === undefined ? random.fork("key").bytes(SEED_BYTES) : undefined;
+    this.signer = options.signer ?? signerFromSeed(this.seed!);
     this.disk = new SimDisk({ scheduler, random: random.fork("disk"), owner: name });
   }
 
@@ -141,7 +142,7 @@ export class Machine {
             simPlace({ disk: this.disk, isAlive: () => this.#running === running, onDeleted }, id),
           inventory: this.disk.open("meta", INVENTORY_TABLES),
           signer: this.signer,
-          seed: this.#seed,
+          seed: this.seed,
           transport: running.transport,
           types: this.isUpdated ? types : olderTypes,
           clock,

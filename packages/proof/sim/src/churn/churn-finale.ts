@@ -4,7 +4,7 @@ import { Role } from "@lattice/systemstore";
 import { NaiveHistory } from "../checks/naive-history.ts";
 import { NaiveRoles } from "../checks/naive-roles.ts";
 import { Standings } from "../checks/standings.ts";
-import { circlesOf, copiesOf, type Circle } from "../circles.ts";
+import { copyGroupsOf, copiesOf, type CopyGroup } from "../copy-groups.ts";
 import { attempt } from "../plan/attempt.ts";
 import { hasLosses } from "../plan/moves.ts";
 import type { World } from "../world.ts";
@@ -12,13 +12,13 @@ import { countScenes } from "./count-scenes.ts";
 
 /** Checks every copy, also those of former members. */
 export function checkStandings(world: World): void {
-  const circles = circlesOf(world);
+  const groups = copyGroupsOf(world);
   for (const machine of world.honest) {
     for (const root of world.stores.values()) {
       const top = root.parent === undefined ? machine.storeOf(root.genesisHash) : undefined;
       if (top === undefined) continue;
       const standings = new Standings(machine, top);
-      for (const { number, copies } of circles.filter((circle) => circle.root === root))
+      for (const { number, copies } of groups.filter((group) => group.root === root))
         for (const copy of copies) if (copy.machine === machine) standings.check(copy.store, number);
     }
   }
@@ -30,13 +30,13 @@ export function checkStandings(world: World): void {
  */
 export function whoIsSplit(world: World): string {
   if (!world.hasChurn || hasLosses(world.plan) || world.plan.liarCount > 0) return "";
-  const roots = circlesOf(world).filter(({ known, root }) => known === root);
-  for (const [number, circles] of Map.groupBy(roots, (circle) => circle.number)) {
-    if (circles.length < 2) continue;
+  const roots = copyGroupsOf(world).filter(({ known, root }) => known === root);
+  for (const [number, groups] of Map.groupBy(roots, (group) => group.number)) {
+    if (groups.length < 2) continue;
     const members = new NaiveRoles(
-      new NaiveHistory(circles.flatMap(({ copies }) => copies.map(({ store }) => store))),
+      new NaiveHistory(groups.flatMap(({ copies }) => copies.map(({ store }) => store))),
     );
-    const [a, b] = circles.flatMap(
+    const [a, b] = groups.flatMap(
       ({ machines }) => machines.find(({ key }) => members.roleOf(bytesKey(key)) !== Role.UNSPECIFIED) ?? [],
     );
     if (a !== undefined && b !== undefined)
@@ -51,7 +51,7 @@ export function whoIsSplit(world: World): string {
  */
 export function whatIsLeftBehind(world: World): string {
   if (!world.hasChurn || hasLosses(world.plan) || world.plan.liarCount > 0) return "";
-  for (const { number, known, root, copies } of circlesOf(world)) {
+  for (const { number, known, root, copies } of copyGroupsOf(world)) {
     const roots = copiesOf(world.honest, root).map(({ store }) => store);
     for (const { machine, store } of copies.length === 1 ? copies : []) {
       if (machine.node!.departures.stateOf(store)?.kind !== "left") continue;
@@ -71,7 +71,7 @@ export function whatIsLeftBehind(world: World): string {
 
 /** Describes a revocation whose cut an admin should have written in a child store; empty if there is none. */
 export function whichCutIsMissing(world: World): string {
-  for (const { number, known, root, copies } of world.hasChurn ? circlesOf(world) : []) {
+  for (const { number, known, root, copies } of world.hasChurn ? copyGroupsOf(world) : []) {
     for (const { machine, store } of known === root ? [] : copies) {
       const members = machine.node!.membersOf(store);
       if (members.roleNow(machine.key) < Role.ADMIN || copies.length < members.memberKeys().length) continue;
@@ -96,7 +96,7 @@ export function countAllScenes(world: World): void {
 
 /** Lets admins unarchive the stores, so that their contents can be checked. */
 export async function reopenAll(world: World): Promise<void> {
-  for (const { copies } of circlesOf(world).filter(isClosed)) {
+  for (const { copies } of copyGroupsOf(world).filter(isClosed)) {
     const admin = copies.find(
       ({ machine, store }) => machine.node!.membersOf(store).roleNow(machine.key) >= Role.ADMIN,
     );
@@ -108,6 +108,6 @@ export async function reopenAll(world: World): Promise<void> {
   }
 }
 
-export function isClosed({ copies }: Circle): boolean {
+export function isClosed({ copies }: CopyGroup): boolean {
   return copies.some(({ store }) => store.gate.find("archived"));
 }

@@ -1,5 +1,8 @@
 /** All simulated worlds, by the name that `pnpm sim` takes. */
 import { makeChurnPlan } from "../churn/make-churn-plan.ts";
+import { makeCirclesPlan } from "../circles/circles-plan.ts";
+import { CIRCLE_EVENTS } from "../circles/events.ts";
+import { simulateCircles } from "../circles/simulate-circles.ts";
 import { makeClusterPlan } from "../cluster/make-cluster-plan.ts";
 import { simulateCluster } from "../cluster/simulate-cluster.ts";
 import { makeKernelPlan } from "../kernel/kernel-plan.ts";
@@ -52,6 +55,13 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
     events: INVITE_EVENTS,
     planOf: makeInvitePlan,
     simulate: simulateLife,
+  },
+  circles: {
+    about: "rows that only a few people of a team can read, with removals, thieves and forgers",
+    vital: "values shown",
+    events: CIRCLE_EVENTS,
+    planOf: makeCirclesPlan,
+    simulate: simulateCircles,
   },
   year: {
     about: "honest, careless people who follow the advice of an app or the command, and then meet thieves",

@@ -14,13 +14,14 @@
  *  9. Under a write rule, a row shows only writes of its author and of admins (commands/rules.ts).
  * 10. Feeds and unread rows agree with sets of ids (life-news.ts).
  */
-import { cacheSignatureVerdicts, type StoreId } from "@lattice/model";
+import { cacheSignatureVerdicts } from "@lattice/model";
 import { settled } from "../scheduler.ts";
 import { Violation } from "../violation.ts";
 import { isClosedStore } from "./commands/backups.ts";
 import { isReadable } from "./cells.ts";
 import { countEvents } from "./events.ts";
-import { assertNothingLeaked, mendKeeper } from "./commands/keeper.ts";
+import { drawPhrases, found } from "./founding.ts";
+import { assertNothingLeaked } from "./commands/keeper.ts";
 import { assertInvitesHold } from "./invites/checks.ts";
 import { labelOf, serves, type Item } from "./data-model.ts";
 import { assertLiesAreVoid } from "./commands/lies.ts";
@@ -34,7 +35,7 @@ import { assertErased } from "./commands/pruning.ts";
 import { readBack } from "./commands/read-back.ts";
 import { repair } from "./commands/repairs.ts";
 import { assertRulesHold } from "./commands/rules.ts";
-import { about, allOf, rootOf, rootOn } from "./step.ts";
+import { rootOf, rootOn } from "./step.ts";
 import { Team, type LifeOutcome } from "./team.ts";
 import { watchForBugs } from "../watch-for-bugs.ts";
 
@@ -76,41 +77,6 @@ export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {
     stopWatching();
   }
   return team.outcome();
-}
-
-async function drawPhrases(team: Team, { people }: LifePlan): Promise<void> {
-  for (const person of team.people.filter((_, at) => people?.phrases[at])) {
-    await team.finish(person.start());
-    const { phrase } = await person.client!.node.newPhrase({});
-    person.user = { ...person.user, name: person.name.toUpperCase(), phrase };
-  }
-}
-
-/** The first person creates the store, and the others join it. */
-async function found(team: Team, { roles, people }: LifePlan): Promise<void> {
-  const [owner, ...others] = team.people as [Person, ...Person[]];
-  for (const person of team.people) {
-    await person.start();
-    await person.client!.node.setName({ name: person.name });
-    const { name, phrase } = person.user;
-    if (phrase !== undefined) await person.client!.node.createPerson({ phrase, name });
-  }
-  const wanted = { name: "team", type: team.storeType };
-  const { id } =
-    team.keeper === undefined
-      ? await owner.client!.store.create(wanted)
-      : (await owner.machine.node!.createStore({ ...wanted, parent: undefined, isEncrypted: true })).row;
-  const root = { id: id as StoreId, path: "team", parent: undefined };
-  team.dataModel.stores.push(root);
-  if (team.keeper !== undefined) await mendKeeper(team);
-  if (people?.upgradesFirst === true)
-    await owner.client!.store.upgrade({ ...about(root), level: team.firstLevel });
-  for (const [at, { client }] of others.entries()) {
-    const { token } = await owner.client!.store.invite({ ...about(root), role: roles[at]! });
-    await allOf(client!.node.join({ token }));
-  }
-  await team.pause(2_000);
-  team.isCalm = true;
 }
 
 /** Ends with a calm time. */

@@ -96,6 +96,8 @@ export class Team implements Arena {
   isCalm = false;
   /** The first rule that was broken. */
   violation: Violation | undefined;
+  /** Lets a world see every state that a node passes through. */
+  afterStep: (() => void) | undefined;
   #skippedMs = 0;
   #strangerCount = 0;
 
@@ -232,6 +234,7 @@ export class Team implements Arena {
     await settled();
     while (!state.isOver) {
       const label = await this.queue.step();
+      this.afterStep?.();
       if (this.violation !== undefined) throw this.violation;
       if (label === undefined || this.queue.nowMs > endMs)
         throw new Violation("stuck", "a command does not end");

@@ -12,7 +12,7 @@ export interface Copy {
   readonly store: Store;
 }
 
-export interface Circle {
+export interface CopyGroup {
   readonly number: number;
   readonly known: WorldStore;
   readonly root: WorldStore;
@@ -21,7 +21,7 @@ export interface Circle {
   readonly copies: readonly Copy[];
 }
 
-export function circlesOf(world: World): Circle[] {
+export function copyGroupsOf(world: World): CopyGroup[] {
   return [...world.stores].flatMap(([number, known]) => {
     const root = rootOf(world, known);
     const groups = world.hasChurn ? linked(copiesOf(world.honest, root)) : [world.honest];
