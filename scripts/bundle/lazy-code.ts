@@ -16,7 +16,7 @@ const PARTS: Readonly<Record<string, readonly string[]>> = {
   // The account's steps change roles too, so two parts would need a third file for what they share.
   account: [
     "node/src/features/membership/account/rare/steps.ts",
-    "node/src/features/membership/members/role-changes.ts",
+    "node/src/features/membership/members/late/changes.ts",
   ],
   push: ["node/src/features/secrecy/keepers/push/push-client.ts"],
   past: ["handle/src/host/past-calls.ts"],

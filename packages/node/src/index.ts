@@ -45,7 +45,6 @@ export { hasCircles, loadedCirclesOf, usedCirclesOf } from "@lattice/keyring";
 export { InviteWithdrawal } from "./features/membership/members/uninvite.ts";
 export type { RoleOutcome, RoleRequest } from "./features/membership/members/role-steps.ts";
 export { hasGoneAlone, returningKeyOf } from "./features/membership/people/has-gone-alone.ts";
-export { PhraseReplacement } from "./features/membership/people/phrase-replacement.ts";
 export { isForDevice } from "./features/membership/people/key-invites.ts";
 export { Node } from "./node.ts";
 export { NodeCore } from "./node-core.ts";

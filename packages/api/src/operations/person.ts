@@ -1,7 +1,7 @@
 /** The operations on the name and the phrase of this node's person. */
 import type { Store } from "@lattice/kernel";
 import { coded } from "@lattice/model";
-import { PhraseReplacement, type NodeCore } from "@lattice/node";
+import { loadRoleChanges, type NodeCore } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { Operations } from "./operation.ts";
 
@@ -27,7 +27,12 @@ export const person: Operations<"person"> = {
     kind: "changes-members",
     defaults: { phrase: "" },
     optional: { oldPhrase: "" },
-    run: async (node, request) => ({ warnings: await node.service(PhraseReplacement).run(request) }),
+    async run(node, request) {
+      const { PhraseReplacement } = await loadRoleChanges();
+      // A store may have begun a switch while a page has loaded that code.
+      await node.whenAllSwitched();
+      return { warnings: await node.service(PhraseReplacement).run(request) };
+    },
   },
   renamePerson: {
     kind: "write",

@@ -1,7 +1,7 @@
 import { LatticeError, retryableImport } from "@lattice/model";
-import type * as roleChanges from "../role-changes.ts";
+import type * as roleChanges from "./changes.ts";
 
-const load = retryableImport(() => import("../role-changes.ts"));
+const load = retryableImport(() => import("./changes.ts"));
 
 /** `#role-changes` in browsers. A call loads the code before it changes anything, so it can be repeated. */
 export function loadRoleChanges(): Promise<typeof roleChanges> {
