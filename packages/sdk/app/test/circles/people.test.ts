@@ -58,7 +58,8 @@ it("refuses people and names that make no circle", async () => {
 
 it("shows the past to an added person, and takes it from a removed one", async () => {
   const { ann, cara, settled } = await clubInMemory();
-  const [board, forCara] = [ann.circle("board"), cara.circle("board")];
+  const board = ann.circle("board");
+  const forCara = cara.circle("board");
   await board.tables.notes.insert({ text: "Agenda" });
   await settled();
   const notes = await watched(forCara.tables.notes.query());

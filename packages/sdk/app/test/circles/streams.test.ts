@@ -25,11 +25,12 @@ async function closedTeam(onCall: (call: string) => void) {
     JSON.stringify(call.slice(0, 2), (_key, value: unknown) =>
       value instanceof Uint8Array ? new TextDecoder().decode(value) : value,
     );
-  const [request, stream] = [calls.request.bind(calls), calls.stream.bind(calls)];
-  vi.spyOn(calls, "request").mockImplementation((async (...call: Parameters<Calls["request"]>) => {
+  const request = calls.request.bind(calls);
+  const stream = calls.stream.bind(calls);
+  vi.spyOn(calls, "request").mockImplementation(async (...call: Parameters<Calls["request"]>) => {
     onCall(textOf(call));
     return await request(...call);
-  }) as never);
+  });
   vi.spyOn(calls, "stream").mockImplementation(async function* (...call: Parameters<Calls["stream"]>) {
     onCall(textOf(call));
     yield* stream(...call);

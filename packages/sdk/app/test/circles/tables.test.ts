@@ -11,7 +11,8 @@ import { club, clubInMemory, texts } from "./club.ts";
 
 async function board() {
   const team = await clubInMemory();
-  const [ofAnn, ofBen] = [team.ann.circle("board"), team.ben.circle("board")];
+  const ofAnn = team.ann.circle("board");
+  const ofBen = team.ben.circle("board");
   return { ...team, ofAnn, ofBen, ...ofAnn.tables };
 }
 
