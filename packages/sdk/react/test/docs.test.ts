@@ -105,3 +105,25 @@ it("activity: the list names who changed a card", async () => {
   const history = await show(page.find("function History"));
   await history.shows(["ben changed column", "ann added column"].join(""));
 });
+
+it("circles: a chat shows the messages of two people, and an outsider is told so", async () => {
+  const page = pageOf("circles");
+  const [definition, chat] = page.find("function Chat").split("\n\n");
+  const app = page.evaluate<App>(definition!.replace(/^const app =|;$/g, ""), { defineApp, tables: {} });
+  const network = await inMemory(app, "ann", "ben");
+  onTestFinished(network.close);
+  const [ann, ben] = network.members;
+  const show = async (source: string, props: object) => {
+    const { code } = await transform(source, { loader: "tsx", jsxFactory: "h" });
+    const component = page.evaluate<FunctionComponent>(code, { app });
+    return await render(h(hooks.TeamProvider, { team: ann }, h(Suspense, null, h(component, props))));
+  };
+
+  const view = await show(chat!, { personId: (await ben.me.ready()).id });
+  await ben.circleWith(["ann"]).tables["messages"]!.insert({ text: "Hello" });
+  await view.shows("ben: Hello");
+  const locked = await show(page.find("function Locked"), { access: ann.circle("board").access });
+  await locked.shows("You are not in this circle: an admin can add you.");
+  await ann.circle("board").add("ann");
+  await locked.shows("");
+});
