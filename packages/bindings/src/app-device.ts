@@ -14,11 +14,13 @@ const nothing = (): undefined => undefined;
 
 export {
   nothing as addPolyfills,
+  nothing as checkCircleTables,
   nothing as peekAccountLink,
   nothing as peekInvite,
   nothing as previewPlace,
   nothing as takeAccountLink,
   nothing as takeInvite,
+  nothing as warnOfUnknownOptions,
 };
 
 export function usingLink<T>(_link: string, use: () => Promise<T>): Promise<T> {

@@ -6,13 +6,12 @@
  * import `#device` gives the default one, in IndexedDB for a page and in a folder for Node. So the calls are the same
  * on both.
  */
-import { addPolyfills, defaultDevice, previewPlace, warnOfUnknownOptions } from "#device";
+import { addPolyfills, checkCircleTables, defaultDevice, previewPlace, warnOfUnknownOptions } from "#device";
 import { checkType, windowMsOf } from "@lattice/handle";
 import { checkOptions } from "@lattice/model";
 import { appAccount } from "./account/app-account.ts";
 import { create, join, resume, start, type AppContext } from "./app-calls.ts";
 import type { App, CreateOptions, NewTeamOptions, OpenOptions } from "./app.ts";
-import { checkCircleTables } from "./circles/check-circle-tables.ts";
 import { invalid, tableSchemasOf } from "./schema/table-schema.ts";
 import { isSchema } from "./schema/validate.ts";
 import type { TeamOptions } from "./team-options.ts";
@@ -47,7 +46,7 @@ function appOn(schema: AppSchema, defaultPlace: OpenOptions): App {
   checkSchema(schema);
   warnOfUnknownOptions(defaultPlace);
   const { tables, circleTables, presence, window, keeperToken, types } = schema;
-  if (circleTables) checkCircleTables(circleTables, tables);
+  if (circleTables) checkCircleTables({ tables, circleTables });
   const schemas = tableSchemasOf(tables);
   const forAccount = schema.account && { isForAccount: true };
 
@@ -78,8 +77,7 @@ function appOn(schema: AppSchema, defaultPlace: OpenOptions): App {
     const forOwnTypes = types && (await import("./types/app-types.ts")).appTypes(device, types);
     // The calls of circles are synchronous, so their code loads before the team opens.
     const addCircles =
-      circleTables &&
-      (await import("./circles/team-circles.ts")).addCircles.bind(undefined, { tables, circleTables });
+      circleTables && (await import("./circles/team-circles.ts")).circlesOf({ tables, circleTables });
     return {
       device,
       schemas,

@@ -1,14 +1,13 @@
-/** Checks the option `circleTables`. It runs in `defineApp`, before the other code of circles has loaded. */
+/** Checks the option `circleTables`. In Node, `defineApp` does so at once. */
 import { utf8 } from "@lattice/model";
+import { CIRCLE_TABLE_NAME_BYTES_MAX as NAME_BYTES_MAX } from "@lattice/rows/circles";
 import type { RefField } from "../schema/fields.ts";
 import { nameInData } from "../schema/stored-as.ts";
-import { invalid, latticeKindOf, storedTableName, TableSchema, type Tables } from "../schema/table-schema.ts";
-
-/** The id of the circle takes the rest of a stored name. */
-const NAME_BYTES_MAX = 40;
+import { invalid, latticeKindOf, storedTableName, TableSchema } from "../schema/table-schema.ts";
+import type { AppTables } from "./circle-schema.ts";
 
 /** Throws `invalid-argument` for the first mistake. A ref names a table of its own kind first, so names can repeat. */
-export function checkCircleTables(circleTables: Tables, tables: Tables): void {
+export function checkCircleTables({ tables, circleTables }: AppTables): void {
   const all = { ...tables, ...circleTables };
   // The prefix only keeps the two kinds of tables apart.
   const storedNameOf = (name: string): string =>

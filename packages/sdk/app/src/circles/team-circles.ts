@@ -12,6 +12,7 @@ import { invalid } from "../schema/table-schema.ts";
 import type { TeamOptions } from "../team-options.ts";
 import type { TeamExtension, TeamParts } from "../team-parts.ts";
 import { addressOf, idOf, listOf } from "./address.ts";
+import { checkCircleTables } from "./check-circle-tables.ts";
 import { circleOf, type CircleHost } from "./circle-calls.ts";
 import { CircleList, type InfoById } from "./circle-list.ts";
 import { circleSchemasOf, type AppTables } from "./circle-schema.ts";
@@ -22,7 +23,13 @@ import { OlderNode } from "./older-node.ts";
 
 const NOT_ENCRYPTED = reason`circles need an encrypted team: create one with a keeper's token, or ${advice("copy-encrypted", "make an encrypted copy")}`;
 
-export function addCircles(app: AppTables, parts: TeamParts, options: TeamOptions): TeamCircles {
+/** Throws `invalid-argument` if the tables are wrong. */
+export function circlesOf(app: AppTables): NonNullable<TeamOptions["addCircles"]> {
+  checkCircleTables(app);
+  return (parts, options) => addCircles(app, parts, options);
+}
+
+function addCircles(app: AppTables, parts: TeamParts, options: TeamOptions): TeamCircles {
   if (!parts.store.isEncrypted) return refusingCalls();
   const node = new OlderNode(parts);
   const circles = new OpenCircles({ app, parts, options, node, list: new CircleList(parts, node) });

@@ -15,6 +15,7 @@ import type { Previews } from "../team-options.ts";
 import { lateDevice } from "./late-device.ts";
 import type { PlaceOptions } from "./place-options.ts";
 
+export { checkCircleTables } from "../circles/check-circle-tables.ts";
 export { warnOfUnknownOptions } from "./unknown-options.ts";
 
 /** Returns the device of an app that passes none. Only a page needs the app's store types here, to check its worker. */

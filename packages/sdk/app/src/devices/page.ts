@@ -96,6 +96,9 @@ export function previewPlace({ database = DEFAULT_DATABASE }: PlaceOptions): Pre
 /** A page has no network options to misplace, so its first visit does not load this check. */
 export function warnOfUnknownOptions(_options: object | undefined): void {}
 
+/** A page loads this check with the other code of circles, so that an app without them does not. Its first call then fails. */
+export function checkCircleTables(_app: object): void {}
+
 /** A page draws what its subscribers get. */
 export const SUBSCRIBERS_GET_PREVIEW: boolean = true;
 
