@@ -2,7 +2,7 @@
 import { concatBytes } from "@lattice/model";
 import { keys } from "@lattice/proto";
 import { expect, it } from "vitest";
-import { decodeMessage } from "../src/internal.ts";
+import { decodeMessage } from "../../src/internal.ts";
 
 const groups = (depth: number): Uint8Array =>
   concatBytes(new Uint8Array(depth).fill(0x7b), new Uint8Array(depth).fill(0x7c));
