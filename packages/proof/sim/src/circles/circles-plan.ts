@@ -3,7 +3,10 @@ import type { CommandKind as LifeKind } from "../life/life-plan.ts";
 import { Prng } from "../prng.ts";
 
 /** The users by number. Ann owns the team, and Ben is an older admin than Cara. */
-const [ANN, BEN, CARA, DAN] = [0, 1, 2, 3];
+const ANN = 0;
+const BEN = 1;
+const CARA = 2;
+const DAN = 3;
 export const USER_COUNT = 4;
 
 /** A name, or the users of a list. */
@@ -15,7 +18,11 @@ export const CIRCLES: readonly (string | readonly number[])[] = [
   [ANN, BEN],
   [BEN, CARA, DAN],
 ];
-const [BOARD, STAFF, ANN_DAN, BEN_DAN, ANN_BEN] = [0, 1, 2, 3, 4];
+const BOARD = 0;
+const STAFF = 1;
+const ANN_DAN = 2;
+const BEN_DAN = 3;
+const ANN_BEN = 4;
 /** As the number of a device, it means the user's newest. */
 const NEWEST = -1;
 

@@ -4,7 +4,7 @@
  */
 import type { Store } from "@lattice/kernel";
 import { isByAdmin } from "@lattice/kernel/internal";
-import { toHex, type PubKey } from "@lattice/model";
+import { toHex } from "@lattice/model";
 import type { CircleNote } from "@lattice/proto/circle";
 import { KeyKind, Role, type SystemOpAt } from "@lattice/systemstore";
 import type { KnownCircle } from "./known-circle.ts";
