@@ -13,7 +13,6 @@ import { registerTables } from "@lattice/kvstore/internal";
 import { retryableImport } from "@lattice/model";
 import { defineStore, type Effect, type StoreType } from "@lattice/store";
 import { CUTS, updateIds, UPDATES } from "@lattice/yjs/internal";
-import { activity } from "./activity/activity.ts";
 import { commandWithCircles, loadCircles, queryWithCircles, streamWithCircles } from "./circles/seam.ts";
 import { follow } from "./follow/follow.ts";
 import { RowsClient } from "./gen/lattice/rows/v1/rows.client.ts";
@@ -35,7 +34,6 @@ import { filesInState } from "./state/indexes.ts";
 import { CELLS, SEEN_FIELD } from "./state/keys.ts";
 import { loadedEditing, loadEditing } from "./text/load-editing.ts";
 import { followTotals } from "./totals/follow-totals.ts";
-import { prepareErasure } from "./write/prepare-erasure.ts";
 import { inOrder } from "./write/when-linked.ts";
 import { write } from "./write/write.ts";
 import { ROWS_TYPE } from "./type-name.ts";
@@ -47,10 +45,13 @@ import { ROWS_TYPE } from "./type-name.ts";
  */
 const RULES_SCHEMA = 2;
 
-// Most pages never import, export, restore, revert or ask what is new. So that code is loaded on first use.
+// Most pages never import, export, restore, revert, erase, list activity or ask what is new. So that code is
+// loaded on first use.
 const importLoad = retryableImport(() => import("./methods/load.ts"));
 const importDump = retryableImport(() => import("./methods/dump.ts"));
 const importPast = retryableImport(() => import("./write/past.ts"));
+const importErasure = retryableImport(() => import("./write/prepare-erasure.ts"));
+const importActivity = retryableImport(() => import("./activity/activity.ts"));
 const importChanges = retryableImport(() => import("./news/changes.ts"));
 const importUnread = retryableImport(() => import("./news/follow-unread.ts"));
 
@@ -82,7 +83,7 @@ export const rows: StoreType<RowsClient> = defineStore({
 
   isObsolete,
   convertRow,
-  beforeErasure: prepareErasure,
+  beforeErasure: async (context) => (await importErasure()).prepareErasure(context),
   // An op that breaks the write rule of any of its tables is cut as a whole, and goes to `applyCut`.
   allows: (op) => op.payload.rows.every((row) => mayWriteRow(row, op)),
   apply,
@@ -137,7 +138,9 @@ export const rows: StoreType<RowsClient> = defineStore({
     trash: queryWithCircles("trash", trash),
     // Presence and cursors are not written to the log. So setting them is a query, which readers may call too.
     setPresence,
-    activity: queryWithCircles("activity", activity),
+    activity: queryWithCircles("activity", async (context, request) =>
+      (await importActivity()).activity(context, request),
+    ),
     setCursor: async (context, request) => (await loadEditing()).setCursor(context, request),
   },
   streams: {
