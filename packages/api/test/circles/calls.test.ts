@@ -8,18 +8,16 @@ import { BOARD, cipherOn, Club, listOf, opCountOn, opens, personOf, seal, store 
 describe("listCircles", () => {
   it("has named circles with their former people, and only the caller's lists", async () => {
     const club = await Club.create();
-    const [ben, cara] = [await club.admit("ben"), await club.admit("cara")];
+    const ben = await club.admit("ben");
+    const cara = await club.admit("cara");
     for (const change of ["+ben", "+cara", "-cara"] as const) await club.choose(club.ann, change);
     await club.say(ben, listOf(ben, cara));
 
     const { circles: ofAnn } = await club.ann.client.store.listCircles({ store });
     expect(ofAnn).toMatchObject([{ name: "board", isInside: false }]);
-    expect(ofAnn[0]!.people.map(({ person, isPresent }) => [toHex(person), isPresent]).sort()).toEqual(
-      [
-        [toHex(personOf(ben)), true],
-        [toHex(personOf(cara)), false],
-      ].sort(),
-    );
+    expect(ofAnn[0]!.people).toHaveLength(2);
+    expect(ofAnn[0]!.people).toContainEqual({ person: personOf(ben), isPresent: true });
+    expect(ofAnn[0]!.people).toContainEqual({ person: personOf(cara), isPresent: false });
     expect((await cara.client.store.listCircles({ store })).circles).toMatchObject([
       { name: "board", isInside: false },
       { name: "", isInside: true },
@@ -57,12 +55,13 @@ describe("setCirclePerson", () => {
     await club.ann.client.store.setCirclePerson({ store, ...BOARD, person: "ben", isIn: true });
     club.ann.losePower();
     await ben.start();
-    await club.mesh.until(() => opens(ben, agenda));
+    await club.mesh.until(async () => expect(await opens(ben, agenda)).toBe(true));
   });
 
   it("first fetches an addition that it has missed", async () => {
     const club = await Club.create();
-    const [ben, cara] = [await club.admit("ben", { role: "admin" }), await club.admit("cara")];
+    const ben = await club.admit("ben", { role: "admin" });
+    const cara = await club.admit("cara");
     await club.ann.stop();
     await club.choose(ben, "+cara");
     await club.ann.start();
@@ -72,7 +71,8 @@ describe("setCirclePerson", () => {
 
   it("writes nothing if it refuses", async () => {
     const club = await Club.create();
-    const [ben, cara] = [await club.admit("ben"), await club.admit("cara", { role: "admin" })];
+    const ben = await club.admit("ben");
+    const cara = await club.admit("cara", { role: "admin" });
     await club.ann.client.store.revoke({ store, member: "cara" });
     await club.ann.client.store.create({ name: "plain" });
     await club.settle();
@@ -99,7 +99,8 @@ describe("setCirclePerson", () => {
 
   it("warns if only the removed person has the keys, and its advice brings them to the others", async () => {
     const club = await Club.create();
-    const [ben, cara] = [await club.admit("ben"), await club.admit("cara")];
+    const ben = await club.admit("ben");
+    const cara = await club.admit("cara");
     await club.choose(club.ann, "+ben");
     const agenda = await club.say(ben, BOARD);
     await ben.stop();
@@ -136,7 +137,8 @@ it("warns of a cut that undoes a removal from a circle, also in a preview", asyn
 
 it("shows changes of named circles in the activity, and no list anywhere", async () => {
   const club = await Club.create();
-  const [ben, cara] = [await club.admit("ben"), await club.admit("cara")];
+  const ben = await club.admit("ben");
+  const cara = await club.admit("cara");
   const { position: since } = await club.ann.client.store.activity({ store });
   for (const change of ["+ben", "-ben"] as const) await club.choose(club.ann, change);
   await club.say(ben, listOf(ben, cara));

@@ -12,7 +12,7 @@ import { allOf } from "../../../../test/harness/nodes/steps.ts";
 export const store = "club";
 export const BOARD = { name: "board" };
 /** Longer than any delay before a device passes keys on. */
-export const SETTLE_MS = 20_000;
+const SETTLE_MS = 20_000;
 
 const PLACE = { table: "notes", id: "1", field: "text" };
 

@@ -72,7 +72,7 @@ describe("passing keys on", () => {
     await club.settle();
     stalled.mockRestore();
     expect(await forget()).toEqual([]);
-    await club.mesh.until(() => opens(phone, hello));
+    await club.mesh.until(async () => expect(await opens(phone, hello)).toBe(true));
   });
 
   it("comes before a device leaves", async () => {
@@ -80,7 +80,7 @@ describe("passing keys on", () => {
     stalled.mockRestore();
     await ben.client.store.leave({ store });
     await ben.stop();
-    await club.mesh.until(() => opens(phone, hello));
+    await club.mesh.until(async () => expect(await opens(phone, hello)).toBe(true));
   });
 
   it("includes what only the phrase has, before a whole person leaves", async () => {
@@ -100,7 +100,7 @@ describe("passing keys on", () => {
     expect(await opens(tablet, agenda)).toBe(false);
     await tablet.client.store.leaveAsPerson({ store, phrase, force: true });
     await cara.start();
-    await club.mesh.until(() => opens(cara, agenda));
+    await club.mesh.until(async () => expect(await opens(cara, agenda)).toBe(true));
   });
 
   it("comes before a sign-out, which is refused while a key is due", async () => {
@@ -111,7 +111,7 @@ describe("passing keys on", () => {
     stalled.mockRestore();
     await account.signOut(signal);
     await ben.stop();
-    await club.mesh.until(() => opens(phone, hello));
+    await club.mesh.until(async () => expect(await opens(phone, hello)).toBe(true));
   });
 
   it("holds many keys back while a keeper refuses writes", async () => {
@@ -220,7 +220,8 @@ describe("unlockCircles", () => {
   it("takes a former phrase, and warns if the present one leaves a circle locked", async () => {
     const { club, ben, hello } = await chat({ hasAccount: false });
     const newPhrase = async (): Promise<string> => (await ben.client.node.newPhrase({})).phrase;
-    const [former, present] = [await newPhrase(), await newPhrase()];
+    const former = await newPhrase();
+    const present = await newPhrase();
     const { link: token } = await ben.client.store.link({ store });
     await club.ann.stop();
     await ben.client.node.replacePhrase({ phrase: former });
@@ -269,7 +270,7 @@ it.each(["removeFromAccount", "recoverAccount", "confirmPhrase"] as const)(
   async (call) => {
     const { club, ben, phone, hello, phrase } = await phoneWithoutKey();
     await ben.stop();
-    await phone.client.node[call]({ phrase, device: "ben", keeper: club.keeper.address() } as never);
+    await phone.client.node[call]({ phrase, device: "ben", keeper: club.keeper.address() });
     expect(await opensAfterRestart(phone, hello)).toBe(true);
   },
 );
