@@ -111,6 +111,8 @@ export interface StoreDefinition<Client, Payload extends object, Event> extends 
     target?: StateReader,
     relations?: string,
   ) => Iterable<Payload>;
+  /** Names the data that `recreate` leaves out, such as "3 rows in circles". A copy then counts as incomplete. */
+  readonly notRecreated?: (read: StateReader) => string | undefined;
   /** Runs before `recreate`, to load code that it needs. */
   readonly beforeRecreate?: () => Promise<unknown>;
   /**
@@ -221,6 +223,7 @@ export function defineStore<Client, Payload extends object, Event>(
     ordering: definition.ordering,
     recreate:
       recreate && ((read, warn = () => {}, ...rest) => recreate.call(definition, read, warn, ...rest)),
+    notRecreated: definition.notRecreated,
     beforeRecreate: definition.beforeRecreate,
     // Only a type with `tracksSeen` gets `hasSeen`. Adding a stand-in to every operation would slow all other types down.
     apply: (tx, op) =>

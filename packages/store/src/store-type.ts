@@ -72,6 +72,7 @@ export interface StoreType<Client = unknown> extends PruningHooks<any> {
         relations?: string,
       ) => Iterable<any>)
     | undefined;
+  readonly notRecreated?: ((read: StateReader) => string | undefined) | undefined;
   readonly beforeRecreate?: (() => Promise<unknown>) | undefined;
   /** An operation without a role counts as a writer's. */
   apply(tx: StateTx, op: Op<any>): readonly unknown[];

@@ -365,7 +365,7 @@ export interface CopyOptions extends KeeperOptions, SignalOptions {
   readonly phrase?: string | undefined;
   /**
    * Copies what this device has, even if that is not everything, instead of throwing `copy-incomplete`.
-   * `store.joinProblems` of the copy names what it lacks.
+   * `store.joinProblems` of the copy names what it lacks. No copy has the rows of circles.
    */
   readonly acceptIncomplete?: boolean | undefined;
 }

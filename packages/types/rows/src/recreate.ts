@@ -8,7 +8,7 @@
  * versions is written last, so that they are the latest writes again. A *cell* is the write of one field, or of one
  * element of a set.
  */
-import { assert, compareBytes } from "@lattice/model";
+import { assert, compareBytes, counted } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { CellWrite, RowsOp, RowWrite, TextWrite } from "./gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "./limits.ts";
@@ -16,6 +16,7 @@ import { isCircleTable } from "./names.ts";
 import { hiddenIn } from "./parents/hidden.ts";
 import { isHidden } from "./parents/hidden-rows.ts";
 import { shownName } from "./rules.ts";
+import { rowCount, tableNames } from "./state/catalog.ts";
 import { contentFields, fileOf, isFile, PRESENT, REMOVED } from "./state/content.ts";
 import { NO_ELEMENT, rowKey, SEEN_FIELD } from "./state/keys.ts";
 import { allRows } from "./state/scan.ts";
@@ -67,6 +68,13 @@ export function* recreate(
     }
   }
   if (batch.length > 0) yield opOf(batch);
+}
+
+/** Names the rows that `recreate` leaves out although they exist. */
+export function notRecreated(read: StateReader): string | undefined {
+  const tables = tableNames(read, "$").filter(isCircleTable);
+  const count = tables.reduce((sum, table) => sum + rowCount(read, table), 0);
+  return count === 0 ? undefined : `${counted(count, "row")} in circles`;
 }
 
 function writesFor(source: RowInState, target: StateReader | undefined, warn: Warn): Iterable<RowWrite> {

@@ -11,6 +11,7 @@ interface Gap {
 export class CopyReport {
   readonly #gaps: Gap[] = [];
   readonly #notes: Reason[] = [];
+  readonly #pathsLackingData = new Set<string>();
 
   get warnings(): Reason[] {
     return [
@@ -41,6 +42,13 @@ export class CopyReport {
       what: `the content of ${counted(names.length, "file")} in "${path}" that no member online has (${listed(names)})`,
       remedy: reason`${advice("retry", "try again")} when a member with the files is online`,
     });
+  }
+
+  /** `what` is data that no copy can have. It counts once for each store. */
+  lackData(path: string, what: string | undefined): void {
+    if (what === undefined || this.#pathsLackingData.has(path)) return;
+    this.#pathsLackingData.add(path);
+    this.lack({ what: `${what} of "${path}"`, remedy: "export and delete that data first" });
   }
 
   assertComplete(): void {

@@ -158,6 +158,7 @@ class Copier {
     const path = catalog.pathOf(entry);
     assertCopyable(store);
     this.#surveyWrites(entry, store);
+    this.#report.lackData(path, notRecreatedIn(store));
     const children: Original[] = [];
     for (const { entry: child, path: below, status } of this.#childrenToCopy(entry)) {
       if (child === undefined) this.#absentPaths.push(below);
@@ -241,6 +242,8 @@ class Copier {
     const before = jsonContentOf(from);
     if (from.type.recreate === undefined) await copyHistory(from, to, { signal, rewrite });
     else await copyState(from, to, { readsAtOnce, relations, warn, signal, rewrite });
+    // Such data may have arrived since the survey.
+    this.#report.lackData(path, notRecreatedIn(from));
     const rejectedCount = to.status().poisonCount + (to.type.ordering?.refusedCount(to.state!.tables) ?? 0);
     if (rejectedCount > 0)
       this.#report.lack({
@@ -254,6 +257,10 @@ class Copier {
         remedy: `give ${from.type.type} a recreate that gives the same value for any author, and copy while nobody writes`,
       });
   }
+}
+
+function notRecreatedIn({ type, state }: Store): string | undefined {
+  return type.notRecreated?.(state!.tables);
 }
 
 function jsonContentOf({ type, state }: Store): string | undefined {
