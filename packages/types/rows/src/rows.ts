@@ -13,7 +13,13 @@ import { registerTables } from "@lattice/kvstore/internal";
 import { retryableImport } from "@lattice/model";
 import { defineStore, type Effect, type StoreType } from "@lattice/store";
 import { CUTS, updateIds, UPDATES } from "@lattice/yjs/internal";
-import { commandWithCircles, loadCircles, queryWithCircles, streamWithCircles } from "./circles/seam.ts";
+import {
+  commandWithCircles,
+  loadCircles,
+  openingStoredNames,
+  queryWithCircles,
+  streamWithCircles,
+} from "./circles/seam.ts";
 import { follow } from "./follow/follow.ts";
 import { RowsClient } from "./gen/lattice/rows/v1/rows.client.ts";
 import { RowsOp, RowsOp1, type RowWrite } from "./gen/lattice/rows/v1/rows.ts";
@@ -22,10 +28,11 @@ import { explain } from "./methods/explain.ts";
 import { conflicts, count, countRelated, download, fields, get, list, tables } from "./methods/queries.ts";
 import { withTypedTableName } from "./methods/table-names.ts";
 import { watch } from "./methods/watch.ts";
+import { isCircleTable } from "./names.ts";
 import { followOrphans } from "./parents/orphans.ts";
 import { deleteHidden, trash } from "./parents/trash.ts";
 import { followPresence, setPresence } from "./presence.ts";
-import { recreate } from "./recreate.ts";
+import { notRecreated, recreate } from "./recreate.ts";
 import { mayWriteRow, shownName } from "./rules.ts";
 import { apply, applyCut, namesFile, replaceIds } from "./state/apply.ts";
 import { convertRow, isObsolete, RECORD_LAYOUT } from "./state/cells.ts";
@@ -92,6 +99,7 @@ export const rows: StoreType<RowsClient> = defineStore({
   // `recreate` copies rich texts and is synchronous, so Yjs must be loaded before it.
   beforeRecreate: loadEditing,
   recreate,
+  notRecreated,
   describe,
   past: {
     async *restore(context, task) {
@@ -128,10 +136,12 @@ export const rows: StoreType<RowsClient> = defineStore({
     fields: withTypedTableName(fields),
     download: withTypedTableName(download),
     dump: withTypedTableName(
-      queryWithCircles("dump", async (context, request) => (await importDump()).dump(context, request)),
+      openingStoredNames(
+        queryWithCircles("dump", async (context, request) => (await importDump()).dump(context, request)),
+      ),
     ),
-    list: withTypedTableName(list),
-    get: withTypedTableName(get),
+    list: withTypedTableName(openingStoredNames(list)),
+    get: withTypedTableName(openingStoredNames(get)),
     count: queryWithCircles("count", count),
     countRelated: queryWithCircles("countRelated", countRelated),
     conflicts: withTypedTableName(conflicts),
@@ -172,6 +182,8 @@ export const rows: StoreType<RowsClient> = defineStore({
 function describe({ rows }: RowsOp): Effect[] {
   return rows.map((row) => {
     const action = actionOf(row);
+    // The stored name of a circle's table would tell a reader nothing.
+    if (isCircleTable(row.table)) return { action, subject: "a row in a circle" };
     const subject = `${shownName(row.table)}/${row.id}`;
     const parts = action === "changed" ? writtenFields(row) : [];
     return parts.length > 0 ? { action, subject, parts } : { action, subject };

@@ -4,6 +4,7 @@ import { clearCircle, deleteHiddenInCircles } from "./all-circles.ts";
 import { followAccess } from "./follow-access.ts";
 import { restoreInCircles, revertInCircles } from "./past-in-circles.ts";
 import { activityInCircles, countInCircles, dumpInCircles, trashInCircles } from "./queries-in-circles.ts";
+import { readForPeople } from "./read-for-people.ts";
 import {
   changesInCircles,
   followInCircles,
@@ -27,6 +28,7 @@ export interface RowsInCircles {
   readonly followUnread: typeof summaryInCircles<v1.UnreadRequest, v1.UnreadEvent>;
   readonly changes: typeof changesInCircles;
   readonly followAccess: typeof followAccess;
+  readonly readForPeople: typeof readForPeople;
   readonly restore: typeof restoreInCircles;
   readonly revert: typeof revertInCircles;
 }
@@ -46,6 +48,7 @@ export const rowsInCircles: RowsInCircles = {
   followUnread: summaryInCircles,
   changes: changesInCircles,
   followAccess,
+  readForPeople,
   restore: restoreInCircles,
   revert: revertInCircles,
 };

@@ -3,7 +3,7 @@
  * load on first use. They run the ordinary method with a context that opens and seals values.
  */
 import { retryableImport } from "@lattice/model";
-import { OPEN_NAME_MARK } from "../names.ts";
+import { isCircleTable, OPEN_NAME_MARK } from "../names.ts";
 import type { Context } from "../write/submit.ts";
 import { holdingWrites, inOrder } from "../write/when-linked.ts";
 import type { RowsInCircles } from "./rows-in-circles.ts";
@@ -56,6 +56,15 @@ export function streamWithCircles<
   return choosing(method, async function* (...given) {
     yield* ((await loadCircles())[name] as AnyMethod)(...given, method);
   });
+}
+
+/** Lets a query for people open a circle's table by its stored name. */
+export function openingStoredNames<Method extends AnyMethod>(ordinary: Method): Method {
+  const method: AnyMethod = (context, request) =>
+    isCircleTable(request.table)
+      ? loadCircles().then((code) => code.readForPeople(context, request, ordinary))
+      : ordinary(context, request);
+  return method as Method;
 }
 
 function choosing<Method extends AnyMethod>(ordinary: Method, inCircles: AnyMethod): Method {

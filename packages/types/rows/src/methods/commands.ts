@@ -13,7 +13,7 @@ import { contentsOf } from "../write/contents.ts";
 import { erasedError, isErased } from "../write/erased.ts";
 import { RowDraft } from "../write/row-draft.ts";
 import { submitDrafts, type Context } from "../write/submit.ts";
-import { assertTable } from "./known-names.ts";
+import { assertKnownTable, assertTable } from "./known-names.ts";
 import { freshId, parseRowInput, storedId, type RowInput } from "./row-input.ts";
 import { versionOf } from "./row-version.ts";
 import { TableEditor } from "./table-editor.ts";
@@ -63,7 +63,7 @@ export async function attach(context: Context, request: v1.AttachRequest): Promi
 
 /** The method `Delete`. Deleting a row again does nothing, but one that was never written is an error. */
 export async function remove(context: Context, request: v1.DeleteRequest): Promise<v1.DeleteReply> {
-  assertTable(context.read, request.table);
+  assertKnownTable(context.read, request.table);
   return await changeRow(context, request, (draft) => {
     if (!draft.isDeleted) draft.assertExists();
     const { ifVersion } = request;
@@ -78,7 +78,7 @@ export async function remove(context: Context, request: v1.DeleteRequest): Promi
  * file whose content is lost, which would make the restore fail.
  */
 export async function restore(context: Context, request: v1.RestoreRequest): Promise<v1.RestoreReply> {
-  assertTable(context.read, request.table);
+  assertKnownTable(context.read, request.table);
   return await changeRow(context, request, (draft) => {
     if (draft.exists) throw new LatticeError("failed-precondition", `${draft.label} is not deleted`);
     if (isErased(context, draft)) throw erasedError(draft);

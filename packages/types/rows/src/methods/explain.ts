@@ -12,6 +12,7 @@ import { fileOf, isFile, REMOVED } from "../state/content.ts";
 import type { RowName } from "../state/keys.ts";
 import { StoredRow, versionsOf } from "../state/stored-row.ts";
 import { decodeUtf8 } from "../utf8.ts";
+import { assertNotSealed } from "./known-names.ts";
 import { storedTableName } from "./table-names.ts";
 
 const RULE =
@@ -33,6 +34,7 @@ export function explain({ read }: QueryContext<unknown>, subject: Uint8Array): C
     throw new LatticeError("invalid-argument", "name a field as TABLE/ID/FIELD, such as issues/a1/title");
   const name = { table: storedTableName(read, table), id };
   checkStoredName(name.table);
+  assertNotSealed(read, name.table);
   checkRowId(id);
   checkFieldName(field);
 

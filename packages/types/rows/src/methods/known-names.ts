@@ -12,17 +12,24 @@
  */
 import { advice, didYouMean, LatticeError, reason } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
-import { checkStoredName, fieldProblem } from "../names.ts";
+import { checkStoredName, fieldProblem, isCircleTable } from "../names.ts";
 import { allConditions, type Condition, type Scalar } from "../query.ts";
 import { shownName, splitName } from "../rules.ts";
 import { BUILT_IN_FIELDS, orderedField, type Selection } from "../select/selection.ts";
 import { fieldsOf, isKnownTable, kindsOf, rowCount, tableNames } from "../state/catalog.ts";
 import { kindOf } from "../state/content.ts";
+import type { RowReader } from "../state/lens.ts";
 
 /** The advice to set the request's field `new`. Each program words it in its own way, for example as a flag. */
 const OPTION_NEW = advice("field", "the option new", "new");
 
 export function assertTable(read: StateReader, table: string, { mayCreate = false } = {}): void {
+  assertNotSealed(read, table);
+  assertKnownTable(read, table, { mayCreate });
+}
+
+/** For a method that neither reads nor writes values, and so also takes a circle's table. */
+export function assertKnownTable(read: StateReader, table: string, { mayCreate = false } = {}): void {
   checkStoredName(table);
   if (isKnownTable(read, table)) return;
 
@@ -39,8 +46,18 @@ export function assertTable(read: StateReader, table: string, { mayCreate = fals
   );
 }
 
+/** Without a lens, people would get sealed values as if they were data. */
+export function assertNotSealed(read: RowReader, table: string): void {
+  if (!isCircleTable(table) || read.lensOf?.(table)) return;
+  throw new LatticeError(
+    "invalid-argument",
+    "this table is in a circle: its people can list or export its rows, and only an app can write them",
+  );
+}
+
 /** For a method that may wait for a table's first row. It refuses only a name with the wrong write rule. */
 export function assertNoOtherRule(read: StateReader, table: string): void {
+  assertNotSealed(read, table);
   if (!isKnownTable(read, table) && tableNamedLike(read, table) !== undefined) assertTable(read, table);
 }
 

@@ -16,8 +16,6 @@ it("shows a row to the circle's people, and stores only its plain fields readabl
   expect(await ben.read({ table: STORED_NOTES })).toEqual({
     a: { rank: 1, text: { $sealed: expect.stringMatching(/^[\w-]{104}$/) } },
   });
-  const explained = ben.store.state!.explain(Buffer.from(`${STORED_NOTES}/a/text`));
-  expect(Buffer.from(explained.heads[0]!.value!).toString()).toContain("$sealed");
   await expect(eve.write({ kind: DELETE })).rejects.toMatchObject({ code: "permission-denied" });
 });
 

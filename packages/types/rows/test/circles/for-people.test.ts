@@ -1,0 +1,56 @@
+/** The methods for people and copies know no schema, and must not take a sealed value for data. */
+import { utf8 } from "@lattice/model";
+import { describe, expect, it } from "vitest";
+import { rows } from "../../src/index.ts";
+import { DELETE, INSERT } from "../replicas.ts";
+import { club, firstOf, STORED_NOTES, syncAll } from "./club.ts";
+
+const SECRET = { text: "a planted secret", rank: 1 };
+const table = STORED_NOTES;
+
+describe("a circle's stored name", () => {
+  it("gives its people opened rows, and others an error", async () => {
+    const { ann, ben, cara } = await club();
+    await ben.write({ kind: INSERT, fields: SECRET });
+    await syncAll(ann, ben, cara);
+    const { rows: listed } = await cara.methods.list({ table, where: '{"rank":1}' });
+    const { row } = await cara.methods.get({ table, id: "a" });
+    const { rows: dumped } = await cara.methods.dump({ table });
+    for (const json of [listed[0]!.fields, row!.fields, dumped[0]!])
+      expect(JSON.parse(json)).toMatchObject(SECRET);
+    await expect(cara.methods.list({ table, where: '{"text":"x"}' })).rejects.toThrow(
+      '"text" of "notes" is sealed',
+    );
+
+    for (const method of ["list", "get", "dump"] as const)
+      await expect(ann.methods[method]({ table, id: "a" })).rejects.toThrow("you are not in the circle");
+  });
+
+  it("is refused by the methods that cannot open it", async () => {
+    const { ben } = await club();
+    await ben.write({ kind: INSERT, fields: SECRET });
+    const calls = [
+      () => ben.methods.fields({ table }),
+      () => ben.methods.conflicts({ table }),
+      () => ben.methods.update({ table, id: "a", fields: '{"text":"plain"}' }),
+      () => ben.methods.load({ table, rows: ['{"text":"plain"}'], new: true, dryRun: true }),
+      () => firstOf(ben.methods.watch({ table })),
+      () => firstOf(ben.methods.changes({ table })),
+      async () => ben.store.state!.explain(utf8(`${table}/a/text`)),
+    ];
+    for (const call of calls) await expect(call()).rejects.toThrow("only an app can write");
+    expect((await ben.methods.tables({})).tables).toEqual([]);
+  });
+});
+
+it("a copy lacks the rows of circles, and says so while there are any", async () => {
+  const { ben } = await club();
+  const { tables } = ben.store.state!;
+  await ben.write({ kind: INSERT, fields: SECRET }, { table: "tasks", kind: INSERT, fields: { title: "t" } });
+  await rows.beforeRecreate!();
+  const written = [...rows.recreate!(tables)].flatMap((op: { rows: { table: string }[] }) => op.rows);
+  expect(written.map((row) => row.table)).toEqual(["tasks"]);
+  expect(rows.notRecreated!(tables)).toBe("1 row in circles");
+  await ben.write({ kind: DELETE });
+  expect(rows.notRecreated!(tables)).toBeUndefined();
+});
