@@ -11,6 +11,7 @@ export interface ProblemData {
   "devices-not-moved": { devices: string };
   "newer-phrase": { team: string; device: string };
   "members-merged": { team: string };
+  "circles-not-moved": { team: string };
   "two-members": { team: string; member: string };
   "keys-remain": { team: string; keys: string };
   "member-without-device": { member: string };

@@ -33,7 +33,7 @@ export const accountBackupCommands: readonly Command[] = [
       { name: "yes", help: "with --bring-teams: confirm that both accounts are yours" },
       {
         name: "force",
-        help: "accept a team that lacks writes which the account knows; with --bring-teams, also a lost old phrase",
+        help: "accept a team that lacks writes which the account knows; with --bring-teams, also a lost old phrase or lost circles",
       },
     ],
     run: async (context, args) =>

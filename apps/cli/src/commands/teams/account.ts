@@ -72,7 +72,7 @@ export const accountCommands: readonly Command[] = [
       PHRASE_FILE_FLAG,
       {
         name: "force",
-        help: "with --bring-teams: go on without the old phrase, or without a sync of the old account",
+        help: "with --bring-teams: go on without the old phrase, a sync of the old account, or your circles",
       },
     ],
     secret: true,
@@ -90,7 +90,7 @@ export const accountCommands: readonly Command[] = [
       { name: "yes", help: "with --bring-teams: confirm that both accounts are yours" },
       {
         name: "force",
-        help: "accept a keeper that lacks writes which the account knows; with --bring-teams, also a lost old phrase",
+        help: "accept a keeper that lacks writes which the account knows; with --bring-teams, also a lost old phrase or lost circles",
       },
     ],
     secret: true,

@@ -4,6 +4,8 @@ import { table } from "./english-problems.ts";
 export const rareProblems = /* @__PURE__ */ table({
   "old-phrase-needed":
     "Enter the old phrase of this browser too. If you have lost it, choose “Continue even if data is lost”.",
+  "circles-not-moved": ({ data }) =>
+    `You are in ${data.team} twice. As one member, you lose the private chats of this account, and an admin must add you to its groups again.`,
   "passkeys-not-moved":
     "Your earlier passkeys lead to the old account. Delete them once all your devices have moved.",
   "phrase-added-late": ({ data }) =>
@@ -11,7 +13,7 @@ export const rareProblems = /* @__PURE__ */ table({
   "team-not-moved": ({ data }) =>
     `Only your earlier account has ${data.team}, so you would stay a member. Leave it on a device that has it.`,
   "copy-incomplete":
-    "This device may not have all entries and files of the team. For a whole copy, try again when others are online.",
+    "This device may not have all entries and files of the team: try again when others are online. Entries that only some members can read are never copied.",
   "only-key": ({ data }) =>
     `Only this device lets you into ${data.team}. After signing out, you need a new invite.`,
   "only-owner": ({ data }) =>

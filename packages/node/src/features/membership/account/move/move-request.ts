@@ -12,7 +12,7 @@ export interface MoveRequest {
    * could not remove it after a theft. Default: the one that is still on this device.
    */
   readonly oldPhrase?: string | undefined;
-  /** Goes on without the old phrase, and with private tables that may be incomplete. */
+  /** Goes on without the old phrase, with private tables that may be incomplete, and without circles. */
   readonly force?: boolean | undefined;
   readonly signal: AbortSignal;
 }

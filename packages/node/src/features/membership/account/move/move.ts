@@ -90,7 +90,7 @@ export class Move {
   }
 
   /** Transfers what the old account has, and ends the move. Returns warnings. */
-  async #finish({ phrase, signal }: MoveRequest): Promise<Reason[]> {
+  async #finish({ phrase, force, signal }: MoveRequest): Promise<Reason[]> {
     const { transferAccount } = await loadRareSteps();
     const own = this.#own;
     const { inventory, people } = own.ports;
@@ -113,7 +113,7 @@ export class Move {
       throw new LatticeError("failed-precondition", text);
     }
     const oldPhrase = oldPhraseOf(move, phrase);
-    const warnings = former ? await transferAccount(own, former, { phrase, oldPhrase, signal }) : [];
+    const warnings = former ? await transferAccount(own, former, { phrase, oldPhrase, force, signal }) : [];
 
     await setPendingMove(inventory, undefined);
     this.#tasks.noteChange();

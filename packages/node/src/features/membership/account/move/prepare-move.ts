@@ -5,6 +5,7 @@
  * the teams and private files, and refuses a move that would lose something. The user can override that with `force`.
  */
 import type { Store } from "@lattice/kernel";
+import { hasCircles } from "@lattice/keyring";
 import { advice, coded, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { isCovered } from "../../people/phrases.ts";
@@ -13,6 +14,9 @@ import type { AccountTasks } from "../background/account-tasks.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { wrongPhrase } from "../phrase-errors.ts";
 import { missingTeams } from "../teams/team-copies.ts";
+import { seniorPhrase } from "./former-phrases.ts";
+import { circlesNotMoved, lostCircles } from "./lost-circles.ts";
+import { actorsOf, mayMerge } from "./merge-persons.ts";
 import { MOVE_UNFINISHED } from "./move-findings.ts";
 import type { MoveOrRenewal } from "./move-request.ts";
 import { fetchPrivateFiles } from "./private-tables.ts";
@@ -47,6 +51,7 @@ export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): 
   // A renewal is a move that replaces a lost phrase, and `force` also says to go on without it.
   const isOldPhraseLost = isRenewal || force;
   if (oldPhrase === undefined && !isOldPhraseLost) assertInAllTeams(own, phrase);
+  if (oldPhrase !== undefined && force !== true) await assertKeepsCircles(own, { phrase, oldPhrase });
   return missingTeams(own).map(({ name }) => teamStaysBehind(name));
 }
 
@@ -76,6 +81,22 @@ function assertInAllTeams(own: OwnAccount, newPhrase: string): void {
   if (own.teams().every((root) => isCovered(root, publicKey))) return;
   const text = reason`only the phrase of its present account can remove this device from its teams: ${advice("give-former-phrase", "give that phrase too")}, or ${advice("force", "force it")} if it is lost`;
   throw new LatticeError("permission-denied", coded("old-phrase-needed", {}, text));
+}
+
+/** The move merges the user's two persons in a team if it can, and the one that ends takes its circles along. */
+async function assertKeepsCircles(
+  own: OwnAccount,
+  { phrase, oldPhrase }: { readonly phrase: string; readonly oldPhrase: string },
+): Promise<void> {
+  for (const root of own.teams().filter(hasCircles)) {
+    const [target] = actorsOf(root, phrase, own.ports);
+    const [source] = actorsOf(root, seniorPhrase(own.notes, root, oldPhrase), own.ports);
+    const losses =
+      target && source && mayMerge(root, { source, target }) && (await lostCircles(root, target.key));
+    if (!losses) continue;
+    const text = reason`${losses}: export your data first, and then ${advice("force", "force it")}`;
+    throw new LatticeError("failed-precondition", circlesNotMoved(root, text));
+  }
 }
 
 function mayLackData(own: OwnAccount, account: Store): LatticeError {

@@ -15,16 +15,21 @@ import type { OwnAccount } from "../own-account.ts";
 import { listTeam } from "../teams/team-listing.ts";
 import { hasWords, sealFormerPhrase, seniorPhrase, withFormerPhrases } from "./former-phrases.ts";
 import { linkFormerAccount } from "./link-former-account.ts";
+import { circlesNotMoved, lostCircles } from "./lost-circles.ts";
 import { actorsOf, mayMerge, mergePersons, twoMembers } from "./merge-persons.ts";
 import { moveWarnings } from "./move-warnings.ts";
 import type { MoveRequest } from "./move-request.ts";
 import { copyPrivateTables, hasOnlyTables } from "./private-tables.ts";
 
+interface TeamRequest extends Pick<MoveRequest, "force"> {
+  readonly newPhrase: string;
+}
+
 /** Returns warnings. */
 export async function transferAccount(
   own: OwnAccount,
   former: Store,
-  { phrase, oldPhrase, signal }: MoveRequest,
+  { phrase, oldPhrase, force, signal }: MoveRequest,
 ): Promise<Reason[]> {
   const formerNotes = own.notesOf(former);
   // The teams sync first, so that they show whether the new phrase is in them already. The move goes on if that fails.
@@ -39,7 +44,8 @@ export async function transferAccount(
     if (listed.isGone || isAddedByRemovedDevice(listed)) continue;
     const root = own.storeOf(listed.genesisHash);
     // A team of which this device has no copy, or is not a member, stays in the former account.
-    if (root && own.isActive(root)) warnings.push(...(await transferTeam(own, root, phrase)));
+    if (root && own.isActive(root))
+      warnings.push(...(await transferTeam(own, root, { newPhrase: phrase, force })));
   }
 
   warnings.push(...(await copyPrivateTables(own, former, signal)));
@@ -69,13 +75,13 @@ async function transferPhrases(own: OwnAccount, formerNotes: Notes, oldPhrase?: 
 }
 
 /** Gives this device's person in a team the new phrase, and lists the team in the new account. Returns warnings. */
-async function transferTeam(own: OwnAccount, root: Store, newPhrase: string): Promise<Reason[]> {
+async function transferTeam(own: OwnAccount, root: Store, request: TeamRequest): Promise<Reason[]> {
   let warnings: Reason[] = [];
   // `target` is the new phrase's recovery key in this team. If there is none, `cover` adds one to this device's person.
   // If the team does not allow that, it is listed anyway, and a finding says that the phrase does not cover it.
-  const [target] = actorsOf(root, newPhrase, own.ports);
+  const [target] = actorsOf(root, request.newPhrase, own.ports);
   if (target === undefined) await own.ports.people.cover(root);
-  else if (!isOwnPerson(root, target.key)) warnings = await joinPerson(own, root, { target, newPhrase });
+  else if (!isOwnPerson(root, target.key)) warnings = await joinPerson(own, root, { ...request, target });
   // This node admits the new account's other devices to the team in the background.
   await listTeam(own, root, own.devices);
   return warnings;
@@ -87,13 +93,18 @@ async function transferTeam(own: OwnAccount, root: Store, newPhrase: string): Pr
 async function joinPerson(
   own: OwnAccount,
   root: Store,
-  { target, newPhrase }: { readonly target: Actor; readonly newPhrase: string },
+  { target, newPhrase, force }: TeamRequest & { readonly target: Actor },
 ): Promise<Reason[]> {
   const { ports } = own;
+  // `prepareMove` has refused such a loss already, unless the circle has only arrived since.
+  const losses = await lostCircles(root, target.key);
   // `source` should be a recovery key of this device's person, opened by an old phrase. Without the words of one, it is
   // the target's key again, which `mayMerge` refuses.
   const source = actorsOf(root, seniorPhrase(own.notes, root, newPhrase), ports)[0]!;
-  if (mayMerge(root, { source, target })) return await mergePersons(root, { source, target }, ports);
+  if ((losses === undefined || force === true) && mayMerge(root, { source, target })) {
+    const warnings = await mergePersons(root, { source, target }, ports);
+    return losses === undefined ? warnings : [...warnings, circlesNotMoved(root, losses)];
+  }
 
   // The two persons stay two, so this device's person gets the new phrase as well.
   const warning = twoMembers(root, root.author);

@@ -1,0 +1,31 @@
+/**
+ * The circles that a user loses when two of their persons in a team become one (circles.md). A circle names persons, so
+ * it does not follow the device.
+ */
+import type { Store } from "@lattice/kernel";
+import { usedCirclesOf } from "@lattice/keyring";
+import { coded, counted, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
+import { teamName } from "../../../../stores/store-name.ts";
+
+/** Says what this device loses if it moves to the person of the key `target`. Undefined if that is nothing. */
+export async function lostCircles(root: Store, target: PubKey): Promise<Reason | undefined> {
+  const circles = await usedCirclesOf(root);
+  const person = root.system.personOf(target);
+  const lost = (circles?.visible() ?? []).filter(
+    (circle) => circle.isInside() && !circle.view.people.some((each) => equalBytes(each, person)),
+  );
+  if (lost.length === 0) return undefined;
+
+  const names = lost.flatMap(({ address }) => ("name" in address ? `"${address.name}"` : []));
+  const listCount = lost.length - names.length;
+  const losses = [
+    ...(listCount > 0 ? [`you lose ${counted(listCount, "circle")} with fixed people for good`] : []),
+    ...(names.length > 0 ? [`an admin must add you to ${names.join(", ")} again`] : []),
+  ];
+  const team = teamName(root);
+  return reason`your two members of "${team}" become one, so ${losses.join(", and ")}`;
+}
+
+export function circlesNotMoved(root: Store, text: Reason): Reason {
+  return coded("circles-not-moved", { team: teamName(root) }, text);
+}
