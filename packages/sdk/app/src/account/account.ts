@@ -184,8 +184,8 @@ export interface Account<Schema extends AppSchema = AppSchema> {
    */
   readonly save: (options?: Forced & { readonly token?: string | undefined }) => Promise<Problem[]>;
   /**
-   * Returns a ZIP file with all rows and files of all teams and of the private tables. Throws if some cannot be
-   * fetched, unless `force` is set.
+   * Returns a ZIP file with all rows and files of all teams and of the private tables, except other people's circles.
+   * Throws if some cannot be fetched, unless `force` is set.
    */
   readonly export: (options?: Omit<Forced, "phrase">) => Promise<Blob>;
   /**

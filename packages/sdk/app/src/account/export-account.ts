@@ -7,11 +7,12 @@
  *   FOLDER/TABLE.jsonl                one row a line; a rich text is plain text, a file field has the file's path, and
  *                                     `$conflicts` has the other values of concurrent writes
  *   FOLDER/files/HASH/NAME            the content of a file
+ *   FOLDER/circles/NAME/TABLE.jsonl   the rows of one of the person's own circles
  *   FOLDER/STORE.json                 the value of a store with one of the app's JSON types
  *
  * The export throws if a team, rows or a file are not available. With `force`, it lists them in `leftOut` of
- * `account.json` instead. Stores of other types, and teams that have removed the person, cannot be exported, and are
- * always listed there.
+ * `account.json` instead. Stores of other types, teams and circles that have removed the person, and lost rows of
+ * circles cannot be exported, and are always listed there.
  */
 import {
   Handle,
@@ -24,11 +25,13 @@ import {
   type TeamInfo,
 } from "@lattice/handle";
 import { advice, coded, LatticeError, reason, reasonOf, toHex, utf8 } from "@lattice/model";
+import { parseStoredCircleTable } from "@lattice/rows/circles";
 import type { RowsClient, rowsV1 } from "@lattice/rows/client";
 import { isJsonStoreType, type StoreType } from "@lattice/store";
 import { rowsService } from "../rows-service.ts";
 import { tablesStoreOf } from "../tables-store.ts";
 import { withCalls } from "./device-calls.ts";
+import { firstOf, ownCircles, type OwnCircle } from "./export-circles.ts";
 import { ZipFile } from "./zip-file.ts";
 
 interface ExportOptions {
@@ -87,7 +90,7 @@ class Export {
     const summaryPath = this.#zip.reserve("account.json");
     const privateFolder = this.#zip.reserve("private");
 
-    const status = await currentStatus(calls, signal);
+    const status = await firstOf(calls.stream("watchAccount", undefined, { signal }), signal);
     const stores = await calls.request("list", undefined, { signal });
     this.#stores = stores.filter(({ isDestroyed }) => !isDestroyed);
 
@@ -156,11 +159,45 @@ class Export {
     const tablesStore = await tablesStoreOf(root, { signal });
     try {
       await this.#addTables(tablesStore, folder);
+      const own = await ownCircles({ root, tablesStore }, { signal }).catch((error: unknown) =>
+        this.#leaveOut(`the circles in ${folder}`, error),
+      );
+      const circles = await this.#addCircles(tablesStore, own ?? [], folder);
       await this.#addChildren(root.id, { folder, tablesId: tablesStore.id });
+      return {
+        id: root.id,
+        name: root.name,
+        role: ownRole,
+        folder,
+        members,
+        ...(circles.length > 0 && { circles }),
+      };
     } finally {
       if (tablesStore !== root) await tablesStore.close();
     }
-    return { id: root.id, name: root.name, role: ownRole, folder, members };
+  }
+
+  /** Returns the entries for `account.json`. */
+  async #addCircles(
+    store: StoreHandle<RowsClient>,
+    circles: readonly OwnCircle[],
+    teamFolder: string,
+  ): Promise<object[]> {
+    const parent = this.#zip.reserve("circles", { folder: teamFolder });
+    const entries: object[] = [];
+    for (const { label, people, access, tables } of circles) {
+      const what = `${tables.length > 0 ? "some" : "the"} rows of the circle "${label}" in ${teamFolder}`;
+      // Only a key that somebody still has can arrive later.
+      if (access === "waiting")
+        this.#leaveOut(what, new LatticeError("unavailable", "this device lacks a key of that circle"));
+      else if (access !== "open") this.#leftOut.push(what);
+      if (tables.length === 0) continue;
+
+      const folder = this.#zip.reserve(label, { folder: parent });
+      await this.#addRows(store, tables, folder);
+      entries.push({ name: label, people, access, folder });
+    }
+    return entries;
   }
 
   /** Returns the id of the account's root. */
@@ -216,12 +253,23 @@ class Export {
     const { signal } = this.#options;
     await this.#sync(store, `some rows in ${folder}`);
 
-    // The type of a client's options does not allow `signal: undefined`. The same holds in `#addChildren`.
+    // The type of a client's options does not allow `signal: undefined`. The same holds in the other methods.
+    const { tables } = await store.client.tables({}, signal && { signal });
+    // A node of release 0.5 lists the sealed tables of circles too.
+    const ordinary = tables.filter(({ name }) => parseStoredCircleTable(name) === undefined);
+    await this.#addRows(
+      store,
+      ordinary.map(({ name }) => ({ name, stored: name })),
+      folder,
+    );
+  }
+
+  async #addRows(store: StoreHandle<RowsClient>, tables: OwnCircle["tables"], folder: string): Promise<void> {
+    const { signal } = this.#options;
     const callOptions = signal && { signal };
     const pendingFiles: PendingFile[] = [];
-    const { tables } = await store.client.tables({}, callOptions);
-    for (const { name: table } of tables) {
-      const entry = this.#zip.add(this.#zip.reserve(`${table}.jsonl`, { folder }));
+    for (const { name, stored: table } of tables) {
+      const entry = this.#zip.add(this.#zip.reserve(`${name}.jsonl`, { folder }));
       // An empty cursor asks for the first page, and in a reply it marks the last one.
       let cursor: Uint8Array = new Uint8Array(0);
       do {
@@ -309,14 +357,6 @@ class Export {
       );
     this.#leftOut.push(what);
   }
-}
-
-/** The node only offers a watch, so this takes its first value. The stream ends without one if the signal aborts. */
-async function currentStatus(calls: Calls, signal: AbortSignal | undefined): Promise<AccountStatus> {
-  let status: AccountStatus | undefined;
-  for await (status of calls.stream("watchAccount", undefined, { signal })) break;
-  signal?.throwIfAborted();
-  return status!;
 }
 
 function endEntry(entry: ReturnType<ZipFile["add"]>): void {
