@@ -21,6 +21,11 @@ export const restoreCommand: Command = {
   flags: [
     { name: "dry-run", help: "only show what would change" },
     { name: "yes", help: "confirm it; otherwise it only says how many keys it would change" },
+    {
+      name: "circle",
+      value: "NAME",
+      help: "restore the rows of your circle with this name, or with these people",
+    },
   ],
   run: restore,
 };
@@ -46,7 +51,8 @@ async function restore(context: Context, args: CommandArguments): Promise<void> 
   if (word !== undefined && prefix.length === 0)
     throw new UsageError("PREFIX is empty; leave it out to restore all keys");
   const dryRun = args.has("dry-run") || !args.has("yes");
-  const request = { store: storeKey(await context.store()), atMs: BigInt(atMs), prefix, dryRun };
+  const store = storeKey(await context.store());
+  const request = { store, atMs: BigInt(atMs), prefix: await inCircle(context, args, prefix), dryRun };
   const noun = await nounOf(context);
   const reply = await (await context.client()).store.restore(request, { signal }).catch(explainOldNode);
   const { countsText, missingFilesText, restoreLines } = await import("../print/restore.ts");
@@ -61,6 +67,13 @@ async function restore(context: Context, args: CommandArguments): Promise<void> 
   if (dryRun && changeCountOf(reply) > 0) output.note("nothing has changed yet");
   if (reply.undoMs > 0n)
     output.note(`to undo this, restore the time ${new Date(Number(reply.undoMs)).toISOString()}`);
+}
+
+async function inCircle(context: Context, args: CommandArguments, prefix: Uint8Array): Promise<Uint8Array> {
+  const word = args.value("circle");
+  if (word === undefined) return prefix;
+  const { chooseCircle } = await import("../session/circle-flag.ts");
+  return Buffer.concat([Buffer.from((await chooseCircle(context, word)).prefix), prefix]);
 }
 
 async function revert(context: Context, args: CommandArguments): Promise<void> {

@@ -29,6 +29,11 @@ export const transferCommands: readonly Command[] = [
       { name: "accept-incomplete", help: "signed: succeed even if the export lacks a child store or a file" },
       { name: "prefix", value: "TEXT", help: "JSON Lines, CSV: only keys that start with TEXT" },
       TABLE,
+      {
+        name: "circle",
+        value: "NAME",
+        help: "JSON Lines, CSV: take the table from your circle with this name, or with these people",
+      },
       { name: "bare", help: "CSV: do not guard cells that a spreadsheet would run as formulas" },
       { name: "force", help: "replace FILE if it exists" },
     ],

@@ -20,6 +20,7 @@ import { checkFlags, namedFormat, type Format } from "./format.ts";
 import { InputFile } from "./input-file.ts";
 import { KeyValueStore } from "./key-value-store.ts";
 import { StoreCalls } from "./store-calls.ts";
+import { circleTable } from "./tables/circle-table.ts";
 import { Table } from "./tables/table.ts";
 import { tableParts } from "./tables/write-rows.ts";
 import { explainOldNode } from "../compat/old-node.ts";
@@ -115,7 +116,9 @@ async function writeExport(
 async function contentOf(context: Context, args: CommandArguments, format: Format): Promise<Content> {
   if (format === "lattice") return { parts: signedParts(context, args), noun: "write" };
   const calls = await StoreCalls.open(context);
-  const table = Table.find(calls, args, args.text("file"));
+  const named = Table.find(calls, args, args.text("file"));
+  const word = args.value("circle");
+  const table = named && word !== undefined ? await circleTable(context, named, { calls, word }) : named;
   return table === undefined
     ? { parts: keyParts(context, new KeyValueStore(calls), { args, format }), noun: "key" }
     : { parts: tableParts(context, table, { args, format }), noun: "row" };

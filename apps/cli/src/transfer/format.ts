@@ -34,6 +34,7 @@ const SPECIAL_FLAGS: readonly { flags: readonly string[]; formats: readonly Form
       "skip-invalid",
       "restart",
       "table",
+      "circle",
       "new",
       "add-all",
       "delete-others",

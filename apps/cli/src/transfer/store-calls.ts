@@ -107,6 +107,14 @@ export class StoreCalls {
     this.#hasWarned ||= warnings.length > 0;
     return reply.fromBinary(message);
   }
+
+  async firstEvent({ rpc, request, reply }: StoreMethod, fields: Record<string, unknown>): Promise<object> {
+    const { client, signal } = this.#context;
+    const call = { store: this.id, method: rpc, message: request.toBinary(request.create(fields as never)) };
+    for await (const { message } of (await client()).dynamic.subscribe(call, { signal }))
+      return reply.fromBinary(message);
+    throw new LatticeError("cancelled", "the call was cancelled");
+  }
 }
 
 /** Whether the node has surely written nothing. An error with a count says that it has stopped halfway. */

@@ -82,6 +82,7 @@ const KEY_VALUE_FLAGS = { flags: ["value", "prefix"], stores: "key-value stores"
 const TABLE_FLAGS = {
   flags: [
     "table",
+    "circle",
     "new",
     "text",
     "number",
