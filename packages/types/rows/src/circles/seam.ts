@@ -22,6 +22,7 @@ interface Naming {
 /** The ordinary method, which the code for circles takes as its last argument. */
 type MethodOf<Name extends keyof RowsInCircles> =
   Parameters<RowsInCircles[Name]> extends [...unknown[], infer Method] ? Method : never;
+// oxlint-disable-next-line typescript/no-explicit-any -- `MethodOf` checks each method where it is attached.
 type AnyMethod = (context: any, request: any, ...rest: any[]) => any;
 
 const importCircles = retryableImport(() => import("./rows-in-circles.ts"));

@@ -58,7 +58,7 @@ export function whenAllReady(context: Context, circles: readonly Circle[]): Prom
     }
   } catch (error) {
     // The keys that have begun must not fail unheard.
-    waits.push(Promise.reject(error as Error));
+    waits.push(Promise.reject(error));
   }
   // The pause ends only when the store itself can be written again.
   return waits.length === 0 ? undefined : Promise.all(waits).then(() => context.pause?.());

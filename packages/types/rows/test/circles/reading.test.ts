@@ -135,7 +135,7 @@ it("hides the rows below a deleted parent, and leaves the graphs of ordinary tab
   const ordinary = [{ table: "t", field: "topic", parent: "t" }];
   await ben.methods.countRelated({ table: "t", relations: ordinary });
   const graphKeys = () =>
-    [...(ben.store.state!.parts.queryContext.cached(graphs as never) as Map<string, unknown>)].map(
+    [...ben.store.state!.parts.queryContext.cached<Map<string, unknown>>(graphs as never)].map(
       ([key]) => key,
     );
   for (let at = 0; at <= GRAPH_COUNT_MAX; at++) {

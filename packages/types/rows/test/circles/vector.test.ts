@@ -20,10 +20,10 @@ const vector = JSON.parse(readFileSync(new URL("vector.json", import.meta.url), 
 
 function decoded(log: Log): Offered[] {
   const bytesOf = (text: string) => new Uint8Array(Buffer.from(text, "base64"));
-  return log.map(
-    ([body, signature]) =>
-      ({ body: bytesOf(body), signature: signature === "" ? undefined : bytesOf(signature) }) as Offered,
-  );
+  return log.map(([body, signature]) => ({
+    body: bytesOf(body),
+    signature: signature === "" ? undefined : bytesOf(signature),
+  }));
 }
 
 it("opens the ids, notes and sealed rows of release 0.6", async () => {
