@@ -147,12 +147,22 @@ export class Access {
         `${online.label} has not passed the key of ${value.id} on to ${reading.person.name}`,
       );
     if (!this.#keyIdsOf(reading).some((id) => equalBytes(id, keyIdIn(value.sealed)!)))
-      return "the key's note is not in the root";
+      return this.#causeOfMissingNote(value);
     if (holders.length === 0) return "every device and phrase that had the key is removed";
     if (insiders.some(({ phrase }) => phrase !== undefined)) return "only a phrase has the key";
     return insiders.length > 0
       ? "only an absent device has the key"
       : "only people outside the circle have the key";
+  }
+
+  #causeOfMissingNote({ id, sealed }: SealedValue): string {
+    const team = this.#team;
+    const notes = team.chronicle.notesWithKeyOf(sealed);
+    if (notes.length === 0) throw new Violation("missing key", `no log has ever had the key of ${id}`);
+    const isKept = team.people.some((each) => notes.some((note) => rootOn(team, each)?.log.has(note.id)));
+    return isKept
+      ? "the key's note is only on a device that is shut out"
+      : "the key's note was lost with a disk";
   }
 
   #holdersOf(sealed: Uint8Array): Identity[] {

@@ -86,6 +86,13 @@ export class Chronicle {
     return [...this.ops.values()].filter(({ note }) => note?.oneofKind === "key");
   }
 
+  /** A modified app may have copied the note. */
+  notesWithKeyOf(sealed: Uint8Array): KnownOp[] {
+    return this.keyNotes().filter(
+      ({ note }) => note?.oneofKind === "key" && equalBytes(note.key.id, keyIdIn(sealed)!),
+    );
+  }
+
   #readRoot(person: Person, root: Store): void {
     const ops = Array.from(root.system.opIds(), (id) => this.#opOf(root, id));
     const changes = ops.filter(({ op, note }) =>
@@ -133,9 +140,7 @@ export class Chronicle {
     const value = this.values.get(json);
     const root = rootOn(this.#team, person);
     if (value === undefined || root?.isOpen !== true) return;
-    const isItsKey = ({ note }: KnownOp): boolean =>
-      note?.oneofKind === "key" && equalBytes(note.key.id, keyIdIn(value.sealed)!);
-    if (!this.keyNotes().some((op) => isItsKey(op) && root.log.has(op.id)))
+    if (!this.notesWithKeyOf(value.sealed).some(({ id }) => root.log.has(id)))
       this.#team.trace.count("values that overtook their key");
   }
 

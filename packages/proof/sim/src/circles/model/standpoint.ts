@@ -123,6 +123,6 @@ function removedKeyOf({ author, op: { op } }: KnownOp): string | undefined {
   if (op.oneofKind === "revoke" && op.revoke.role === Role.UNSPECIFIED && op.revoke.isClosing !== true)
     return toHex(op.revoke.member);
   if (op.oneofKind === "stepDown" && op.stepDown.role === Role.UNSPECIFIED)
-    return toHex(op.stepDown.member.length > 0 ? (op.stepDown.member) : author);
+    return toHex(op.stepDown.member.length > 0 ? op.stepDown.member : author);
   return undefined;
 }
