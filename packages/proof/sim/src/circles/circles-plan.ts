@@ -7,7 +7,7 @@ const ANN = 0;
 const BEN = 1;
 const CARA = 2;
 const DAN = 3;
-export const USER_COUNT = 4;
+const USER_COUNT = 4;
 
 /** A name, or the users of a list. */
 export const CIRCLES: readonly (string | readonly number[])[] = [
