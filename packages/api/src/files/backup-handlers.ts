@@ -35,6 +35,9 @@ export function backupHandlers(node: Node): BackupHandlers {
   };
 }
 
+const KEYS_DUE =
+  "a phrase may not open all circles in this export, because this node has yet to pass some keys on: sync, and export again";
+
 async function* exportParts(
   node: Node,
   { store, ...options }: daemon.ExportRequest,
@@ -42,8 +45,12 @@ async function* exportParts(
 ): AsyncIterable<Partial<daemon.ExportPart>> {
   await node.noticeClock();
   await node.whenSwitched(store);
+  // A new phrase opens the circles in the file only if their keys have been passed on to it.
+  const hasSharedKeys = await node.offerCircleKeys(node.rootOf(node.open(store)));
+  await node.whenSwitched(store);
   const top = node.open(store);
   const begun = await node.exporter.begin(top, { ...options, signal });
+  if (!hasSharedKeys) begun.warnings.push(KEYS_DUE);
   const { header, parts, assertNotSwitched } = begun;
   try {
     for await (const part of fileParts(begun, { since: options.since, signal })) {

@@ -75,6 +75,17 @@ describe("passing keys on", () => {
     await club.mesh.until(async () => expect(await opens(phone, hello)).toBe(true));
   });
 
+  it("comes before a signed export, which warns while a key is due", async () => {
+    const { club, ben, stalled } = await phoneWithoutKey();
+    const warningsOfExport = async () =>
+      (await allOf(ben.client.store.export({ store }))).flatMap(({ warnings }) => warnings);
+    expect(await warningsOfExport()).toEqual([expect.stringContaining("may not open all circles")]);
+    await club.settle();
+    stalled.mockRestore();
+    expect(await warningsOfExport()).toEqual([]);
+    expect((await circlesOn(ben)).withDueKey()).toEqual([]);
+  });
+
   it("comes before a device leaves", async () => {
     const { club, ben, phone, hello, stalled } = await phoneWithoutKey();
     stalled.mockRestore();
