@@ -1,8 +1,8 @@
 /** Finds what an export needs of the caller's circles in one team: their names, their tables, and whether all rows open. */
 import type { StoreHandle } from "@lattice/handle";
-import { idText } from "@lattice/model";
-import { parseStoredCircleTable } from "@lattice/rows/circles";
+import { parseStoredCircleTable, storedCircleTable } from "@lattice/rows/circles";
 import type { RowsClient } from "@lattice/rows/client";
+import { circleIdOf } from "@lattice/store/internal/circles";
 import { addressOf, messageOf } from "../circles/address.ts";
 
 export interface OwnCircle {
@@ -27,14 +27,15 @@ export async function ownCircles(
   { signal }: { readonly signal: AbortSignal | undefined },
 ): Promise<OwnCircle[]> {
   const callOptions = signal && { signal };
-  const { tables } = await tablesStore.client.tables({ prefix: "$" }, callOptions);
-  const inCircles = tables.flatMap(({ name: stored }) => {
-    const table = parseStoredCircleTable(stored);
-    return table === undefined ? [] : { id: idText(table.circleId), name: table.name, stored };
-  });
+  const tablesWith = async (prefix: string): Promise<OwnCircle["tables"]> =>
+    (await tablesStore.client.tables({ prefix }, callOptions)).tables.flatMap(({ name: stored }) => {
+      const table = parseStoredCircleTable(stored);
+      return table === undefined ? [] : { name: table.name, stored };
+    });
   // A node of release 0.5 cannot list circles, and can still export a team that has none.
-  if (inCircles.length === 0) return [];
-  const tablesById = Map.groupBy(inCircles, ({ id }) => id);
+  if ((await tablesWith("$")).length === 0) return [];
+  // The people and keys of circles are in the root. If nobody is reachable, the local copy must do.
+  await root.synced({ wait: false, signal }).catch(() => undefined);
 
   const members = await root.members({ signal });
   const me = members.find(({ isMe }) => isMe)?.person.id;
@@ -44,15 +45,20 @@ export async function ownCircles(
 
   const found: OwnCircle[] = [];
   for (const circle of (await root.operations.listCircles({ signal })).circles) {
-    const { id, name, people, isInside } = circle;
-    if (!tablesById.has(id) || !people.some(({ person }) => person === me)) continue;
-    const request = { circle: messageOf(addressOf(circle)) };
+    const { name, people, isInside } = circle;
+    if (!people.some(({ person }) => person === me)) continue;
+    const address = addressOf(circle);
+    // A list of the tables of all circles has a limit, so each circle gets its own.
+    const tables = await tablesWith(storedCircleTable({ circleId: circleIdOf(address), name: "" }));
+    if (tables.length === 0) continue;
+
+    const request = { circle: messageOf(address) };
     const access = isInside && (await firstOf(tablesStore.client.followAccess(request, callOptions), signal));
     found.push({
       label: name || namesOf(people.filter(({ person }) => person !== me)).join(", "),
       people: namesOf(people.filter(({ isPresent }) => isPresent)),
       access: access ? access.state : "outside",
-      tables: isInside ? tablesById.get(id)! : [],
+      tables: isInside ? tables : [],
     });
   }
   return found;
