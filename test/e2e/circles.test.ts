@@ -117,7 +117,7 @@ it("keeps sealed values out of the command's output, and lets a circle's people 
     const { out, err } = await admin.run(line.split(" "));
     expect(out + err, line).not.toMatch(/\$sealed|\$[\w-]{22}:/);
   }
-  expect(await admin.answer("store", "activity")).toMatch(/Ben.* changed a row in a circle/);
+  expect(await admin.answer("store", "activity")).toMatch(/Ben.* changed notes\/fee in a circle/);
 
   const messages = join(files, "messages.jsonl");
   expect(await fails(admin, "store", "export", messages, "--circle", "board")).toContain(

@@ -182,9 +182,9 @@ export const rows: StoreType<RowsClient> = defineStore({
 function describe({ rows }: RowsOp): Effect[] {
   return rows.map((row) => {
     const action = actionOf(row);
-    // The stored name of a circle's table would tell a reader nothing.
-    if (isCircleTable(row.table)) return { action, subject: "a row in a circle" };
-    const subject = `${shownName(row.table)}/${row.id}`;
+    const name = `${shownName(row.table)}/${row.id}`;
+    // The id of a circle, with which the names of its tables start, would tell a reader nothing.
+    const subject = isCircleTable(row.table) ? `${name.slice(name.indexOf(":") + 1)} in a circle` : name;
     const parts = action === "changed" ? writtenFields(row) : [];
     return parts.length > 0 ? { action, subject, parts } : { action, subject };
   });
