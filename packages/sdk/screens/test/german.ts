@@ -295,6 +295,7 @@ export const german = {
   "devices-not-moved": ({ data }) => `Noch im alten Konto: ${data.devices}.`,
   "newer-phrase": ({ data }) => `${data.device} hat eine neuere Phrase.`,
   "phrase-added-late": ({ data }) => `In ${data.teams} entfernt diese Phrase nur neue Geräte.`,
+  "circle-locked": "Dieses Gerät kann einige Einträge nicht öffnen, die nur wenige Mitglieder lesen dürfen.",
   "circles-not-moved": ({ data }) =>
     `Du bist zweimal in ${data.team}. Als ein Mitglied verlierst du die privaten Chats und Gruppen dieses Kontos.`,
   "members-merged": ({ data }) => `Du warst zweimal in ${data.team} und bist jetzt ein Mitglied.`,
