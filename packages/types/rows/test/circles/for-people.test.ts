@@ -3,7 +3,7 @@ import { utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import { rows } from "../../src/index.ts";
 import { DELETE, INSERT } from "../replicas.ts";
-import { club, firstOf, STORED_NOTES, syncAll } from "./club.ts";
+import { BOARD, club, firstOf, STORED_NOTES, syncAll, tableIn } from "./club.ts";
 
 const SECRET = { text: "a planted secret", rank: 1 };
 const table = STORED_NOTES;
@@ -41,6 +41,20 @@ describe("a circle's stored name", () => {
     for (const call of calls) await expect(call()).rejects.toThrow("only an app can write");
     expect((await ben.methods.tables({})).tables).toEqual([]);
   });
+});
+
+it("more than a thousand tables of circles crowd no other out of the list", async () => {
+  const { ann, ben } = await club();
+  for (const start of [0, 400, 800]) {
+    const names = Array.from({ length: 400 }, (_, at) => `notes${start + at}`);
+    await ben.write(
+      ...names.map((name) => ({ table: tableIn(BOARD, { name }), kind: INSERT, fields: SECRET })),
+    );
+  }
+  await ben.write({ table: "tasks", kind: INSERT, fields: { title: "t" } });
+  await syncAll(ann, ben);
+  expect((await ann.methods.tables({})).tables.map(({ name }) => name)).toEqual(["tasks"]);
+  expect(rows.notRecreated!(ann.store.state!.tables)).toMatch(/^1,?200 rows in circles$/);
 });
 
 it("a copy lacks the rows of circles, and says so while there are any", async () => {
