@@ -17,8 +17,8 @@ const FORBIDDEN_LETTER = /[\p{Cc}\p{Cs}\uFEFF]/u;
 
 /** Starts the name under which an app uses a circle's table; see circles/open-name.ts. */
 export const OPEN_NAME_MARK = "\x1e";
-/** The last letter of an id has only two bits. */
-const CIRCLE_TABLE = /^\$[\w-]{21}[AQgw]:/;
+/** The last letter of an id has only two bits. A name must follow, and not just a write rule. */
+const CIRCLE_TABLE = /^\$[\w-]{21}[AQgw]:\P{Cc}/u;
 
 /** Whether this is the stored name of a circle's table; see circles/stored-name.ts. */
 export function isCircleTable(table: string): boolean {

@@ -111,3 +111,12 @@ it("lists no forged row in the trash, and reads on to the limit", async () => {
   expect(rows.map(({ row }) => row!.fields)).toEqual(['{"rank":2,"text":"old"}']);
   expect((await eve.methods.trash({ table: NOTES })).rows).toEqual([]);
 });
+
+it("exports every listed table, although a forger has written one without a name", async () => {
+  const { ben, eve } = await withTwoNotes();
+  await eve.forge({ table: STORED_NOTES.replace("notes", ""), birth });
+  await ben.pull(eve);
+  const { tables } = await ben.methods.tables({ prefix: "$" });
+  const dumps = await Promise.all(tables.map(({ name }) => ben.methods.dump({ table: name })));
+  expect(dumps.map(({ rows }) => rows.length)).toEqual([1, 2]);
+});
