@@ -33,6 +33,8 @@ export interface Circle {
   counts(author: Uint8Array): boolean;
   /** Changes whenever `isInside`, `open` or `lacksKeyOf` may give other results. */
   version(): string;
+  /** Changes less often: only with `isInside`, or if a value that has opened may no longer open. */
+  accessVersion(): string;
 
   /**
    * Undefined if `seal` can be called now. Otherwise it gets a key, and the caller must ask again afterwards. Throws or

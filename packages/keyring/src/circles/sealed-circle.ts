@@ -91,8 +91,13 @@ export class SealedCircle implements Circle {
   }
 
   version(): string {
-    const { root, view, isInside } = this.#current;
-    return [root.lossCount, isInside, toHex(view.basis), view.offers.length, this.#missing.size].join();
+    const { view } = this.#current;
+    return [this.accessVersion(), toHex(view.basis), view.offers.length, this.#missing.size].join();
+  }
+
+  accessVersion(): string {
+    const { root, isInside } = this.#current;
+    return [root.lossCount, isInside].join();
   }
 
   whenReady(): Promise<void> | undefined {

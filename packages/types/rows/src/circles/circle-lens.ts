@@ -15,6 +15,7 @@ import type { Lens, RowReader, WrittenRow } from "../state/lens.ts";
 import { StoredRow, versionsOf } from "../state/stored-row.ts";
 import { textFieldsOf } from "../text/document-name.ts";
 import { writesValues } from "../write/submit.ts";
+import { noteHidden } from "./circle-watch.ts";
 import { needsMissingKey, openValue, type WrittenValue } from "./sealed-value.ts";
 
 export function withLenses(stored: StateReader, lensOf: (table: string) => Lens | undefined): RowReader {
@@ -45,18 +46,18 @@ export class CircleLens implements Lens {
   }
 
   openWrite(write: RowWrite, author: Uint8Array): RowWrite | undefined {
-    const isForged = writesValues(write) && !this.circle.counts(author);
+    const isForged = writesValues(write) && !this.#counts(author);
     if (isForged || write.texts.length > 0) return undefined;
     if (new StoredRow(this.#read, write).existence === undefined) return undefined;
     return this.openCells(write, author);
   }
 
   hides(row: WrittenRow): boolean {
-    if (!this.circle.isInside() || !this.circle.counts(row.origin.author) || row.isCropped) return true;
+    if (!this.circle.isInside() || !this.#counts(row.origin.author) || row.isCropped) return true;
     return row.sets.keys().some((field) => field !== SEEN_FIELD) || textFieldsOf(this.#read, row).length > 0;
   }
 
-  /** Undefined if any of them does not open. */
+  /** Undefined if any cell does not open. */
   openCells(write: RowWrite, author: Uint8Array): RowWrite | undefined {
     const openCell = (cell: CellWrite): CellWrite | undefined => {
       const { field, element, value: content, file } = cell;
@@ -69,12 +70,20 @@ export class CircleLens implements Lens {
   }
 
   protected open(place: ValuePlace, value: WrittenValue): string | undefined {
-    return openValue(this.circle, place, value);
+    const content = openValue(this.circle, place, value);
+    if (content === undefined) noteHidden(this.circle);
+    return content;
   }
 
-  /** Takes the write of an element or a file. */
+  /** Whether the write of an element or a file may show. */
   protected keeps(cell: CellWrite): boolean {
     return isRemovalOrMark(cell);
+  }
+
+  #counts(author: Uint8Array): boolean {
+    const counts = this.circle.counts(author);
+    if (!counts) noteHidden(this.circle);
+    return counts;
   }
 
   #openHead({ table, id }: RowName, field: string, head: Head): Head | undefined {

@@ -1,10 +1,12 @@
 /** The streams for requests that name circles. Each takes the ordinary method last. */
-import { sha256Parts, utf8 } from "@lattice/model";
+import { concatBytes } from "@lattice/model";
 import type { Context } from "../follow/change-tracker.ts";
 import { FollowEvent } from "../gen/lattice/rows/v1/rows.ts";
 import type * as v1 from "../gen/lattice/rows/v1/rows.ts";
+import type { FeedRequest } from "../news/changes.ts";
+import { CircleWatch, STAMP_BYTES } from "./circle-watch.ts";
 import { circlesOf, OpenTables } from "./open-tables.ts";
-import { changesWithGaps, stamped, stampsOf, unstamped, versionOfAll } from "./version-gaps.ts";
+import { changesUntilOutdated, WatchedCircles } from "./watched-circles.ts";
 
 type Stream<Request, Event> = (
   context: Context,
@@ -24,16 +26,16 @@ export function followInCircles(
       queries: request.queries.map((query) => tables.storedQuery(query)),
       relations: tables.storedRelations(request.relations),
     };
-    const stamps = stampsOf(tables.circles);
-    const since = unstamped(request.since, stamps);
+    const watched = new WatchedCircles(context, tables);
+    const since = watched.unstamped(request.since);
     if (since === undefined) return yield FollowEvent.create({ isFirst: true, isGap: true });
 
-    for await (const event of follow(streamContext(context, tables), { ...stored, since }, signal)) {
+    for await (const event of follow(watched.streamContext(), { ...stored, since }, signal)) {
       const changes = event.changes
         .filter(({ table }) => isReadable(tables, table))
         .map((change) => ({ ...change, table: tables.openName(change.table) }));
       const endsStep = event.position.length > 0;
-      yield { ...event, changes, position: endsStep ? stamped(event.position, stamps) : event.position };
+      yield { ...event, changes, position: endsStep ? watched.stamped(event.position) : event.position };
     }
   });
 }
@@ -48,7 +50,7 @@ export function summaryInCircles<Request extends v1.TotalsRequest | v1.UnreadReq
   return withTables(context, (tables) => {
     const stored = tables.storedQuery(request);
     const relations = tables.storedRelationsAbove(stored.table, request.relations);
-    return follow(streamContext(context, tables), { ...stored, relations }, signal);
+    return follow(new WatchedCircles(context, tables).streamContext(), { ...stored, relations }, signal);
   });
 }
 
@@ -60,7 +62,8 @@ export function orphansInCircles(
 ): AsyncIterable<v1.OrphanList> {
   return withTables(context, async function* (tables) {
     const relations = tables.storedRelations(request.relations);
-    for await (const list of follow(streamContext(context, tables), { relations }, signal)) {
+    const watched = new WatchedCircles(context, tables);
+    for await (const list of follow(watched.streamContext(), { relations }, signal)) {
       const orphans = list.orphans.map((orphan) => ({
         ...orphan,
         table: tables.openName(orphan.table),
@@ -71,28 +74,47 @@ export function orphansInCircles(
   });
 }
 
-/** Another version of the circle counts as another past, and so causes a reset. */
+/**
+ * A cursor ends with the circle's stamp, and an outdated one causes a reset. A running feed resumes from its last cursor
+ * when its rows are outdated. So it needs no reset if it has sent nothing while a row was hidden.
+ */
 export function changesInCircles(
   context: Context,
   request: v1.ChangesRequest,
   signal: AbortSignal,
-  changes: Stream<v1.ChangesRequest, v1.ChangesEvent>,
+  changes: Stream<FeedRequest, v1.ChangesEvent>,
 ): AsyncIterable<v1.ChangesEvent> {
   return withTables(context, async function* (tables) {
     const table = tables.storedName(request.table);
     const relations = tables.storedRelationsAbove(table, request.relations);
     const circle = tables.find(table)?.circle;
-    const feedContext = { ...streamContext(context, tables) };
-    const { appliedWrites } = context;
-    if (appliedWrites !== undefined && circle !== undefined)
-      feedContext.appliedWrites = () => {
-        const applied = appliedWrites();
-        return { ...applied, pastDigest: sha256Parts(applied.pastDigest, utf8(versionOfAll([circle]))) };
-      };
+    if (circle === undefined)
+      return yield* changes(tables.contextFor(context), { ...request, relations }, signal);
 
-    for await (const event of changes(feedContext, { ...request, table, relations }, signal))
-      yield isReadable(tables, table) ? event : { ...event, deleted: [] };
+    let { resume } = request;
+    let rested: Promise<void> | undefined;
+    while (!signal.aborted) {
+      const watch = new CircleWatch(circle);
+      const feedContext: Context = {
+        ...tables.contextFor(context),
+        changes: (ended) => changesUntilOutdated(context, { tables, watches: [watch] }, ended),
+        rest: async (ms) => await (rested = context.rest?.(ms)),
+      };
+      const stored = { ...request, table, relations, ...cursorIn(resume, watch) };
+      for await (const event of changes(feedContext, stored, signal)) {
+        resume = concatBytes(event.resume, watch.stamp());
+        yield { ...event, resume, deleted: circle.isInside() ? event.deleted : [] };
+      }
+      if (!request.follow || signal.aborted || !watch.isOutdated()) return;
+      await rested;
+    }
   });
+}
+
+/** The feed itself refuses a cursor that is too short. */
+function cursorIn(stamped: Uint8Array, watch: CircleWatch): Pick<FeedRequest, "resume" | "isOutdated"> {
+  if (stamped.length <= STAMP_BYTES) return { resume: stamped };
+  return { resume: stamped.slice(0, -STAMP_BYTES), isOutdated: !watch.resumes(stamped.slice(-STAMP_BYTES)) };
 }
 
 async function* withTables<Event>(
@@ -107,10 +129,6 @@ async function* withTables<Event>(
   } catch (error) {
     throw tables.reworded(error);
   }
-}
-
-function streamContext(context: Context, tables: OpenTables): Context {
-  return { ...tables.contextFor(context), changes: changesWithGaps(context, tables.all, tables.circles) };
 }
 
 /** To an outsider, each written row would seem deleted. */

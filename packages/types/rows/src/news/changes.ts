@@ -36,9 +36,14 @@ const NO_IDS: ReadonlySet<string> = new Set();
 const REST_MS_PER_ROW = 1;
 const REST_MS_MAX = 60_000;
 
+export interface FeedRequest extends ChangesRequest {
+  /** Forces a reset, because a circle shows other rows than it did at the cursor. */
+  readonly isOutdated?: boolean;
+}
+
 export async function* changes(
   context: Context,
-  request: ChangesRequest,
+  request: FeedRequest,
   signal: AbortSignal,
 ): AsyncIterable<ChangesEvent> {
   const feed = new Feed(context, request);
@@ -63,14 +68,14 @@ class Feed {
   /** The next scan waits for this. */
   rested: Promise<void> | undefined;
   readonly #context: Context;
-  readonly #request: ChangesRequest;
+  readonly #request: FeedRequest;
   readonly #appliedWrites: () => AppliedWrites;
   readonly #store: Uint8Array;
   #cursor: FeedCursor | undefined;
   #moment: Moment | undefined;
   #hasSent = false;
 
-  constructor(context: Context, request: ChangesRequest) {
+  constructor(context: Context, request: FeedRequest) {
     const { table, resume } = request;
     checkStoredName(table);
     if (context.appliedWrites === undefined)
@@ -119,7 +124,8 @@ class Feed {
     const { applied, hidden, end } = (this.#moment = this.#momentOf(allHidden));
     const given = this.#cursor ?? { ...end, clocks: new Map(), tips: new Map() };
     const { since, lacksWrite } = fitted(given, applied, end.clocks);
-    const isReset = lacksWrite || !equalBytes(since.digest, end.digest);
+    const isOutdated = this.#request.isOutdated === true && !this.#hasSent;
+    const isReset = isOutdated || lacksWrite || !equalBytes(since.digest, end.digest);
     return { table, since, end, hidden, isReset, isSilent: fromNow && this.#cursor === undefined };
   }
 

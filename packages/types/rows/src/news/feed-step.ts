@@ -10,6 +10,7 @@ import type { Context } from "../follow/change-tracker.ts";
 import { ChangesEvent } from "../gen/lattice/rows/v1/rows.ts";
 import { ENTRY_WEIGHT, EVENT_ROW_COUNT_MAX, ID_BYTES_MAX, REPLY_BYTES_MAX } from "../limits.ts";
 import { Turn } from "../select/turn.ts";
+import type { RowReader } from "../state/lens.ts";
 import { rowMessage } from "../state/row-message.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { coversAll, coversAny, raiseClock, type Clocks } from "./clocks.ts";
@@ -110,7 +111,7 @@ export class FeedStep {
     const { read } = this.#context;
     const { since, hidden, isReset, isSilent } = this.#plan;
     const lastWrites = lastWritesOf(read, row);
-    if (isReset || isSilent) {
+    if (isSilent || (isReset && !this.#isWithheld(row))) {
       this.#cover(lastWrites);
       this.#cover(birthsOf(read, row));
     }
@@ -119,6 +120,7 @@ export class FeedStep {
   }
 
   #add(row: StoredRow): void {
+    if (this.#isWithheld(row)) return;
     const { read } = this.#context;
     const { since, end, hidden } = this.#plan;
     const births = birthsOf(read, row);
@@ -136,6 +138,15 @@ export class FeedStep {
     const { message, bytes } = rowMessage(read, row);
     (isNew ? this.#event.added : this.#event.changed).push(message);
     this.#bytes += bytes;
+  }
+
+  /** A new row of a circle may wait for its key. The cursor does not pass it, so that it is still new when it opens. */
+  #isWithheld(row: AnyRow): boolean {
+    const read: RowReader = this.#context.read;
+    if (read.lensOf?.(row.table) === undefined) return false;
+    const births = birthsOf(read, row);
+    if (births.size === 0 || coversAny(this.#plan.since.clocks, births)) return false;
+    return (row instanceof StoredRow ? row : new StoredRow(read, row)).existence === undefined;
   }
 
   #cover(writes: Clocks): void {
