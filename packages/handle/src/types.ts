@@ -278,6 +278,8 @@ export interface RestoreResult {
   readonly missingFiles: readonly Uint8Array[];
   /** Restoring this time undoes the restore. Undefined if nothing was written, or if an earlier write has the same millisecond. */
   readonly undoMs: number | undefined;
+  /** Such as that rows of a circle were left out. Absent while a tab of release 0.5 runs the node. */
+  readonly warnings?: readonly string[];
 }
 
 /** A part of a team with rows that only its people can read. */

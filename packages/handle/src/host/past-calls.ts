@@ -1,5 +1,6 @@
 /** Passes the calls of handles on the past of a store to the node's handlers. A page loads this file on first use. */
 import { callAt, restoreStore } from "@lattice/api/internal";
+import { say } from "@lattice/model";
 import type { PastCall, RestoreRequest } from "../calls.ts";
 import type { RestoreResult } from "../types.ts";
 import { openedStore } from "./find-store.ts";
@@ -19,10 +20,11 @@ export async function restore(
 ): Promise<RestoreResult> {
   assertMember(host.node, openedStore(host, request.store));
   const reply = await restoreStore(host.node, { ...request, atMs: BigInt(request.atMs) }, signal);
-  const { undoMs, warnings: _warnings, changes, ...rest } = reply;
+  const { undoMs, warnings, changes, ...rest } = reply;
   return {
     ...rest,
     changes: changes as RestoreResult["changes"],
+    warnings: warnings.map((warning) => say(warning)),
     undoMs: undoMs === 0n ? undefined : Number(undoMs),
   };
 }

@@ -1,12 +1,13 @@
-/** The calls that read or move a whole team: an account's export, a copy, and a move that makes two persons one. */
+/** The calls that read or move a whole team: an account's export, a copy, a restore, and a move that makes two persons one. */
 import { LocalDevice } from "@lattice/handle/host";
 import { kvstore } from "@lattice/kvstore";
 import { rows } from "@lattice/rows";
 import { expect, it, onTestFinished } from "vitest";
 import { Mesh } from "../../../../../test/harness/nodes/mesh.ts";
+import { until } from "../../../../../test/harness/until.ts";
 import { defineApp } from "../../src/index.ts";
 import { codesOf, refusalOf } from "../members/account-scene.ts";
-import { clubTables } from "./club.ts";
+import { clubInMemory, clubTables, texts } from "./club.ts";
 import { textsIn, unzipped } from "./in-folders.ts";
 
 /** Longer than any delay before a device passes keys on. */
@@ -122,4 +123,20 @@ it("needs no force if the person who stays is in all of those circles", async ()
   await settle();
   expect(await textsIn(phone.team.circle("board").tables.notes)).toEqual(["Agenda"]);
   expect(await textsIn(phone.team.circleWith(["ann"]).tables.messages)).toEqual(["Hello"]);
+});
+
+it("warns an outsider who restores a time of the rows that are left out", async () => {
+  const { ben, cara, settled } = await clubInMemory();
+  const { notes } = ben.circle("board").tables;
+  await notes.insert({ id: "a", text: "Agenda" });
+  const thenMs = Date.now() + 1;
+  await until(() => Date.now() > thenMs);
+  await notes.update("a", { text: "Budget" });
+  await settled();
+
+  expect((await cara.tablesStore.restore(thenMs)).warnings).toEqual([
+    "1 row of a circle is left out, because this device cannot open the values: ask somebody in the circle",
+  ]);
+  expect(await ben.tablesStore.restore(thenMs)).toMatchObject({ changedCount: 1, warnings: [] });
+  expect(texts(await notes.list())).toEqual(["Agenda"]);
 });
