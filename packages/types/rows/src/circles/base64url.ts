@@ -1,6 +1,6 @@
 /** Base64url without padding (RFC 4648), in which tables name circles and hold sealed values. Core; no I/O. */
 
-/** A call takes only a limited number of arguments. */
+/** `String.fromCharCode` takes only a limited number of arguments. */
 const CHUNK_BYTES = 4096;
 
 export function toBase64url(bytes: Uint8Array): string {

@@ -12,7 +12,7 @@ import { weightOf } from "../select/table-indexes.ts";
 
 type Cached = QueryContext<RowsOp>["cached"];
 
-/** The graphs whose children are in several circles, or in ordinary tables too, may be large. So they share one pool. */
+/** Names the pool for graphs with children in several circles, or in ordinary tables. They may be large, so they share it. */
 const MIXED = "";
 
 /** By the start of a circle's table names, with the most recently used pool last. */

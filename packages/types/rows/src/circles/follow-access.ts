@@ -52,13 +52,14 @@ export async function* followAccess(
   }
 }
 
-/** It looks for one row that this device cannot read. After the first scan, it checks only the written rows. */
+/** Looks for one row that this device cannot read. After the first scan, it checks only the written rows. */
 class Access {
   readonly #context: Context;
   readonly #circle: Circle;
   #unreadable: RowName | undefined;
-  /** The circle at the last scan. Undefined if another scan is needed. */
-  #scanned: string | undefined;
+  /** The circle's version at the last scan. Undefined if another scan is needed. */
+  #scannedVersion: string | undefined;
+  /** The `rowKey` of each row that was written since the last check. */
   readonly #written = new Set<string>();
 
   constructor(context: Context, circle: Circle) {
@@ -68,7 +69,7 @@ class Access {
 
   note(change: Change<string> | Gap): void {
     const prefix = prefixOf(this.#circle.id);
-    if (change.kind === "gap") this.#scanned = undefined;
+    if (change.kind === "gap") this.#scannedVersion = undefined;
     else for (const key of change.events) if (key.startsWith(prefix)) this.#written.add(key);
   }
 
@@ -87,20 +88,20 @@ class Access {
     this.#written.clear();
     const mayHaveOne = circle.isInside() ? circle.lacksKeys() : circle.isAbandoned();
     if (!mayHaveOne) {
-      this.#scanned = this.#unreadable = undefined;
+      this.#scannedVersion = this.#unreadable = undefined;
       return false;
     }
 
     // The pause ends only when the state is whole.
     await this.#context.pause?.();
     if (this.#unreadable !== undefined && this.#isUnreadable(this.#unreadable)) return true;
-    const needsScan = this.#unreadable !== undefined || this.#scanned !== circle.version();
+    const needsScan = this.#unreadable !== undefined || this.#scannedVersion !== circle.version();
     this.#unreadable = needsScan ? await this.#scan() : written.find((name) => this.#isUnreadable(name));
     return this.#unreadable !== undefined;
   }
 
   async #scan(): Promise<RowName | undefined> {
-    this.#scanned = this.#circle.version();
+    this.#scannedVersion = this.#circle.version();
     for (const names of batchesIn(this.#context.read, this.#circle)) {
       const found = names.find((name) => this.#isUnreadable(name));
       if (found !== undefined) return found;

@@ -39,18 +39,19 @@ export function circlesOf({ circles }: Pick<QueryContext<RowsOp>, "circles">): C
 }
 
 export class OpenTables {
-  readonly all: Circles;
+  /** All circles of the team, also those that the request does not name. */
+  readonly team: Circles;
   readonly #read: StateReader;
   readonly #byOpenName = new Map<string, OpenTable>();
   readonly #byStoredName = new Map<string, OpenTable>();
   #relations: readonly Relation[] = [];
 
   constructor(circles: Circles, read: StateReader) {
-    this.all = circles;
+    this.team = circles;
     this.#read = read;
   }
 
-  /** The circles of the names so far, in the order of their ids. */
+  /** The circles that the translated names belong to, in the order of their ids. */
   get circles(): Circle[] {
     const byId = new Map(this.#byStoredName.values().map(({ circle }) => [toHex(circle.id), circle]));
     return [...byId.keys()].sort().map((id) => byId.get(id)!);
@@ -61,7 +62,7 @@ export class OpenTables {
     return this.#byStoredName.get(stored);
   }
 
-  /** Returns any other name as it is, and so does `openName`. */
+  /** Translates an open name, and returns any other as it is. `openName` is the reverse. */
   storedName(table: string): string {
     if (!table.startsWith(OPEN_NAME_MARK)) return table;
     return (this.#byOpenName.get(table) ?? this.#add(table)).stored;
@@ -119,7 +120,7 @@ export class OpenTables {
     const { address, name, rule, plainFields } = parseOpenName(open);
     if (address === undefined)
       throw new LatticeError("invalid-argument", `this call needs "${name}" of one circle, not of all`);
-    const circle = this.all.get(address);
+    const circle = this.team.get(address);
     const stored = storedCircleTable({ circleId: circle.id, name, rule });
     if (this.#byStoredName.has(stored))
       throw new LatticeError("invalid-argument", `the request has two open names for "${name}": use one`);

@@ -49,7 +49,7 @@ async function sealerFor(context: Context, task: Task): Promise<Sealer> {
 }
 
 class Sealer implements PastSealer {
-  /** These two show the values opened. */
+  /** `context` and `past` show opened values, unlike `#stored` and the past of `#task`. */
   readonly context: Context;
   readonly past: RowReader;
   readonly #circles: Circles | undefined;
@@ -80,12 +80,16 @@ class Sealer implements PastSealer {
     plan: (name: Name) => Outcome,
   ): Promise<void> | undefined {
     if (this.#task.dryRun) return undefined;
-    const needed = names.flatMap((name) => {
+    const needed = new Set<Circle>();
+    for (const name of names) {
       const circle = this.#circleOf(name.table);
-      const write = circle && plan(name).write;
-      return circle && write?.cells.some(hasValue) && this.#plainFieldsOf(write, circle) ? circle : [];
-    });
-    return whenAllReady(this.#stored, [...new Set(needed)]);
+      if (circle === undefined) continue;
+      const { write } = plan(name);
+      if (write === undefined || !write.cells.some(hasValue)) continue;
+      const isSealable = this.#plainFieldsOf(write, circle) !== undefined;
+      if (isSealable) needed.add(circle);
+    }
+    return whenAllReady(this.#stored, [...needed]);
   }
 
   seal(outcome: Outcome): Outcome {

@@ -52,7 +52,7 @@ export function replacingForgeries(write: RowWrite, sealing: Sealing): RowWrite 
   return { ...write, cells };
 }
 
-/** Takes an insertion. A row that waits for a key is somebody's work, so it is not replaced. */
+/** Makes an insertion replace a hidden row. It refuses a row that waits for a key, which is somebody's work. */
 function overHiddenRow(write: RowWrite, stored: StoredRow, { read, circle }: Sealing): RowWrite {
   if (stored.exists && isLocked(circle, stored)) throw lockedError(stored);
   const draft = new RowDraft(read, stored);

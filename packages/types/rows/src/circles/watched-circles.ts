@@ -81,7 +81,7 @@ export function changesUntilOutdated(
   const isOutdated = (): boolean => watches.some((watch) => watch.isOutdated());
   const end = (): void => controller.abort();
   const untilOutdated = async (): Promise<void> => {
-    const rootChanges = tables.all.changes(signal);
+    const rootChanges = tables.team.changes(signal);
     if (isOutdated()) return;
     for await (const _change of rootChanges) if (isOutdated()) return;
   };

@@ -41,7 +41,7 @@ export async function writeInCircles(
     for (const circle of circlesIn(stored, tables))
       while (!circle.isInside()) await holdingWrites(context, circle.whenReady()!);
 
-    const changes = stored.filter((change) => checkChange(context, change, tables.find(change.table)));
+    const changes = stored.filter((change) => admitsChange(context, change, tables.find(change.table)));
     return withOpenNames(await write(sealingContext(context, tables), { changes, relations }), tables);
   } catch (error) {
     throw tables.reworded(error);
@@ -57,7 +57,7 @@ export function whenAllReady(context: Context, circles: readonly Circle[]): Prom
       if (wait !== undefined) waits.push(wait);
     }
   } catch (error) {
-    // The keys that have begun must not fail unheard.
+    // Throwing here would leave a failure of the earlier waits unhandled.
     waits.push(Promise.reject(error));
   }
   // The pause ends only when the store itself can be written again.
@@ -91,7 +91,7 @@ function circlesIn(rows: readonly { readonly table: string }[], tables: OpenTabl
 }
 
 /** Throws if a circle cannot take the change. Returns false if it must be skipped. */
-function checkChange({ read }: Context, change: Change, table: OpenTable | undefined): boolean {
+function admitsChange({ read }: Context, change: Change, table: OpenTable | undefined): boolean {
   if (table === undefined) return true;
   checkRowId(change.id);
   checkContents(change, table);

@@ -292,7 +292,7 @@ export class StoredRow implements RowName {
   }
 }
 
-/** For a row that a scan or an index has found, which see through no lens. */
+/** Whether a row that a scan or an index has found may show. Those read without lenses. */
 export function passesLens(read: RowReader, row: RowName): boolean {
   return !read.lensOf?.(row.table) || new StoredRow(read, row).exists;
 }

@@ -2,7 +2,8 @@
  * Lets a write wait for the links between parents and children. A write cannot pause while it is planned, and the first
  * one after a start that needs the links would scan all related tables at once.
  *
- * Apps send writes without awaiting the earlier ones, and rely on their order. So their later writes wait too.
+ * Apps send writes without awaiting the earlier ones, and rely on their order. So their later writes wait too. The same
+ * holds while a write to a circle waits for its code or its key.
  */
 import type { StateReader } from "@lattice/store";
 import { Change_Kind, type Relation, type WriteRequest } from "../gen/lattice/rows/v1/rows.ts";
