@@ -50,7 +50,7 @@ export interface Circle {
   lacksKeys(): boolean;
   /** Whether a value names a key of the circle that this device lacks. */
   lacksKeyOf(sealed: Uint8Array): boolean;
-  /** The present devices and recovery keys of the team that can open a key which this device lacks. */
+  /** The present devices, and the present or former recovery keys of present people, that can open a key which this device lacks. */
   holders(): KeyHolder[];
 }
 

@@ -82,8 +82,8 @@ export class SealedCircle implements Circle {
   isAbandoned(): boolean {
     const { root, view } = this.#current;
     if (view.people.length > 0) return false;
-    const present = root.team.allPresentKeys();
-    return !view.offers.some((offer) => hasWrapForAny(offer.read(), present));
+    const usable = root.team.usableKeys();
+    return !view.offers.some((offer) => hasWrapForAny(offer.read(), usable));
   }
 
   counts(author: Uint8Array): boolean {
@@ -138,14 +138,14 @@ export class SealedCircle implements Circle {
     const { root, view, keyring } = this.#current;
     const { system } = root.source;
     const missing = keyring.missingOffers(view).map((offer) => offer.read());
-    const others = root.team.allPresentKeys().filter((key) => !equalBytes(key, this.#host.self));
+    const others = root.team.usableKeys().filter((key) => !equalBytes(key, this.#host.self));
     return others
       .filter((key) => missing.some((each) => wrapFor(each, key) !== undefined))
       .map((key) => ({
         key,
         person: system.personOf(key),
         isPhrase: system.kindOf(key) === KeyKind.RECOVERY,
-        isInside: view.isRecipient(key),
+        isInside: view.people.some((person) => equalBytes(person, system.personOf(key))),
       }));
   }
 

@@ -1,6 +1,6 @@
 /** What circles need to know about the members of a root, for one set of the ops about them. Core. */
 import { bytesKey, compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
-import { Affiliations, Role, type SystemOpAt, type SystemState } from "@lattice/systemstore";
+import { Affiliations, KeyKind, Role, type SystemOpAt, type SystemState } from "@lattice/systemstore";
 import { MemberHistory } from "./member-history.ts";
 import { presentSince } from "./present-since.ts";
 
@@ -22,11 +22,17 @@ export class TeamView {
     this.#presentKeys = Map.groupBy(distinct.values(), (key) => bytesKey(system.personOf(key)));
   }
 
-  /** The devices and recovery keys that get the root's keys. Invites are not among them. */
-  allPresentKeys(): PubKey[] {
-    return [...this.#presentKeys.values()].flat();
+  /** The keys with which the present people can open wraps. A node also borrows the recovery keys of replaced phrases. */
+  usableKeys(): PubKey[] {
+    const system = this.#system;
+    const isPhrase = (key: PubKey): boolean => system.kindOf(key) === KeyKind.RECOVERY;
+    return [...this.#presentKeys.values()].flatMap((present) => [
+      ...present.filter((key) => !isPhrase(key)),
+      ...system.keysOf(present[0]!).filter(isPhrase),
+    ]);
   }
 
+  /** The devices and recovery keys that get the root's keys. Invites are not among them. */
   presentKeysOf(person: PubKey): readonly PubKey[] {
     return this.#presentKeys.get(bytesKey(person)) ?? [];
   }

@@ -178,6 +178,23 @@ describe("a new device", () => {
     },
   );
 
+  it("names a replaced phrase, which can still open the past", async () => {
+    const team = new ScriptedTeam("cara admit phrase writer person=cara kind=recovery");
+    await team.choose("ann", "+cara");
+    const old = await team.seal("cara", BOARD);
+    team.play("phrase admit pad writer person=cara");
+    team.play("phrase admit next writer person=cara kind=recovery");
+    team.play("cara step-down none");
+    team.play("phrase step-down none");
+    const holder = { key: keyOf("phrase"), person: keyOf("cara"), isPhrase: true, isInside: true };
+    expect(team.on("pad").get(BOARD).holders()).toEqual([holder]);
+
+    team.on("pad").borrow(recipientOf(seedOf("phrase")))();
+    expect(team.opens("pad", old)).toBe(true);
+    await team.choose("ann", "-cara");
+    expect(team.on("ann").get(BOARD).isAbandoned()).toBe(false);
+  });
+
   it("is told if the only holder has left the circle", async () => {
     const team = new ScriptedTeam();
     await team.choose("ann", "+ben");

@@ -38,12 +38,12 @@ export class Access {
     const { chronicle } = team;
     const { log } = rootOn(team, devices[0]!)!;
     const notes = chronicle.keyNotes().filter(({ id }) => log.has(id));
-    const present = new Set(chronicle.standpointOf(devices[0]!)!.presentKeys());
+    const usable = chronicle.standpointOf(devices[0]!)!.usableKeys();
     this.#team = team;
     this.#devices = devices;
     this.#notes = notes;
     this.#count = (what) => void (isFirst && !team.trace.counts.has(what) && team.trace.count(what));
-    for (const identity of identitiesOf(team).filter(({ key }) => present.has(key)))
+    for (const identity of identitiesOf(team).filter(({ key }) => usable.has(key)))
       this.#reaches.set(identity, new Reach(team, identity, notes));
   }
 

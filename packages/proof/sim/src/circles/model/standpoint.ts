@@ -22,6 +22,8 @@ export class Standpoint {
   readonly #ops: readonly KnownOp[];
   /** For each present device and recovery key. */
   readonly #personByKey = new Map<string, string>();
+  /** Also for those of replaced phrases. */
+  readonly #personByRecoveryKey = new Map<string, string>();
   readonly #people = new Map<KnownCircle, Set<string>>();
   /** The names of the removals from the team that a cut has undone. */
   readonly undone: ReadonlySet<string>;
@@ -36,6 +38,9 @@ export class Standpoint {
     for (const key of system.allKeys())
       if (system.roleNow(key) !== Role.UNSPECIFIED && system.kindOf(key) !== KeyKind.INVITE)
         this.#personByKey.set(toHex(key), toHex(system.personOf(key)));
+    for (const key of system.allKeys())
+      if (system.kindOf(key) === KeyKind.RECOVERY)
+        this.#personByRecoveryKey.set(toHex(key), toHex(system.personOf(key)));
 
     const counting = ops.filter((op) => (op.note ? isByAdmin(root, op) : system.voidReason(op.id) === ""));
     const { added, lapsed } = replay(counting, circles);
@@ -60,6 +65,13 @@ export class Standpoint {
 
   presentKeys(): string[] {
     return [...this.#personByKey.keys()];
+  }
+
+  /** The present keys, and those of the present people's replaced phrases, which still open what they have got. */
+  usableKeys(): Set<string> {
+    const people = new Set(this.#personByKey.values());
+    const ofPhrases = [...this.#personByRecoveryKey].filter(([, person]) => people.has(person));
+    return new Set([...this.presentKeys(), ...ofPhrases.map(([key]) => key)]);
   }
 
   /** Undefined unless the key is present. */

@@ -1589,7 +1589,7 @@ export interface AccessEvent {
     holders: KeyHolder[];
 }
 /**
- * A present device or recovery key that can open a missing key.
+ * A present device, or a present or former recovery key of a present person, that can open a missing key.
  *
  * @generated from protobuf message lattice.rows.v1.KeyHolder
  */
