@@ -2,6 +2,8 @@
 import type { CircleAccess, KeyHolder } from "./circle-types.ts";
 
 const EITHER = new Intl.ListFormat("en", { type: "disjunction" });
+/** A phrase that was made while its person was outside the circle lacks the keys of the one before it. */
+const ENTER_PHRASE = "enter your recovery phrase (or an earlier one)";
 
 export function accessText({ state, waitsFor }: Omit<CircleAccess, "text">, isNamed: boolean): string {
   if (state === "open") return "";
@@ -17,9 +19,9 @@ function remedy(holders: readonly KeyHolder[]): string {
   const devices = inside.filter(({ isPhrase }) => !isPhrase);
   const wait = `wait until ${namesOf(devices)} is online`;
   if (inside.some(({ isPhrase, person }) => isPhrase && person.isMe))
-    return devices.length > 0 ? `enter your recovery phrase, or ${wait}` : "enter your recovery phrase";
+    return devices.length > 0 ? `${ENTER_PHRASE}, or ${wait}` : ENTER_PHRASE;
   if (devices.length > 0) return wait;
-  if (inside.length > 0) return `${namesOf(inside)} must enter their recovery phrase`;
+  if (inside.length > 0) return `${namesOf(inside)} must enter their recovery phrase (or an earlier one)`;
   return `an admin must add ${namesOf(holders)} to this circle again`;
 }
 

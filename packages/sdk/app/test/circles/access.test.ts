@@ -96,7 +96,10 @@ it("asks a new device for the phrase, which opens the past", async () => {
   const phone = await app.join(invite);
   const board = phone.circle("board");
   const notes = await watched(board.tables.notes.query());
-  await accessWhen(board, /enter your recovery phrase, or wait until your device "ben" is online/);
+  await accessWhen(
+    board,
+    /enter your recovery phrase \(or an earlier one\), or wait until your device "ben" is/,
+  );
 
   await expect(phone.unlockCircles({ phrase: await app.newPhrase() })).rejects.toThrow(/never been your/);
   expect(await phone.unlockCircles({ phrase })).toEqual([]);
