@@ -6,11 +6,16 @@ import { newClub } from "../year/events/teams.ts";
 import { membersOf, type Device, type Human } from "../year/model.ts";
 import type { Town } from "../year/town.ts";
 import { hasNewPhrase, hasPasskey, isOut, type Cell } from "./cell.ts";
+import type { Operation } from "./operations/operation.ts";
 import type { PasswordManager } from "./password-manager.ts";
 import { readmit, remediesForErrors, writePhraseDown } from "./remedies.ts";
 import { askOther, findPhrase, sync, type Scene, type Step } from "./scene.ts";
 
-export async function arrange(town: Town, cell: Cell, passkeys: PasswordManager): Promise<Scene> {
+export async function arrange(
+  town: Town,
+  cell: Cell,
+  { passkeys, prepare }: { passkeys: PasswordManager; prepare: Operation["prepare"] },
+): Promise<Scene> {
   const scene = await foundTeam(town, cell, passkeys);
   const { person, other } = scene;
   const hasSecond = cell.device === "secondRuns" || cell.device === "secondOff";
@@ -18,6 +23,7 @@ export async function arrange(town: Town, cell: Cell, passkeys: PasswordManager)
   if (hasNewPhrase(cell)) await writePhraseDown(scene, scene.device);
   else await keepSecret(scene);
   await writeRows(scene);
+  await prepare?.(scene);
   const laptop = cell.device === "behind" ? await changeToPhone(scene) : undefined;
   if (hasNewPhrase(cell)) await renewPhrase(scene);
   if (hasSecond) scene.sibling = await linkDevice(scene);
@@ -75,6 +81,7 @@ async function foundTeam(town: Town, cell: Cell, passkeys: PasswordManager): Pro
     earlierPhrase: undefined,
     wasRefused: false,
     privateRows: [],
+    circles: [],
   };
 }
 
@@ -143,6 +150,9 @@ async function changeMembership(scene: Scene): Promise<void> {
   const become = async (role: Role | undefined): Promise<void> => {
     if (role === undefined) club.roles.delete(person);
     else club.roles.set(person, role);
+    // A readmission restores only the person's chats.
+    if (role === undefined)
+      for (const { ref, people } of scene.circles) if ("name" in ref) people.delete(person);
     await sync(scene);
   };
   if (cell.person === "reader") {

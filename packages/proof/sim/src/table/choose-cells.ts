@@ -3,6 +3,7 @@ import { LatticeError } from "@lattice/model";
 import { Prng } from "../prng.ts";
 import { hasNewPhrase, hasPasskey, isOut, nameOf, SITUATIONS, valuesOf, type Cell } from "./cell.ts";
 import { OPERATIONS } from "./operations/all-operations.ts";
+import { ON_CIRCLES } from "./operations/on-circles.ts";
 
 /** These cells have shown a fault that needs more than two of their values. */
 const ONCE_BROKEN: readonly string[] = [
@@ -22,6 +23,26 @@ const ONCE_BROKEN: readonly string[] = [
   "leave,renewedOwner,only,up,right,app",
   "signOut,writer,only,restored,right,app",
   "followWarnings,reader,recovered,restored,right,app",
+];
+
+/** CI has time for only these cells of the operations on circles. Most people are refused, so pairs would seldom get further. */
+const OF_CIRCLES: readonly string[] = [
+  "addToCircle,owner,only,up,passkey,app",
+  "addToCircle,renewedOwner,recovered,down,right,command",
+  "addToCircle,writer,only,up,right,app",
+  "removeFromCircle,owner,only,up,right,app",
+  "removeFromCircle,owner,only,restored,right,command",
+  "removeFromCircle,removed,only,none,right,command",
+  "writeInCircle,readmitted,only,up,passkey,app",
+  "writeInCircle,renewed,behind,up,right,command",
+  "writeInCircle,reader,only,down,right,app",
+  "clearCircle,owner,only,down,right,app",
+  "clearCircle,owner,only,none,right,command",
+  "clearCircle,writer,only,up,right,command",
+  "unlockCircles,writer,secondOff,up,passkey,app",
+  "unlockCircles,renewed,recovered,up,right,app",
+  "unlockCircles,reader,secondOff,down,right,command",
+  "unlockCircles,owner,secondOff,up,wrong,command",
 ];
 
 /** Each of these is close to another value. CI has time only for their cells above, and soak tries the rest. */
@@ -63,7 +84,7 @@ export function cellsWith(values: string): Cell[] {
 /** Each two values that can meet do so in one of these cells. The choice is greedy, prefers cheap cells, and is always the same. */
 export function coveringCells(): Cell[] {
   const candidates = new Prng(0n)
-    .shuffled(allCells())
+    .shuffled(allCells().filter(({ operation }) => !(operation in ON_CIRCLES)))
     .toSorted((a, b) => costOf(a) - costOf(b))
     .map((cell) => ({ cell, openPairs: pairsOf(cell) }));
   const chosen = ONCE_BROKEN.map((name) => candidates.find(({ cell }) => nameOf(cell) === name)!.cell);
@@ -76,7 +97,7 @@ export function coveringCells(): Cell[] {
       chosen.push(each.cell);
       for (const pair of each.openPairs) met.add(pair);
     }
-  return chosen;
+  return [...chosen, ...OF_CIRCLES.flatMap(cellsWith)];
 }
 
 /** Roughly how much a situation adds to the time of a cell. */
@@ -87,6 +108,7 @@ function costOf({ device, keeper, edge }: Cell): number {
 
 /** The pairs of values that CI must try. */
 export function pairsOf(cell: Cell): string[] {
+  if (cell.operation in ON_CIRCLES) return [];
   const values = valuesOf(cell).filter((value) => !VARIANTS.has(value));
   return values.flatMap((one, at) => values.slice(at + 1).map((other) => `${one} ${other}`));
 }

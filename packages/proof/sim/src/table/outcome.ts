@@ -4,9 +4,11 @@ import { MINUTE_MS } from "@lattice/model/internal/time-units";
 import { checkSaved } from "../laws/laws.ts";
 import { look, pursue } from "../year/advice.ts";
 import { assertNothingLost } from "../year/checks.ts";
-import type { Device } from "../year/model.ts";
+import { membersOf, type Device } from "../year/model.ts";
 import { YearViolation } from "../year/year-violation.ts";
 import { accountAddress } from "./arrange.ts";
+import { checkCircles, checkRowsAreBack, savedRowsOn, type SavedRows } from "./check-circles.ts";
+import { writeInCircles } from "./circles.ts";
 import type { Proof } from "./operations/operation.ts";
 import { remediesForErrors, remediesForWarnings } from "./remedies.ts";
 import { findPhrase, noteUnreal, reunite, sync, type Scene } from "./scene.ts";
@@ -23,16 +25,18 @@ export async function checkOutcome(scene: Scene, proof: Proof | undefined): Prom
   const isSaved = mayRely && (await isSavedAfterWriting(scene));
   // A status cannot notice that somebody has deleted their passkeys. Only a call that asks for one can.
   const hasThrownSecretAway = scene.cell.secret === "deletedPasskey" && person.paper === undefined;
-  if (isSaved && !hasThrownSecretAway) await surviveLoss(scene);
+  if (isSaved && !hasThrownSecretAway) await surviveLoss(scene, await savedRowsOn(scene, scene.device));
 
   await reunite(scene);
   for (const device of town.devices) await look(town, device, remediesForWarnings(scene));
   await sync(scene);
   await assertAllAgree(scene);
-  if (proof === undefined) return;
-  await proof();
-  await sync(scene);
-  await assertAllAgree(scene);
+  if (proof !== undefined) {
+    await proof();
+    await sync(scene);
+    await assertAllAgree(scene);
+  }
+  await checkCircles(scene);
 }
 
 /** The person writes wherever their device lets them, and relies on what it then confirms. */
@@ -50,6 +54,7 @@ async function isSavedAfterWriting(scene: Scene): Promise<boolean> {
     privateRows.push({ text: town.next("private"), device });
     await edge.ofApp.writePrivate(privateRows.at(-1)!.text);
   }
+  const messages = await writeInCircles(scene);
   await sync(scene);
 
   const { isSaved, problems } = await edge.account();
@@ -62,13 +67,15 @@ async function isSavedAfterWriting(scene: Scene): Promise<boolean> {
     club.rows.push({ ...row, isConfirmed, isByFormerWriter: club.roles.get(device.human) === "reader" });
     town.world.tell(device, `${row.text} is ${isConfirmed ? "confirmed" : "not confirmed"}`);
   }
+  if (isSaved && membersOf(scene.club, "writer").includes(device.human))
+    for (const [circle, text] of messages) circle.rows.push(text);
   town.world.tell(device, isSaved ? "shows as saved" : "shows as not saved");
   if (isSaved) checkSaved(town, device);
   return isSaved;
 }
 
 /** The person loses all devices, and recovers with the secret that they have, while only the keepers run. */
-export async function surviveLoss(scene: Scene): Promise<void> {
+export async function surviveLoss(scene: Scene, inCircles: SavedRows): Promise<void> {
   const { town, person, passkeys, device: trusted } = scene;
   if (!town.usesKeepers) return await town.destroy(trusted);
   const keeper = await accountAddress(scene);
@@ -93,6 +100,7 @@ export async function surviveLoss(scene: Scene): Promise<void> {
   });
   await sync(scene);
   await assertRowsAreBack(scene, trusted);
+  await checkRowsAreBack(scene, inCircles);
   town.world.trace.count("recoveries");
 }
 

@@ -10,9 +10,6 @@ const EXEMPT: Readonly<Partial<Record<ProductCall, string>>> = {
   newPhrase: "it only draws twelve words, and neither reads nor changes anything",
   notify: "it writes to the tables like a row, and changes neither people nor accounts",
   setPush: "it changes neither people nor accounts, and only a keeper stores anything",
-  listCircles: "the table has no cells for circles yet",
-  setCirclePerson: "the table has no cells for circles yet",
-  unlockCircles: "the table has no cells for circles yet",
   "account.canUsePasskeys": "it only asks the browser",
   "account.isSaved": "it is one field of `account.status`",
 };

@@ -1,6 +1,7 @@
 /** The town of one cell: one team of two people, and the steps that they take again and again. */
 import type { Problem } from "@lattice/app";
 import { pursue, type Goal } from "../year/advice.ts";
+import type { CircleRef } from "../year/edges/circle-edge.ts";
 import type { Club, Device, Human } from "../year/model.ts";
 import type { Town } from "../year/town.ts";
 import type { Cell } from "./cell.ts";
@@ -27,6 +28,16 @@ export interface Scene {
   /** Whether the operation has ended with a refusal that is final. */
   wasRefused: boolean;
   readonly privateRows: { readonly text: string; readonly device: Device }[];
+  readonly circles: SceneCircle[];
+}
+
+export interface SceneCircle {
+  readonly ref: CircleRef;
+  /** They are inside only while they are in the team. */
+  readonly people: Set<Human>;
+  /** The texts of the rows that its people must find, and of those that they must not. */
+  readonly rows: string[];
+  readonly cleared: string[];
 }
 
 export type Step<T> = Omit<Goal<T>, "town" | "device" | "club">;

@@ -51,6 +51,7 @@ export async function simulateCell(cell: Cell, { keepsTimeline = false } = {}): 
     keepsTimeline,
     usesKeepers,
     hasAppsInNode,
+    hasCircles: OPERATIONS[cell.operation]!.prepare !== undefined,
     watchAccount: (account) => calls.watchAccount(account),
   });
   const { world } = town;
@@ -87,13 +88,14 @@ async function play(
   cell: Cell,
   { passkeys, calls }: { passkeys: PasswordManager; calls: CallRecorder },
 ): Promise<void> {
-  const scene = await arrange(town, cell, passkeys);
+  const { prepare, run } = OPERATIONS[cell.operation]!;
+  const scene = await arrange(town, cell, { passkeys, prepare });
   const { person } = scene;
   town.world.tell(undefined, `--- ${cell.operation}`);
   // A missing paper turns up again afterwards, so that the person can test what is saved.
   const { paper } = person;
   if (cell.secret === "missing") person.paper = undefined;
-  const proof = await calls.during(() => OPERATIONS[cell.operation]!.run(scene, attemptIn(scene)));
+  const proof = await calls.during(() => run(scene, attemptIn(scene)));
   if (cell.secret === "missing") person.paper = paper;
   await checkOutcome(scene, proof ? () => calls.during(proof) : undefined);
   town.world.trace.count("cells completed");

@@ -28,6 +28,8 @@ interface TownOptions extends Pick<AppOptions, "watchAccount"> {
   readonly usesKeepers?: boolean;
   /** Apps then run in Node, and reach each other. Default: they run in pages. */
   readonly hasAppsInNode?: boolean;
+  /** Whether apps have `circleTables`. Default: false. */
+  readonly hasCircles?: boolean;
 }
 
 export class Town {
@@ -60,6 +62,7 @@ export class Town {
   /** Also has those that no person owns any longer. */
   readonly #everyDevice: Device[] = [];
   readonly #hasAppsInNode: boolean;
+  readonly #hasCircles: boolean;
   readonly #watchAccount: AppOptions["watchAccount"];
   readonly #counts = new Map<string, number>();
 
@@ -69,6 +72,7 @@ export class Town {
     const other = new SimKeeper({ name: "other keeper", scheduler, network, random: random.fork("other") });
     this.usesKeepers = options.usesKeepers ?? random.fork("keepers").chance(0.75);
     this.#hasAppsInNode = options.hasAppsInNode ?? false;
+    this.#hasCircles = options.hasCircles ?? false;
     this.#watchAccount = options.watchAccount;
     this.keepers = [(this.keeper = keeper!), other];
   }
@@ -154,6 +158,7 @@ export class Town {
     if (node.name === "") await node.setName(name);
     const app = {
       hasAccounts: human.uses === "app",
+      hasCircles: this.#hasCircles,
       isOffline: () => device.isOffline,
       isPage: this.#isPage(device),
       keeperAddress: async () => this.keeper.address(),

@@ -4,6 +4,7 @@ import { look, pursue } from "../../year/advice.ts";
 import type { Edge } from "../../year/edges/edge.ts";
 import { accountAddress, losePhrase } from "../arrange.ts";
 import { isOut } from "../cell.ts";
+import { startChat } from "../circles.ts";
 import { remediesForErrors, remediesForWarnings, writePhraseDown } from "../remedies.ts";
 import { findPhrase, noteUnreal, type Scene } from "../scene.ts";
 import { noteDeparture } from "./on-members.ts";
@@ -20,6 +21,7 @@ export const ON_ACCOUNTS: Operations = {
     },
   },
   newPhrase: {
+    prepare: startChat,
     async run(scene, attempt) {
       if (!(await attempt((edge, choices) => edge.newPhrase(choices)))) return;
       losePhrase(scene);
@@ -43,6 +45,7 @@ export const ON_ACCOUNTS: Operations = {
   addPasskey: {
     takesPhrase: true,
     appliesTo: (cell) => inApps(cell) && withKeeper(cell),
+    prepare: startChat,
     async run({ club, person, passkeys }, attempt) {
       passkeys.failsFirstRead = true;
       const done = await attempt((edge, choices) => edge.ofApp!.addPasskey(choices), {

@@ -3,6 +3,8 @@ import { idText } from "@lattice/model";
 import { pursue, type Remedies } from "../../year/advice.ts";
 import type { Device } from "../../year/model.ts";
 import { accountAddress } from "../arrange.ts";
+import { savedRowsOn } from "../check-circles.ts";
+import { startChat } from "../circles.ts";
 import { surviveLoss } from "../outcome.ts";
 import { remediesForErrors } from "../remedies.ts";
 import { findPhrase, noteUnreal, sync, type Scene } from "../scene.ts";
@@ -43,6 +45,7 @@ export const ON_DEVICES: Operations = {
   recover: {
     takesPhrase: true,
     appliesTo: ({ secret }) => secret !== "missing" && secret !== "deletedPasskey",
+    prepare: startChat,
     async run(scene, attempt) {
       const { town, person, device: old, cell } = scene;
       const keeper = await accountAddress(scene);
@@ -108,6 +111,7 @@ export const ON_DEVICES: Operations = {
   removeDevice: {
     takesPhrase: true,
     appliesTo: withSibling,
+    prepare: startChat,
     async run(scene, attempt) {
       const removal = { device: scene.sibling!.key, sinceMs: 0, keep: [] };
       const done = await attempt((edge, choices) => edge.removeDevice({ ...choices, ...removal }));
@@ -152,12 +156,14 @@ export const ON_DEVICES: Operations = {
   signOut: {
     takesPhrase: true,
     appliesTo: inApps,
+    prepare: startChat,
     async run(scene, attempt) {
       const { town, club, device } = scene;
+      const inCircles = await savedRowsOn(scene, device);
       const done = await attempt((edge, choices) => edge.signOut!(club.id, choices));
       if (done === undefined) return;
       // A sign-out promises what "saved" does, unless it was forced.
-      if (done.choices.force !== true) await surviveLoss(scene);
+      if (done.choices.force !== true) await surviveLoss(scene, inCircles);
       else await town.destroy(device);
     },
   },

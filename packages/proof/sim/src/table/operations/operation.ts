@@ -10,6 +10,8 @@ export interface Operation {
   readonly takesPhrase?: boolean;
   /** Default: all cells. */
   readonly appliesTo?: (cell: Cell) => boolean;
+  /** Gives the team circles, before the situation comes about. Apps have `circleTables` only with it. */
+  readonly prepare?: (scene: Scene) => Promise<void>;
   readonly run: (scene: Scene, attempt: Attempt) => Promise<Proof | undefined | void>;
 }
 

@@ -4,6 +4,7 @@ import { defineApp, file, LatticeError, table, type Problem, type Table, type Te
 import { LocalDevice } from "@lattice/handle/host";
 import type { Node } from "@lattice/node";
 import { z } from "zod";
+import { appCircles, CIRCLE_TABLES } from "./app-circles.ts";
 import { changesOf, withUnread } from "./app-news.ts";
 import type { Edge } from "./edge.ts";
 
@@ -20,10 +21,11 @@ const ZIP_ENTRY = "PK\u0003\u0004";
 const ZIP_NAME_LENGTH_AT = 26;
 const ZIP_HEADER_BYTES = 30;
 
-type OpenTeam = Team<{ tables: typeof TABLES }>;
+type OpenTeam = Team<{ tables: typeof TABLES; circleTables: typeof CIRCLE_TABLES }>;
 
 export interface AppOptions {
   readonly hasAccounts: boolean;
+  readonly hasCircles: boolean;
   readonly isPage: boolean;
   readonly isOffline: () => boolean;
   readonly keeperAddress: () => Promise<string>;
@@ -34,14 +36,15 @@ export interface AppOptions {
 }
 
 export function appEdge(node: Node, options: AppOptions): Edge {
-  const { hasAccounts, isPage, isOffline, keeperAddress, keeperToken } = options;
+  const { hasAccounts, hasCircles, isPage, isOffline, keeperAddress, keeperToken } = options;
   let isClosed = false;
   const running = { node, isPage, isOffline, isForPages: () => isPage, close: async () => undefined };
   // A live value starts its device again, but a closed tab runs nothing.
   const start = (): Promise<typeof running> => new Promise((resolve) => isClosed || resolve(running));
   const device = new LocalDevice({ start, erase: () => undefined });
   const accounts = { account: { tables: PRIVATE_TABLES, keeper: keeperAddress } };
-  const app = defineApp({ tables: TABLES, keeperToken, ...(hasAccounts && accounts) }).on({ device });
+  const optional = { ...(hasAccounts && accounts), ...(hasCircles && { circleTables: CIRCLE_TABLES }) };
+  const app = defineApp({ tables: TABLES, keeperToken, ...optional }).on({ device });
   const account = options.watchAccount?.(app.account) ?? app.account;
   const teams = new Map<string, OpenTeam>();
   const shut = async (id: string): Promise<void> => {
@@ -93,6 +96,7 @@ export function appEdge(node: Node, options: AppOptions): Edge {
       ids: async (id, name) => (await (await open(id)).tables[name].list()).map((row) => row.id),
       flush: async (id) => await (await open(id)).flush(),
     },
+    circles: appCircles(open),
     create: async (name, token) =>
       (await keep(await (token ? app.create({ name, token }) : app.create(name)))).id,
     copy: async (id, { name, token }) =>

@@ -9,6 +9,7 @@ import { rows, RowsClient } from "@lattice/rows";
 import { authorsId } from "@lattice/rows/client";
 import { throughColumns } from "../../workloads/rows/through-columns.ts";
 import { allOf, streamOf } from "../../life/step.ts";
+import { commandCircles } from "./command-circles.ts";
 import type { Edge } from "./edge.ts";
 
 const STORED = { notes: "notes", costs: "costs@author", prices: "prices@admins" } as const;
@@ -49,6 +50,11 @@ export function commandEdge(node: Node): Edge {
         await importExport(client, streamOf([file]));
       },
     },
+    circles: commandCircles(node, {
+      call,
+      rowsOf,
+      listCircles: async (store) => (await client.store.listCircles({ store })).circles,
+    }),
     create: async (name, keeper) =>
       idText((await client.node.createTeam({ name, keeper, type: rows.type })).id),
     copy: async (store, { name, token }) =>

@@ -1,5 +1,6 @@
 /** What a person can do on one device, with an app or with the command. A `team` is an id, and a `member` a key. */
 import type { AccountStatus, Changes, Problem, Role } from "@lattice/app";
+import type { CircleEdge } from "./circle-edge.ts";
 
 /** What a person adds to a call because advice has asked for it. */
 export interface Choices {
@@ -68,6 +69,7 @@ interface CommandCalls {
 export interface Edge {
   readonly ofApp?: AppCalls;
   readonly ofCommand?: CommandCalls;
+  readonly circles: CircleEdge;
   /** These two resolve with the id of the new team. */
   create(name: string, token: string): Promise<string>;
   copy(team: string, wanted: { name: string; token: string }): Promise<string>;
