@@ -12,25 +12,27 @@ import type { TableGroup } from "../tables/table-group.ts";
 import { tablesOf } from "../tables/tables-of.ts";
 import type { TeamOptions } from "../team-options.ts";
 import type { TeamParts } from "../team-parts.ts";
+import { countAsUnsaved } from "../writing/count-as-unsaved.ts";
 import { messageOf } from "./address.ts";
 import type { CircleList } from "./circle-list.ts";
+import type { CircleNode } from "./circle-node.ts";
 import { circleSchemasOf, type AppTables } from "./circle-schema.ts";
 import type { CircleStanding } from "./circle-standing.ts";
 import type { Circle } from "./circle-types.ts";
 import { idOfPerson, idsOfPeople } from "./find-people.ts";
-import type { OlderNode } from "./older-node.ts";
+import { stayingReady } from "./staying-ready.ts";
 
 /** What all circles of a team share. */
 export interface CircleHost {
   readonly app: AppTables;
   readonly parts: TeamParts;
   readonly options: TeamOptions;
-  readonly node: OlderNode;
+  readonly node: CircleNode;
   readonly list: CircleList;
 }
 
 export function circleOf(standing: CircleStanding, host: CircleHost): Circle {
-  const { parts, options, node, list } = host;
+  const { parts, options, list } = host;
   // A circle that is only listed gets no tables.
   let group: TableGroup | undefined;
   let tables: Circle["tables"] | undefined;
@@ -47,15 +49,10 @@ export function circleOf(standing: CircleStanding, host: CircleHost): Circle {
       return (tables ??= tablesOf(ownGroup(), parts, options));
     },
     people: liveOf(derived([list], () => standing.people)),
-    access: liveOf(derived([accessSource], () => standing.access)),
+    access: liveOf(stayingReady(derived([accessSource], () => standing.access))),
     add: (person, { signal } = {}) => setPerson(standing, host, { person, isIn: true, signal }),
     remove: (person, { signal } = {}) => setPerson(standing, host, { person, isIn: false, signal }),
-    async clear({ signal } = {}) {
-      await parts.writer.flush();
-      const cleared = node.client.clearCircle({ circle: messageOf(standing.address) }, signal && { signal });
-      await cleared.finally(parts.noteUnsaved());
-      await parts.catchUp();
-    },
+    clear: ({ signal } = {}) => clear(standing, host, signal),
     async notify(text, given = {}) {
       checkOptions("notify", given, { to: "array?" });
       checkOptionNames("notify", given, ["to"]);
@@ -66,11 +63,8 @@ export function circleOf(standing: CircleStanding, host: CircleHost): Circle {
       });
     },
     activity: ((query) => {
-      const {
-        options: { client, schemas },
-        people,
-        reads,
-      } = ownGroup();
+      const { client, schemas } = ownGroup().options;
+      const { people, reads } = ownGroup();
       return liveActivity({ client, schemas, people, reads }, query);
     }) as Circle["activity"],
     get orphans() {
@@ -117,6 +111,17 @@ async function setPerson(
   );
   await parts.catchUp();
   return warnings;
+}
+
+async function clear(
+  { address }: CircleStanding,
+  { parts, node }: CircleHost,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const request = { circle: messageOf(address) };
+  const cleared = parts.writer.flush().then(() => node.client.clearCircle(request, signal && { signal }));
+  await countAsUnsaved(parts, cleared);
+  await parts.catchUp();
 }
 
 /** Like `team.notify`, this skips the people who have left the team. */

@@ -10,19 +10,19 @@ import { LiveReads } from "../reading/live-reads.ts";
 import { storeClosed } from "../reading/store-closed.ts";
 import type { TeamParts } from "../team-parts.ts";
 import { addressOf, messageOf } from "./address.ts";
-import type { OlderNode } from "./older-node.ts";
+import type { CircleNode } from "./circle-node.ts";
 
 export type InfoById = ReadonlyMap<string, CircleInfo>;
 
 export class CircleList implements LiveSource<Snapshot<InfoById>> {
   readonly #parts: TeamParts;
-  readonly #node: OlderNode;
+  readonly #node: CircleNode;
   readonly #reads: LiveReads;
   readonly #list;
-  /** By the id of each circle whose access only its rows can show. */
+  /** A *doubtful* circle is one whose access depends on its rows. Each has a stream here, by its id. */
   readonly #doubts = new Map<string, { read: () => Snapshot<rowsV1.AccessEvent>; stop: () => void }>();
 
-  constructor(parts: TeamParts, node: OlderNode) {
+  constructor(parts: TeamParts, node: CircleNode) {
     this.#parts = parts;
     this.#node = node;
     this.#reads = new LiveReads(node.client, parts.closed);

@@ -19,7 +19,7 @@ import { circleSchemasOf, type AppTables } from "./circle-schema.ts";
 import { CircleStanding } from "./circle-standing.ts";
 import type { Circle, TeamCircles } from "./circle-types.ts";
 import { idsOfPeople } from "./find-people.ts";
-import { OlderNode } from "./older-node.ts";
+import { CircleNode } from "./circle-node.ts";
 
 const NOT_ENCRYPTED = reason`circles need an encrypted team: create one with a keeper's token, or ${advice("copy-encrypted", "make an encrypted copy")}`;
 
@@ -31,7 +31,7 @@ export function circlesOf(app: AppTables): NonNullable<TeamOptions["addCircles"]
 
 function addCircles(app: AppTables, parts: TeamParts, options: TeamOptions): TeamCircles {
   if (!parts.store.isEncrypted) return refusingCalls();
-  const node = new OlderNode(parts);
+  const node = new CircleNode(parts);
   const circles = new OpenCircles({ app, parts, options, node, list: new CircleList(parts, node) });
   parts.extension = circles;
   return circles.calls;

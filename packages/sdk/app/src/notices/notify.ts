@@ -3,14 +3,15 @@ import { checkOptions } from "@lattice/model/check-options";
 import type { Person } from "../people/people.ts";
 import { invalid } from "../schema/table-schema.ts";
 import type { TeamParts } from "../team-parts.ts";
+import { countAsUnsaved } from "../writing/count-as-unsaved.ts";
 import type { NoticeText } from "./notice-types.ts";
 
-/** `recipientsOf` may refuse the people or name others. It runs when the earlier writes are on disk. */
+/** A circle passes `findRecipients`, which replaces `to`. It runs when the earlier writes are on disk. */
 export async function notify(
   parts: TeamParts,
   to: readonly (Person | string)[],
   text: NoticeText,
-  recipientsOf = async (ids: string[]): Promise<string[]> => ids,
+  findRecipients?: () => Promise<string[]>,
 ): Promise<void> {
   const ids =
     Array.isArray(to) && to.map((each?: Person | string) => (each as Person | undefined)?.id ?? each);
@@ -25,13 +26,7 @@ export async function notify(
   // The first step lets a transaction around this call end. `flush` then waits for its write too.
   const sent = Promise.resolve()
     .then(() => Promise.all([parts.writer.flush(), parts.texts.flush(), parts.inOwnStores("save")]))
-    .then(() => recipientsOf(ids))
+    .then(() => findRecipients?.() ?? ids)
     .then((recipients) => parts.tablesStore.operations.notify({ to: recipients, title, body, url, tag }));
-  // Only the caller gets the error, because a saving step must not reject.
-  const saved = Promise.allSettled([sent]).then(parts.noteUnsaved());
-  const save = (): Promise<void> => saved;
-  parts.savingSteps.add(save);
-  await saved;
-  parts.savingSteps.delete(save);
-  await sent;
+  await countAsUnsaved(parts, sent);
 }

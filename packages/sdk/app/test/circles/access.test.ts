@@ -73,6 +73,36 @@ it("names the person to wait for, and shows the rows when their key arrives", as
   expect(locked()).toEqual([]);
 });
 
+it("keeps a watched access ready, and never calls a locked circle open", async () => {
+  const { ann, accessWhen, takeBenOffline } = await benHasWritten({ hasPhrase: false });
+  takeBenOffline();
+  const board = ann.circle("board");
+  const { seen } = await watched(board.access);
+
+  await board.add("ann");
+  await accessWhen(board, /locked/);
+
+  expect(seen.map(({ isReady, value }) => [isReady, value.state])).toEqual([[true, "waiting"]]);
+});
+
+it("counts a row in the child and its key in the root, and confirms both", async () => {
+  const { mesh, ben, ann, benAndOthers, takeBenOffline } = await benHasWritten({ hasPhrase: false });
+  const status = await watched(ben.status);
+  expect(ben.tablesStore.id).not.toBe(ben.store.id);
+  takeBenOffline();
+  await ben.circleWith(["ann"]).tables.notes.insert({ text: "Hello" });
+  let isConfirmed = false;
+  void ben.confirmed().then(() => (isConfirmed = true));
+  await mesh.pass(5_000);
+  expect([isConfirmed, status.now().isSaved, status.now().unconfirmedCount]).toEqual([false, false, 2]);
+
+  mesh.heal(...benAndOthers);
+  await mesh.until(() => isConfirmed);
+  takeBenOffline();
+  const notes = await watched(ann.circleWith(["ben"]).tables.notes.query());
+  await mesh.until(() => texts(notes.now()).includes("Hello"));
+});
+
 it("says that an admin must add the holder again, and then that the rows are lost", async () => {
   const { ann, accessWhen, takeBenOffline } = await benHasWritten({ hasPhrase: false });
   takeBenOffline();

@@ -1,5 +1,6 @@
 /** Who is in a circle, who can read it, and whom its notices reach. */
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
+import { temporaryDirectory } from "../../../../../test/harness/temporary-directory.ts";
 import type { Circle } from "../../src/index.ts";
 import { inMemory } from "../../src/memory.ts";
 import { titles, valueWhen, watched } from "../tracker.ts";
@@ -54,6 +55,38 @@ it("refuses people and names that make no circle", async () => {
   await expect(ann.circleWith(["ben"]).add("cara")).rejects.toThrow(/never change/);
   await expect(ben.circle("board").add("cara")).rejects.toThrow(/only admins/);
   await expect(ben.circle("board").clear()).rejects.toThrow(/only admins/);
+});
+
+it("takes 32 people in a chat, and refuses more", async () => {
+  const folder = temporaryDirectory();
+  const first = await club.create("club", { folder });
+  await first.tables.events.query().ready();
+  await first.close();
+  // A team that shows its preview takes unknown ids, which spares starting a node for each person.
+  const ann = (await club.resume({ folder }))!;
+  onTestFinished(ann.close);
+  const ids = Array.from({ length: 32 }, (_, at) => String(at + 10).repeat(32));
+
+  expect(() => ann.circleWith(ids)).toThrow(/at most 32 people, and this one has 33: use a named circle/);
+  const chat = ann.circleWith(ids.slice(1));
+  const { notes, replies } = chat.tables;
+  await replies.insert({ note: await notes.insert({ text: "Hello" }), text: "All" });
+  await ann.flush();
+
+  expect(texts(await replies.list())).toEqual(["All"]);
+  expect(await ann.circles.ready()).toEqual([chat]);
+  expect(await chat.people.ready()).toHaveLength(32);
+});
+
+it("keeps circles with unusual names apart", async () => {
+  const { ann } = await clubInMemory();
+  const names = ["a@author", 'a"]', "$a:b", "ä 🙂", "Board"];
+  for (const name of names) {
+    await ann.circle(name).add("ann");
+    await ann.circle(name).tables.notes.insert({ text: name });
+    await ann.circle(name).notify({ title: "to nobody" });
+  }
+  for (const name of names) expect(texts(await ann.circle(name).tables.notes.list())).toEqual([name]);
 });
 
 it("shows the past to an added person, and takes it from a removed one", async () => {

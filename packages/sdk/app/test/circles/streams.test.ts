@@ -10,8 +10,8 @@ import { shareOf } from "../../src/account/device-calls.ts";
 import { titles, valueWhen, watched } from "../tracker.ts";
 import { club, texts } from "./club.ts";
 
-/** Ann has a note on the board. `onCall` sees each later call to her node as a text, and may throw in its place. */
-async function closedTeam(onCall: (call: string) => void) {
+/** Ann has a note on the board. `onCall` sees each later call to her node as a text, and may throw in its place, or delay a request. */
+async function closedTeam(onCall: (call: string) => unknown) {
   const network = memoryDevices(["ann"], { types: [rows, kvstore] });
   onTestFinished(network.close);
   const app = club.on({ device: network.devices[0] });
@@ -28,7 +28,7 @@ async function closedTeam(onCall: (call: string) => void) {
   const request = calls.request.bind(calls);
   const stream = calls.stream.bind(calls);
   vi.spyOn(calls, "request").mockImplementation(async (...call: Parameters<Calls["request"]>) => {
-    onCall(textOf(call));
+    await onCall(textOf(call));
     return await request(...call);
   });
   vi.spyOn(calls, "stream").mockImplementation(async function* (...call: Parameters<Calls["stream"]>) {
@@ -42,7 +42,7 @@ async function closedTeam(onCall: (call: string) => void) {
   };
 }
 
-const hasOpenName = (call: string): boolean => call.includes("\\u001e");
+const hasOpenName = (call: string): boolean => call.includes("\\u001e[");
 
 it("asks for nothing to list circles with their people and access, and writes without restarting the others", async () => {
   const calls: string[] = [];
@@ -111,4 +111,41 @@ it("keeps the team's queries current while one circle fails", async () => {
   await team.tables.events.insert({ title: "Fair" });
   await team.flush();
   expect([titles(events.now()), events.seen.filter(({ error }) => error)]).toEqual([["Fair"], []]);
+});
+
+it("lets the team go on while the node cannot load the code of circles, and recovers", async () => {
+  let isOffline = true;
+  const open = await closedTeam((call) => {
+    if (isOffline && (hasOpenName(call) || call.includes("Circles")))
+      throw new TypeError("Failed to fetch dynamically imported module");
+  });
+  const team = await open();
+  const board = team.circle("board");
+  const lives = [board.tables.notes.query(), board.access, team.circles];
+  for (const live of lives) onTestFinished(live.subscribe(() => undefined));
+
+  await team.tables.events.insert({ title: "Fair" });
+  await team.flush();
+  expect(await team.undo()).toBe(true);
+  await expect(board.notify({ title: "No" })).rejects.toThrow(/Failed to fetch/);
+
+  isOffline = false;
+  await until(() => lives.every((live) => live.getSnapshot().error === undefined));
+  expect(texts(await board.tables.notes.query().ready())).toEqual(["Agenda"]);
+});
+
+it("waits in flush for a circle that is being cleared", async () => {
+  const slowNode = Promise.withResolvers<void>();
+  const team = await (await closedTeam((call) => call.includes("ClearCircle") && slowNode.promise))();
+  const board = team.circle("board");
+  const notes = await watched(board.tables.notes.query());
+
+  const cleared = board.clear();
+  const shownAfterFlush = team.flush().then(notes.now);
+  expect(texts(await board.tables.notes.list())).toEqual(["Agenda"]);
+  await team.tables.events.insert({ title: "Fair" });
+  slowNode.resolve();
+
+  expect(await shownAfterFlush).toEqual([]);
+  await cleared;
 });

@@ -1,6 +1,7 @@
 /**
- * Explains the errors of a node that has no circles. In a browser, that may run in a tab of release 0.5. It calls an open
- * name invalid, and lacks the other calls. Live values retry, so they recover when a newer tab takes over.
+ * The way from circles to the node, which explains the errors of a node that is too old for them. In a browser, the node
+ * may run in a tab of release 0.5, which calls an open name invalid and lacks the other calls. Live values retry, so
+ * they recover when a newer tab takes over.
  */
 import { coded, LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
@@ -10,7 +11,7 @@ import type { TeamStores } from "../team-parts.ts";
 
 type Method = (...args: unknown[]) => never;
 
-export class OlderNode {
+export class CircleNode {
   /** The client of the team's tables, with explained errors. */
   readonly client: Methods<RowsClient>;
   readonly #stores: TeamStores;
