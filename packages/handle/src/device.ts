@@ -238,7 +238,7 @@ export interface StoreHandle<Client> extends AsyncDisposable {
    * with those that have arrived since it opened the device. `operations.notify` sends one.
    */
   watchNotices(options?: WatchNoticesOptions): AsyncGenerator<NoticeInfo, void>;
-  /** Yields the team's named circles and this person's lists, now and after each change. `operations.setCirclePerson` makes one. */
+  /** Yields the team's named circles and this person's other ones, now and after each change. */
   watchCircles(options?: SignalOptions): AsyncGenerator<CircleInfo[], void>;
   /** Returns a text that leads to the root store, for a `join` with a phrase or after a lost disk. It grants nothing. */
   link(options?: SignalOptions): Promise<string>;

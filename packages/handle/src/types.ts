@@ -285,7 +285,7 @@ export interface RestoreResult {
 /** A part of a team with rows that only its people can read. */
 export interface CircleInfo {
   readonly id: string;
-  /** Empty for a list, whose people never change. */
+  /** Empty for a *list*, which is a circle whose people never change. */
   readonly name: string;
   /** Also the former ones. `person` is the id of a person. */
   readonly people: readonly { readonly person: string; readonly isPresent: boolean }[];

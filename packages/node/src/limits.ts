@@ -143,7 +143,7 @@ export const SEEN_CHILDREN_MAX = 512;
 /** How long after its expiry the use of an invite may still be on its way. */
 export const INVITE_CLOSING_WAIT_MS = 7 * DAY_MS;
 
-/** After a recovery or a removal with the phrase, its keys stay in memory for this long, to open what the next syncs bring. */
+/** After a use of a phrase, its keys stay in memory for this long, to open what the next syncs bring. */
 export const PHRASE_LOAN_MS = 5 * MINUTE_MS;
 
 /** While a keeper refuses writes, a device passes on at most this many keys of circles at once, unless its user asks. */

@@ -55,9 +55,9 @@ interface Source {
 const sourceBySync = new WeakMap<object, Source>();
 
 /**
- * Returns the options for `createCollection`, for a table of a team or a circle. The collection has all rows that the query selects. With
- * `syncMode: "on-demand"`, it has only those of them that its live queries need. `schema?: never` selects the overload
- * of `createCollection` that takes the type of the items from these options.
+ * Returns the options for `createCollection`, for a table of a team or a circle. The collection has all rows that the
+ * query selects. With `syncMode: "on-demand"`, it has only those of them that its live queries need. `schema?: never`
+ * selects the overload of `createCollection` that takes the type of the items from these options.
  */
 export function collectionOptions<Tables extends object, Name extends keyof Tables & string>(
   owner: { readonly tables: Tables },

@@ -6,9 +6,9 @@
  *   writing   the app ──▶ writer, texts, ownStores ──▶ node; the queries show the writer's changes at once
  *   people    node ──▶ members, holdings ──▶ people, holders ──▶ the names and confirmations that rows show
  *
- * A *slice* is the first rows of one query. Each *group* of tables has a follower, which keeps its slices current through one stream, and applies each
- * *step* of that stream to all of them at once. Its *position* is the point in the node's log that the last step has
- * reached. A write is *unsaved* until it is on this device's disk.
+ * A *slice* is the first rows of one query. Each *group* of tables has a follower, which keeps its slices current
+ * through one stream, and applies each *step* of that stream to all of them at once. Its *position* is the point in the
+ * node's log that the last step has reached. A write is *unsaved* until it is on this device's disk.
  */
 import type { Holding, MemberInfo, StoreHandle, StoreStatus } from "@lattice/handle";
 import { fromHex, LatticeError, type PubKey, type Reason } from "@lattice/model";
@@ -107,7 +107,7 @@ export class TeamParts implements TeamStores {
 
   /** The team's own tables. Only their rows are ever saved outside the node. */
   readonly tables: TableGroup;
-  /** That group, and those of the circles that the app has used. */
+  /** The group `tables`, and those of the circles that the app has used. */
   readonly groups = new Set<TableGroup>();
   /** Set for an app with circles. */
   extension: TeamExtension | undefined;

@@ -12,7 +12,7 @@ export function listOf(ids: readonly string[]): CircleAddress {
   return { people: sortedPeople(ids.map((id) => fromHex(id) as PubKey)) };
 }
 
-/** As in the node's list. */
+/** Equals the `id` of the circle's `CircleInfo`. */
 export function idOf(address: CircleAddress): string {
   return idText(circleIdOf(address));
 }

@@ -6,12 +6,14 @@ import { nameInData } from "../schema/stored-as.ts";
 import { invalid, latticeKindOf, storedTableName, TableSchema } from "../schema/table-schema.ts";
 import type { AppTables } from "./circle-schema.ts";
 
+/** Begins the stored names of a circle's tables during the check, so that they differ from the team's. */
+const IN_CIRCLE = "\0";
+
 /** Throws `invalid-argument` for the first mistake. A ref names a table of its own kind first, so names can repeat. */
 export function checkCircleTables({ tables, circleTables }: AppTables): void {
   const all = { ...tables, ...circleTables };
-  // The prefix only keeps the two kinds of tables apart.
   const storedNameOf = (name: string): string =>
-    (name in circleTables ? "\0" : "") + storedTableName(name, all);
+    (name in circleTables ? IN_CIRCLE : "") + storedTableName(name, all);
   for (const [name, definition] of Object.entries(circleTables)) {
     const { fields, relations } = new TableSchema(name, all, storedNameOf);
     if (utf8(nameInData(name, definition)).length > NAME_BYTES_MAX)
@@ -22,7 +24,7 @@ export function checkCircleTables({ tables, circleTables }: AppTables): void {
           `${name}.${field}: a circle cannot have files, rich texts or sets; use a text or an array`,
         );
     for (const { field, parent } of relations)
-      if (!parent.startsWith("\0"))
+      if (!parent.startsWith(IN_CIRCLE))
         throw invalid(`${name}.${field}: a ref from a circle to the team cannot cascade; remove onDelete`);
   }
 

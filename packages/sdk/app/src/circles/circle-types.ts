@@ -74,7 +74,7 @@ export interface Circle<Own extends Tables = Tables> {
    * Resolves with warnings, such as that nobody who is left can open some rows.
    */
   readonly remove: (person: Person | string, options?: SignalOptions) => Promise<Problem[]>;
-  /** For admins, also outside the circle: deletes all its rows. `team.undo` does not take that back. */
+  /** For admins, also outside a named circle: deletes all its rows. `team.undo` does not take that back. */
   readonly clear: (options?: SignalOptions) => Promise<void>;
   /**
    * Like `team.notify`, to the other present people of the circle, or to those of them in `to`. Rejects if this person or

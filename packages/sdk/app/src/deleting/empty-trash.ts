@@ -106,9 +106,8 @@ async function namesOfLaggingDevices(
   });
 
   const { client, schemas } = allTables(parts);
-  // Only `deletions` is needed, which has the latest deletion by each
-  // device whatever the limit is. So this asks for as few rows as possible. A device that has such a deletion also has
-  // its author's earlier ones.
+  // Only `deletions` is needed, which has the latest deletion by each device whatever the limit is. So this asks for as
+  // few rows as possible. A device that has such a deletion also has its author's earlier ones.
   const replies = await Promise.all(
     schemas.map(({ storedName }) => client.trash({ table: storedName, limit: 1 }, { signal })),
   );

@@ -38,7 +38,7 @@ export interface WriterOptions {
   readonly assertWritable: (change: rowsV1.Change) => void;
   /** Makes live queries show a change, and returns a function that hides it again. */
   readonly show: (change: rowsV1.Change) => () => void;
-  /** Is called after a write. It calls back when live queries have loaded its changes, or without those all that the node has. */
+  /** Is called after a write. It calls back when live queries have loaded `changes`. Default: all that the node has. */
   readonly whenCurrent: (callback: () => void, changes?: readonly rowsV1.Change[]) => void;
   /** Is called when the shown changes or the state of undo have changed. */
   readonly onChange: () => void;

@@ -1,5 +1,5 @@
 /**
- * Lends the recovery keys of a phrase to a root's cipher (encryption.md §5). Service.
+ * Lends the recovery keys of a phrase to a root's cipher (encryption.md §2). Service.
  *
  * A loan lasts a few minutes, because this copy may be outdated, so that later keys come with its next syncs.
  */
