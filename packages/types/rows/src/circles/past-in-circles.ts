@@ -2,6 +2,7 @@
  * `store restore` and `store revert` in a store with circles. A sealed value opens only with its author, so an old one
  * cannot simply be written again. They compare opened values, and seal the old ones again. A row that needs a value
  * which this device cannot open stays as it is, and is reported. Deleting or restoring a whole row needs no key.
+ * But an outsider's restore deletes none, because they cannot see what that would take from others.
  */
 import { HEAD_COUNT_MAX } from "@lattice/kvstore/internal";
 import { sha256Parts, toHex, utf8 } from "@lattice/model";
@@ -27,7 +28,7 @@ export async function* restoreInCircles(
   task: RestoreTask,
   restore: Steps<RestoreTask>,
 ): AsyncIterable<RestoredItem[]> {
-  const sealer = await sealerFor(context, task);
+  const sealer = await sealerFor(context, { ...task, sparesOthersRows: true });
   yield* restore(sealer.context, { ...task, past: sealer.past }, sealer);
 }
 
@@ -40,7 +41,10 @@ export async function* revertInCircles(
   yield* revert(sealer.context, { ...task, past: sealer.past, ops: sealer.opened(task.ops) }, sealer);
 }
 
-type Task = Pick<RestoreTask, "past" | "dryRun">;
+interface Task extends Pick<RestoreTask, "past" | "dryRun"> {
+  /** Deletes no row of a circle that this device is not in. */
+  readonly sparesOthersRows?: boolean;
+}
 
 async function sealerFor(context: Context, task: Task): Promise<Sealer> {
   const circles = await context.circles?.();
@@ -95,15 +99,13 @@ class Sealer implements PastSealer {
   seal(outcome: Outcome): Outcome {
     const { item, write } = outcome;
     if (write === undefined || parseStoredCircleTable(write.table) === undefined) return outcome;
+    const circle = this.#circleOf(write.table);
+    const isSpared = this.#task.sparesOthersRows === true && write.isDeleted && circle?.isInside() !== true;
+    if (isSpared) return leftOut(outcome);
     if (!writesValues(write)) return outcome;
 
-    const circle = this.#circleOf(write.table);
     const plainFields = circle && this.#plainFieldsOf(write, circle);
-    if (circle === undefined || plainFields === undefined)
-      return {
-        item: item && { subject: item.subject, action: "unchanged", isSealed: true },
-        write: undefined,
-      };
+    if (circle === undefined || plainFields === undefined) return leftOut(outcome);
     return this.#task.dryRun ? outcome : { item, write: sealWrite(write, { circle, plainFields }) };
   }
 
@@ -143,6 +145,10 @@ class Sealer implements PastSealer {
     const circleId = parseStoredCircleTable(table)?.circleId;
     return circleId && this.#circles?.find(circleId);
   }
+}
+
+function leftOut({ item }: Outcome): Outcome {
+  return { item: item && { subject: item.subject, action: "unchanged", isSealed: true }, write: undefined };
 }
 
 /** Hides no row, so that a spoiled one can be repaired. A value that does not open equals only itself. */

@@ -53,18 +53,16 @@ it("an insider restores values by sealing them again, with a new key if needed, 
   });
 });
 
-it("an outsider restores only whole rows, and is told of the others", async () => {
+it("an outsider brings whole rows back, deletes some only by a revert, and is told of the others", async () => {
   const { ann, ben } = await club();
   await ben.write({ kind: INSERT, fields: OLD }, { kind: INSERT, id: "b", fields: OLD });
   const atMs = now(ben);
   await ben.write({ fields: { rank: 2 } }, { kind: DELETE, id: "b" }, { kind: INSERT, id: "c", fields: OLD });
   const revert = reverter(ben);
   await ann.pull(ben);
-  for (const report of [await restore(ann, atMs, true), await revert(ann)])
-    expect(report).toMatchObject({
-      counts: { added: 1, changed: 0, deleted: 1, unchanged: 0 },
-      sealedCount: 1,
-    });
+  const counts = { added: 1, changed: 0, unchanged: 0 };
+  expect(await restore(ann, atMs, true)).toMatchObject({ counts: { ...counts, deleted: 0 }, sealedCount: 2 });
+  expect(await revert(ann)).toMatchObject({ counts: { ...counts, deleted: 1 }, sealedCount: 1 });
   await ben.pull(ann);
   expect(await ben.read()).toEqual({ a: { ...OLD, rank: 2 }, b: OLD });
 });
