@@ -76,6 +76,8 @@ export class CircleTeam extends Team {
     }
     this.circles.push(...CIRCLES.map((each) => this.#circleOf(each)));
     this.notePhrases();
+    // The first look takes the root's key from the owner, who may be down after the first command.
+    this.chronicle.watch();
     this.afterStep = () => this.chronicle.watch();
   }
 
