@@ -439,6 +439,9 @@ importers:
       '@lattice/raft-node':
         specifier: workspace:*
         version: link:../packages/consensus/raft-node
+      '@lattice/rows':
+        specifier: workspace:*
+        version: link:../packages/types/rows
       '@lattice/runtime':
         specifier: workspace:*
         version: link:../packages/runtime

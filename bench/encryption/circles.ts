@@ -11,7 +11,9 @@ import type { Runtime } from "@lattice/runtime";
 import { LargeTeam } from "../mesh/large-team.ts";
 import { median, report } from "../report.ts";
 import { withScratch } from "../scratch.ts";
+import { benchMessages } from "./circle-messages.ts";
 import { openMember } from "./open-member.ts";
+import { processorMs } from "./processor-ms.ts";
 
 const PERSON_COUNT = 100;
 const DEVICES_EACH = 2;
@@ -24,7 +26,12 @@ interface Times {
   readonly removalMs: number;
 }
 
-export function benchCircles(): Promise<void> {
+export async function benchCircles(): Promise<void> {
+  await benchMembers();
+  await withScratch(benchMessages);
+}
+
+function benchMembers(): Promise<void> {
   return withScratch(async (directory) => {
     await using plain = await openMember(join(directory, "plain"));
     await using chatty = await openMember(join(directory, "chatty"));
@@ -105,11 +112,4 @@ async function measure(owner: Runtime, directory: string): Promise<Times> {
     await finish();
   });
   return { joinMs, removalMs };
-}
-
-async function processorMs(work: () => Promise<void>): Promise<number> {
-  const before = process.cpuUsage();
-  await work();
-  const { user, system } = process.cpuUsage(before);
-  return (user + system) / 1_000;
 }
