@@ -36,7 +36,9 @@ it("goes on without a gap or a reset if a key comes before its rows", async () =
   const follow = reading(cara.methods.follow({ tables: [table] }));
   const totals = reading(cara.methods.followTotals({ table }));
   const feed = reading(cara.methods.changes({ table, follow: true }));
-  const [{ position: since }, { resume }] = [await follow(), await feed(), await totals()];
+  const { position: since } = await follow();
+  const { resume } = await feed();
+  await totals();
   await ben.write(NOTE);
   await cara.pull(ben);
 
