@@ -57,7 +57,7 @@ async function createChat(directory: string, otherCount: number): Promise<Chat> 
   const { node } = owner;
   const entry = await node.createStore({ name: "team", type: "", parent: undefined, isEncrypted: true });
   const root = entry.store!;
-  const team = await LargeTeam.fill(root, { deviceCount: PERSON_COUNT, devicesEach: 1 });
+  const team = await LargeTeam.fill(root, { deviceCount: 2 * PERSON_COUNT, devicesEach: 2 });
   await root.call("put", { key: utf8("key"), value: utf8("value") });
   await node.createStore({ name: "tables", type: rows.type, parent: root });
 
