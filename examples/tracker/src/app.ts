@@ -1,4 +1,15 @@
-import { defineApp, file, order, ref, richText, setOf, storedAs, table, type RowOf } from "@lattice/app";
+import {
+  defineApp,
+  file,
+  order,
+  ref,
+  richText,
+  setOf,
+  storedAs,
+  table,
+  type Circle,
+  type RowOf,
+} from "@lattice/app";
 import { z } from "zod";
 import { savedToken, tokenForAction } from "./keeper-token.ts";
 import { views } from "./types.ts";
@@ -20,6 +31,7 @@ export const app = defineApp({
     comments: table({ issue: ref("issues", { onDelete: "cascade" }), text: z.string().min(1) }),
     votes: table({ issue: ref("issues", { onDelete: "cascade" }) }, { write: "author" }),
   },
+  circleTables: { messages: table({ text: z.string().min(1) }, { write: "author" }) },
   keeperToken: savedToken,
   account: { keeper: tokenForAction, tables: { notes: table({ text: z.string() }) } },
   types: [views],
@@ -28,4 +40,5 @@ export const app = defineApp({
 });
 
 export type Issue = RowOf<typeof app, "issues">;
+export type Chat = Circle<typeof app.schema.circleTables>;
 export type Column = RowOf<typeof app, "columns">;

@@ -17,7 +17,7 @@ const header = (
 
 createRoot(document.getElementById("root")!).render(
   <StrictMode>
-    <Shell app={app} header={header} texts={TEXTS} keeperToken={tokenForAction} onError={doubtToken}>
+    <Shell app={app} home="/" header={header} texts={TEXTS} keeperToken={tokenForAction} onError={doubtToken}>
       <Tracker />
     </Shell>
   </StrictMode>,

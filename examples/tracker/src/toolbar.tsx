@@ -1,5 +1,7 @@
 import { useLive, useTeam } from "@lattice/react";
+import { Link, usePath } from "@lattice/screens";
 import { app } from "./app.ts";
+import { AllUnread } from "./chats.tsx";
 import { Dialog } from "./dialog.tsx";
 import { Online } from "./online.tsx";
 import { Trash } from "./trash.tsx";
@@ -9,9 +11,19 @@ export function Toolbar() {
   const team = useTeam(app);
   const { canWrite } = useLive(team.me);
   const { canUndo, canRedo } = useLive(team.history);
+  const isBoard = !usePath().startsWith("/chats");
   return (
     <div className="toolbar">
       <Online />
+      <Link to={isBoard ? "/chats" : "/"} className="button">
+        {isBoard ? (
+          <>
+            Chats <AllUnread />
+          </>
+        ) : (
+          "Board"
+        )}
+      </Link>
       {canWrite && (
         <>
           <button disabled={!canUndo} onClick={() => void team.undo()}>
