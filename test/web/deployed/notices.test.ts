@@ -13,6 +13,7 @@ import { startPushService, type PushService } from "../../harness/push-service.t
 import { suiteDirectory } from "../../harness/temporary-directory.ts";
 import { until } from "../../harness/until.ts";
 import { Browser, type WatchedPage } from "../browser.ts";
+import { DUMP_STORAGE } from "../dump-storage.ts";
 import { run } from "../in-tab.ts";
 import { check, PHONE, type User } from "../tracker/check-screen.ts";
 import { StarterUser } from "../tracker/starter-user.ts";
@@ -34,21 +35,6 @@ const RECORD_TOASTS = `window.toasts = new Set();
 const HAS_OFFLINE_COPY = `return !!navigator.serviceWorker.controller && !!(await caches.match("/index.html"))`;
 /** The starter asks for the offer when its notice is on the disk, which loads the offer's code. */
 const HAS_NOTIFIED = `return performance.getEntriesByType("resource").some(({ name }) => name.includes("push-offer"))`;
-/** Returns `localStorage` and all databases as one text. */
-const DUMP_STORAGE = `const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
-  const textOf = async (value) =>
-    value instanceof Blob ? await value.text()
-    : value instanceof ArrayBuffer || ArrayBuffer.isView(value) ? new TextDecoder().decode(value)
-    : value instanceof Object ? (await Promise.all(Object.values(value).map(textOf))).join()
-    : String(value);
-  const all = [{ ...localStorage }];
-  for (const { name } of await indexedDB.databases()) {
-    const database = await result(indexedDB.open(name));
-    for (const store of database.objectStoreNames)
-      all.push(await result(database.transaction(store).objectStore(store).getAll()));
-    database.close();
-  }
-  return await textOf(all)`;
 
 describe.skipIf(versionOf("caddy", "version") === undefined)("notices behind Caddy", () => {
   const keeperDirectory = suiteDirectory();

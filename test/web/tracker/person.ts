@@ -37,6 +37,10 @@ export class Person {
     return this.with("button", "found.click()", text);
   }
 
+  async follow(...links: string[]): Promise<void> {
+    for (const text of links) await this.with("a", "found.click()", text);
+  }
+
   /** Replaces the text of an input, or chooses an option. */
   fill(label: string, value: string): Promise<void> {
     // React ignores an assignment to the element's own property.

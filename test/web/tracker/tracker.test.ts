@@ -4,6 +4,7 @@ import { afterAll, expect, it } from "vitest";
 import { until } from "../../harness/until.ts";
 import { COLOR_RULES, expectAccessible } from "../accessibility.ts";
 import { pictures } from "../browser.ts";
+import { DUMP_STORAGE } from "../dump-storage.ts";
 import { chromium } from "../engines/chromium.ts";
 import { describeInEngines } from "../engines/describe-in-engines.ts";
 import { run } from "../in-tab.ts";
@@ -15,6 +16,7 @@ import { Person } from "./person.ts";
 
 const build = (): PageFiles => builtExample("tracker");
 const TITLE = '[aria-label="Title"]';
+const SECRET = "Hush";
 const PHONE = { width: 390, height: 844 };
 
 /** Such as "To do: a, b | Done: c". */
@@ -29,6 +31,11 @@ async function expectText(person: Person, selector: string, text: string | RegEx
   await until(async () => expect(await person.text(selector)).toMatch(text));
 }
 
+const PREVIEW = `return localStorage["lattice:preview:lattice"]`;
+
+/** A preview has its rows in hex. */
+const plainOrHex = (text: string): RegExp => new RegExp(`${text}|${Buffer.from(text).toString("hex")}`);
+
 const ATTACH = `const canvas = Object.assign(document.createElement("canvas"), { width: 123, height: 45 });
   const bytes = Uint8Array.from(atob(canvas.toDataURL().split(",")[1]), (letter) => letter.charCodeAt(0));
   Object.defineProperty(found, "files", { value: [new File([bytes], "screen.png", { type: "image/png" })] });
@@ -39,6 +46,7 @@ describeInEngines("the tracker", ({ engine, open }) => {
   const annSite = new Site(build);
   const benSite = new Site(build);
   const phoneSite = new Site(build);
+  const caraSite = new Site(build);
   let benLine: Line;
   let ann: Person;
   let ben: Person;
@@ -284,6 +292,70 @@ describeInEngines("the tracker", ({ engine, open }) => {
     await expectText(ben, "[aria-label=Activity]", /^Activity\s+Older changes are no longer kept.$/);
   });
 
+  if (engine === chromium) {
+    it("Ben writes to Ann offline, who gets a notice and a count, and scrolls back", async () => {
+      // Ben's node has never run the code of circles, so that comes from the service worker.
+      setOffline(true);
+      await ben.tab.goto(`${benSite.url()}chats`);
+      await ben.follow("Ann");
+      for (let number = 1; number <= 45; number++) await ben.submit("New message", `${SECRET} ${number}`);
+      await expectText(ben, ".messages p", `${SECRET} 45`);
+      setOffline(false);
+      await run(ben.tab, `dispatchEvent(new Event("online"))`);
+      await expectText(ann, ".toolbar", "45 new");
+      await expectText(ann, ".lattice-arrived", `${SECRET} 45`);
+      await ann.follow("Chats");
+      await expectText(ann, ".chats", /Ben\s+45 new/);
+      await look("chats");
+
+      await ann.follow("New message");
+      await expectText(ann, ".messages p", `${SECRET} 45`);
+      await expectText(ann, ".chats section", /Ben$/);
+      expect(await ann.property(".messages", "children.length")).toBeLessThan(45);
+      await until(async () => {
+        await ann.with(".messages", "found.scrollTop = -found.scrollHeight");
+        expect(await ann.text(".messages p:last-child")).toMatch(/ 1$/);
+      });
+    });
+
+    it("the chat works in a second tab, and after a reload", async () => {
+      const page = ann.tab as Page;
+      const secondTab = new Person(await open(page.url()));
+      await secondTab.submit("New message", `${SECRET}, I am here`);
+      for (const person of [ann, ben]) await expectText(person, ".messages p", "I am here");
+      await page.reload();
+      await expectText(ann, ".messages p", "I am here");
+      await ben.submit("New message", `${SECRET}, so am I`);
+      for (const person of [ann, secondTab]) await expectText(person, ".messages p", "so am I");
+      for (const person of [ann, secondTab]) await expectText(person, ".lattice-arrived", "so am I");
+      await secondTab.tab.close();
+      await look("chat");
+      const desktop = page.viewportSize()!;
+      await page.setViewportSize(PHONE);
+      expect(await ann.property("html", "scrollWidth")).toBeLessThanOrEqual(PHONE.width);
+      await look("phone-chat");
+      await page.setViewportSize(desktop);
+    });
+
+    it("Cara sees nothing of the chat, and no browser has stored its text", async () => {
+      const { pathname } = new URL((ann.tab as Page).url());
+      const link = await ann.screens.invite();
+      const cara = await arrive(link.replace(annSite.url(), caraSite.url()), "Cara");
+      await expectText(cara, ".board", "Tidy up");
+      await cara.tab.goto(new URL(pathname, caraSite.url()).href);
+      await expectText(cara, ".chats", /^Chats\s+Ann\s+Ben$/);
+      await until(async () => expect(await run(cara.tab, DUMP_STORAGE)).toContain("$sealed"));
+      for (const { tab } of [ann, ben, cara]) {
+        await until(async () => expect(await run(tab, PREVIEW)).toContain("Cara"));
+        expect(await run(tab, DUMP_STORAGE)).not.toMatch(plainOrHex(SECRET));
+      }
+      await cara.tab.close();
+      for (const person of [ann, ben]) await person.follow("Board");
+      await until(async () => expect(await run(ann.tab, PREVIEW)).toMatch(plainOrHex("Tidy up")));
+      await ben.click("Login is slow");
+    });
+  }
+
   it("refuses an empty title", async () => {
     await ann.click("Tidy up");
     await ann.fill("Title", "");
@@ -303,6 +375,15 @@ describeInEngines("the tracker", ({ engine, open }) => {
     await ann.screens.closeDialogs();
     expect(await ann.text("body > [role=alert]")).toBe("");
   });
+
+  if (engine === chromium) {
+    it("both keep their chat, which Ann can no longer write to", async () => {
+      await ann.follow("Chats", "Ben");
+      await expectText(ann, ".chats article", /so am I[^]*Ben is no longer in the team.$/);
+      await ben.follow("Chats", "Ann");
+      await expectText(ben, ".messages p", "so am I");
+    });
+  }
 
   it("shows why a link does not work", async () => {
     await run(ann.tab, `location.hash = "lattice1nonsense"`);
