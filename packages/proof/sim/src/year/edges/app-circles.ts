@@ -27,7 +27,8 @@ export function appCircles(open: (id: string) => Promise<TeamWithCircles>): Circ
       const { add, remove } = await circleOf(id, { name });
       return await (isIn ? add : remove)(member);
     },
-    insert: async (id, ref, text) => await (await circleOf(id, ref)).tables.messages.insert({ text }),
+    insert: async (id, ref, text) =>
+      await (await circleOf(id, ref)).tables.messages.insert({ id: text, text }),
     clear: async (id, ref) => await (await circleOf(id, ref)).clear(),
     unlock: async (id, phrase) => await (await open(id)).unlockCircles({ phrase }),
     async show(id, ref) {
