@@ -30,29 +30,38 @@ interface Times {
   readonly warmMs: number;
 }
 
-export async function benchMessages(directory: string): Promise<void> {
-  const alone = await createChat(join(directory, "alone"), 0);
-  const among = await createChat(join(directory, "among"), OTHER_CHAT_COUNT);
-  const without: Times[] = [];
-  const withOthers: Times[] = [];
-  for (let round = 0; round < START_COUNT; round++) {
-    without.push(await measure(alone));
-    withOthers.push(await measure(among));
-  }
+interface Others {
+  readonly chatCount: number;
+  readonly messageCount: number;
+}
 
-  const others = `${OTHER_MESSAGE_COUNT.toLocaleString("en")} in ${OTHER_CHAT_COUNT} other chats`;
-  console.log(`The last ${SHOWN_COUNT} messages of a chat, without and with ${others}`);
+const CASES: readonly Others[] = [
+  { chatCount: 0, messageCount: 0 },
+  { chatCount: OTHER_CHAT_COUNT, messageCount: OTHER_CHAT_COUNT },
+  { chatCount: OTHER_CHAT_COUNT, messageCount: OTHER_MESSAGE_COUNT },
+];
+
+export async function benchMessages(directory: string): Promise<void> {
+  const chats: Chat[] = [];
+  for (const [at, others] of CASES.entries()) chats.push(await createChat(join(directory, `${at}`), others));
+  const timesByCase = chats.map((): Times[] => []);
+  for (let round = 0; round < START_COUNT; round++)
+    for (const [at, chat] of chats.entries()) timesByCase[at]!.push(await measure(chat));
+
+  const large = OTHER_MESSAGE_COUNT.toLocaleString("en");
+  console.log(`The last ${SHOWN_COUNT} messages of a chat: alone, beside ${OTHER_CHAT_COUNT} short chats, and with ${large} messages in those`);
   for (const [what, field] of [
     ["processor time, warm", "warmMs"],
     ["processor time, right after a start", "firstMs"],
   ] as const) {
-    const a = median(without.map((times) => times[field]));
-    const b = median(withOthers.map((times) => times[field]));
-    report(`  ${what}`, `${a.toFixed(1)}, ${b.toFixed(1)} ms: ${(b / a).toFixed(1)} ×`, "≤ 2 ×");
+    const medians = timesByCase.map((all) => median(all.map((times) => times[field])));
+    const ratio = medians[2]! / medians[1]!;
+    const listed = medians.map((ms) => ms.toFixed(1)).join(", ");
+    report(`  ${what}`, `${listed} ms: ${ratio.toFixed(1)} × for their size`, "1 ×");
   }
 }
 
-async function createChat(directory: string, otherCount: number): Promise<Chat> {
+async function createChat(directory: string, { chatCount, messageCount }: Others): Promise<Chat> {
   await using owner = await openMember(directory);
   const { node } = owner;
   const entry = await node.createStore({ name: "team", type: "", parent: undefined, isEncrypted: true });
@@ -65,12 +74,12 @@ async function createChat(directory: string, otherCount: number): Promise<Chat> 
   const people = team.firstSeeds.map((seed) => root.system.personOf(signerFromSeed(seed).publicKey));
   const lists = people.flatMap((first, at) => people.slice(at + 1).map((second) => [me, first, second]));
   const [table, ...others] = lists
-    .slice(0, otherCount + 1)
+    .slice(0, chatCount + 1)
     .map((list) => openTableName({ address: { people: list }, name: "messages", plainFields: [] }));
-  assert.equal(others.length, otherCount);
+  assert.equal(others.length, chatCount);
 
   await post(owner, table!, OWN_MESSAGE_COUNT);
-  const countUpTo = (at: number): number => Math.floor((at * OTHER_MESSAGE_COUNT) / otherCount);
+  const countUpTo = (at: number): number => Math.floor((at * messageCount) / chatCount);
   for (const [at, other] of others.entries()) await post(owner, other, countUpTo(at + 1) - countUpTo(at));
   return { directory, table: table! };
 }
