@@ -49,7 +49,9 @@ export async function benchMessages(directory: string): Promise<void> {
     for (const [at, chat] of chats.entries()) timesByCase[at]!.push(await measure(chat));
 
   const large = OTHER_MESSAGE_COUNT.toLocaleString("en");
-  console.log(`The last ${SHOWN_COUNT} messages of a chat: alone, beside ${OTHER_CHAT_COUNT} short chats, and with ${large} messages in those`);
+  console.log(
+    `The last ${SHOWN_COUNT} messages of a chat: alone, beside ${OTHER_CHAT_COUNT} short chats, and with ${large} messages in those`,
+  );
   for (const [what, field] of [
     ["processor time, warm", "warmMs"],
     ["processor time, right after a start", "firstMs"],

@@ -96,7 +96,7 @@ export interface ProblemData {
   "deletes-unconfirmed": { members: string };
   orphans: { count: number };
   /** `circle` is the name, or the names of the other people. `state` is `waiting` or `lost`. */
-  "circle-locked": { id: string; circle: string; state: string };
+  "circle-locked": { id: string; circle: string };
   // Keepers.
   "keeper-unreachable": Nothing;
   "keeper-not-told": { keeper: string };

@@ -136,12 +136,13 @@ class OpenCircles implements TeamExtension {
   }
 }
 
+/** Lost rows are not a problem of the team, because nobody could ever end it. */
 function problemOf(standing: CircleStanding): Reason | undefined {
   const { id, name, people, access } = standing;
   const { state, text } = access;
-  if (state !== "waiting" && state !== "lost") return undefined;
+  if (state !== "waiting") return undefined;
   const others = people.filter(({ isMe }) => !isMe).map((person) => person.name);
   const circle = name ?? others.join(", ");
   const subject = name === undefined ? `the circle with ${circle}` : `the circle "${name}"`;
-  return coded("circle-locked", { id, circle, state }, `${subject} is not open. ${text.slice(0, -1)}`);
+  return coded("circle-locked", { id, circle }, `${subject} is not open. ${text.slice(0, -1)}`);
 }

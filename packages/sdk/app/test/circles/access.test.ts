@@ -57,7 +57,7 @@ it("names the person to wait for, and shows the rows when their key arrives", as
   await board.add("ann");
 
   await mesh.until(() => locked().length > 0);
-  expect(locked()).toMatchObject([{ data: { id: board.id, circle: "board", state: "waiting" } }]);
+  expect(locked()).toMatchObject([{ data: { id: board.id, circle: "board" } }]);
   expect(await accessWhen(board, /locked/)).toMatchObject({
     state: "waiting",
     waitsFor: [{ person: { name: "ben" }, isPhrase: false, isInside: true }],
@@ -113,6 +113,7 @@ it("says that an admin must add the holder again, and then that the rows are los
 
   await ann.remove("ben", { force: true });
   expect(await accessWhen(board, /lost/)).toMatchObject({ state: "lost", waitsFor: [] });
+  expect((await watched(ann.status)).now().problems.map(({ code }) => code)).not.toContain("circle-locked");
   await board.clear();
   expect((await accessWhen(board, /^$/)).state).toBe("open");
 });
