@@ -163,7 +163,7 @@ export const RETIRED_NOTICE_MS = 10 * MINUTE_MS;
 export const KEY_DELAY_MS = 1_000;
 export const KEY_DELAY_PER_SESSION_MS = 200;
 
-/** How long a child store waits for the key of a write that has arrived, and for how many keys it does so in one session. */
+/** How long a child store waits for a key to arrive or to be delivered, and for how many arriving keys it does so in one session. */
 export const KEY_WAIT_MS = 5_000;
 export const SCREENED_KEYS_MAX = 4_096;
 

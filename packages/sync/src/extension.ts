@@ -26,6 +26,8 @@ export interface SessionExtension {
   readonly isBypassed?: boolean;
   /** Whether the peer would drop batches now, so that none is sent. A later comparison finds what it has missed. */
   readonly holdsBack?: boolean;
+  /** Called before a batch is sent, and may delay it. All later frames wait too, so the delay must be short. */
+  beforeBatch?(): Promise<unknown> | undefined;
   /** Called before a batch is taken in, and may delay that. False drops the batch. */
   screen?(batch: sync.Batch): boolean | Promise<boolean>;
   /** The log has taken these from a batch. */

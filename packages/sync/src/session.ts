@@ -308,6 +308,11 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
     try {
       for (let next = await this.#outbox.next(); next !== undefined; next = await this.#outbox.next()) {
         const frame = typeof next === "function" ? next() : next;
+        if (frame?.oneofKind === "batch")
+          for (const extension of this.#active) {
+            const delay = extension.beforeBatch?.();
+            if (delay !== undefined) await delay;
+          }
         if (frame === undefined || (frame.oneofKind === "batch" && !this.maySendBatch())) {
           // Sending would let other work run.
           await this.store.turn();

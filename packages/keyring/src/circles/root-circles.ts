@@ -3,6 +3,7 @@ import type { KeySource } from "@lattice/kernel/internal";
 import {
   Broadcast,
   bytesKey,
+  compareBytes,
   equalBytes,
   LatticeError,
   type IntentionId,
@@ -48,6 +49,7 @@ export class RootCircles implements Circles {
   readonly #circles = new Map<string, SealedCircle>();
   readonly #changes = new Broadcast<true>({ pendingMax: 1, gap: () => true });
   #last: Read | undefined;
+  #lastOwn: { readonly view: RootView; readonly id: IntentionId | undefined } | undefined;
 
   constructor(rootKeys: Keyring, options: RootCirclesOptions) {
     this.#rootKeys = rootKeys;
@@ -157,6 +159,18 @@ export class RootCircles implements Circles {
     const lists = this.visible().map((circle) => circle.sharingOffers());
     if (lists.includes(undefined)) return undefined;
     return lists.flatMap((offers) => offers!.map(({ opId, author }) => ({ id: opId, author })));
+  }
+
+  /** The note of the latest key that this device has written in any circle. A peer that has it also has the earlier ones. */
+  lastOwnKeyNote(): IntentionId | undefined {
+    const view = this.#read();
+    if (this.#lastOwn?.view !== view) {
+      const offers = [...view.circles.values()].flatMap((notes) => notes.offers);
+      const own = offers.filter(({ author }) => equalBytes(author, this.#host.self));
+      const ids = own.map(({ opId }) => opId);
+      this.#lastOwn = { view, id: ids.toSorted(compareBytes).at(-1) };
+    }
+    return this.#lastOwn.id;
   }
 
   /** Writes the keys that are due. Returns how many. */

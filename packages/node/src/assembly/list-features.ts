@@ -8,6 +8,7 @@ import { filesFeature } from "../features/copies/files/files-feature.ts";
 import { AdminWatch } from "../features/membership/lockout/admin-watch.ts";
 import { CutFindings } from "../features/membership/members/follow-up/cut-findings.ts";
 import { memberFollowUp } from "../features/membership/members/follow-up/member-follow-up.ts";
+import { keysFirst } from "../features/secrecy/circles/keys-first.ts";
 import { pushTrees } from "../sessions/push-trees.ts";
 import { sessionEvents } from "../sessions/session-events.ts";
 import { SystemChanges } from "../stores/system-changes.ts";
@@ -32,6 +33,7 @@ export function listFeatures(
     parts.reach,
     { extend: (session) => new PresenceExtension(session) },
     parts.receipts,
+    { extend: (session) => keysFirst(session, parts) },
     pushTrees({ clock }),
     parts.clockRepair,
     upgrades,

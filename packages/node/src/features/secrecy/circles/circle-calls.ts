@@ -14,6 +14,8 @@ import { keysOfPhrase } from "../../membership/people/phrase/phrase.ts";
 import { UPGRADE } from "../../membership/people/phrases.ts";
 import type { Encryption } from "../encryption/encryption.ts";
 
+export { KeyDelivery } from "./key-delivery.ts";
+
 interface CircleCallsOptions extends CatchUpPorts {
   readonly departures: Departures;
   readonly encryption: Encryption;

@@ -5,7 +5,7 @@
 import { decodeOps } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
 import { keyIdIn } from "@lattice/keyring";
-import { bytesKey, decodeIntention, nextAbort, withTimeout } from "@lattice/model";
+import { bytesKey, decodeIntention, nextAbort, withTimeout, type Clock } from "@lattice/model";
 import type { SessionExtension, SessionPort } from "@lattice/sync";
 import { KEY_WAIT_MS, SCREENED_KEYS_MAX } from "../../../limits.ts";
 import type { SessionPorts } from "../../../sessions/session-ports.ts";
@@ -31,14 +31,18 @@ export function keyScreen({ store, peer }: SessionPort, ports: SessionPorts): Se
   const syncRoot = async (): Promise<true> => {
     const { clock, catalog, connector } = ports;
     const root = catalog.rootOf(store)?.store;
-    const syncing = root && connector.session(root, peer)?.syncNow();
     // If that fails, the writes are locked for a while.
-    const ended = Promise.allSettled([syncing]);
-    await withTimeout({ clock, timeoutMs: KEY_WAIT_MS }, (over) => Promise.race([ended, nextAbort(over)]));
+    await waitForKeys(root && connector.session(root, peer)?.syncNow(), clock);
     return true;
   };
 
   return [{ receive: {}, screen: ({ bodies }) => bodies.filter(hasUnknownKey).length === 0 || syncRoot() }];
+}
+
+/** Resolves when the work has ended in any way, or when a child's session must go on without it. */
+export function waitForKeys(work: Promise<unknown> | undefined, clock: Clock): Promise<unknown> {
+  const ended = Promise.allSettled([work]);
+  return withTimeout({ clock, timeoutMs: KEY_WAIT_MS }, (over) => Promise.race([ended, nextAbort(over)]));
 }
 
 function payloadIn(body: Uint8Array): Uint8Array | undefined {
