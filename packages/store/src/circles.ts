@@ -31,7 +31,7 @@ export interface Circle {
   isAbandoned(): boolean;
   /** Whether a device has ever belonged to somebody who was ever in the circle. Only the writes of such a device count. */
   counts(author: Uint8Array): boolean;
-  /** Changes whenever `isInside`, `open` or `lacksKeyOf` may give other results. */
+  /** Changes whenever `isInside`, `open`, `lacksKeyOf` or `lacksNoteOf` may give other results. */
   version(): string;
   /** Changes less often: only with `isInside`, or if a value that has opened may no longer open. */
   accessVersion(): string;
@@ -52,6 +52,10 @@ export interface Circle {
   lacksKeyOf(sealed: Uint8Array): boolean;
   /** The present devices, and the present or former recovery keys of present people, that can open a key which this device lacks. */
   holders(): KeyHolder[];
+  /** Whether a value names a key that this device neither holds nor finds in a note of the circle. */
+  lacksNoteOf(sealed: Uint8Array): boolean;
+  /** The writer of such a value, which may still send the note. Undefined if it is this device, or no longer in the team. */
+  awaitedWriter(author: Uint8Array): KeyHolder | undefined;
 }
 
 export interface ValuePlace {
@@ -65,7 +69,7 @@ export interface KeyHolder {
   readonly person: PubKey;
   /** A recovery key passes nothing on until its person uses the phrase. */
   readonly isPhrase: boolean;
-  /** Only the circle's people pass keys on, so an admin must first add any other holder again. */
+  /** Only the circle's people pass keys on, so an admin must first add any other holder again. True for an awaited writer. */
   readonly isInside: boolean;
 }
 

@@ -149,6 +149,20 @@ export class SealedCircle implements Circle {
       }));
   }
 
+  lacksNoteOf(sealed: Uint8Array): boolean {
+    const keyId = keyIdIn(sealed);
+    return keyId !== undefined && this.#current.keyring.get(keyId) === undefined && !this.lacksKeyOf(sealed);
+  }
+
+  awaitedWriter(author: Uint8Array): KeyHolder | undefined {
+    const { team, source } = this.#current.root;
+    const person = source.system.personOf(author as PubKey);
+    const key = team.presentKeysOf(person).find((each) => equalBytes(each, author));
+    if (key === undefined || equalBytes(key, this.#host.self)) return undefined;
+    // Any member syncs its notes, so no admin needs to add a writer again that has left the circle.
+    return { key, person, isPhrase: false, isInside: true };
+  }
+
   /** Whether a person can open a key that none of the circle's present people seems to have. It also works outside the circle. */
   dependsOn(person: PubKey): boolean {
     const { root, view } = this.#current;

@@ -36,10 +36,13 @@ export function circleOf(standing: CircleStanding, host: CircleHost): Circle {
   // A circle that is only listed gets no tables.
   let group: TableGroup | undefined;
   let tables: Circle["tables"] | undefined;
-  const ownGroup = (): TableGroup => (group ??= newGroup(standing, host));
+  const ownGroup = (): TableGroup => {
+    if (group === undefined) list.noteUse(standing.id, standing.address);
+    return (group ??= newGroup(standing, host));
+  };
   const accessSource = {
     read: () => standing.accessSource,
-    watch: (onChange: () => void) => list.watch(onChange),
+    watch: (onChange: () => void) => list.watchAccess(standing.id, onChange),
   };
 
   return Object.freeze<Circle>({

@@ -1,10 +1,12 @@
 /**
  * What the node says about all circles of a team: their people, and whether this device can read them. It takes one
- * stream for all, and one more for each circle that may lack a key.
+ * stream for all, and one more for each circle that may lack a key. A circle in use also gets one while the app watches its
+ * access, because only its rows show that a value has come before the note of its key.
  */
 import type { CircleInfo } from "@lattice/handle";
 import type { LatticeError } from "@lattice/model";
 import type { rowsV1 } from "@lattice/rows/client";
+import type { CircleAddress } from "@lattice/store/internal/circles";
 import type { LiveSource, Snapshot } from "@lattice/store/live";
 import { LiveReads } from "../reading/live-reads.ts";
 import { storeClosed } from "../reading/store-closed.ts";
@@ -19,8 +21,12 @@ export class CircleList implements LiveSource<Snapshot<InfoById>> {
   readonly #node: CircleNode;
   readonly #reads: LiveReads;
   readonly #list;
-  /** A *doubtful* circle is one whose access depends on its rows. Each has a stream here, by its id. */
-  readonly #doubts = new Map<string, { read: () => Snapshot<rowsV1.AccessEvent>; stop: () => void }>();
+  /** A *doubtful* circle is one whose access depends on its rows. Each has a stream here, by its id, as has a watched one in use. */
+  readonly #streams = new Map<string, { read: () => Snapshot<rowsV1.AccessEvent>; stop: () => void }>();
+  /** The circles whose tables the app has used, by id. */
+  readonly #used = new Map<string, CircleAddress>();
+  /** How many listeners the access of each circle has, by id. */
+  readonly #watcherCounts = new Map<string, number>();
 
   constructor(parts: TeamParts, node: CircleNode) {
     this.#parts = parts;
@@ -37,7 +43,7 @@ export class CircleList implements LiveSource<Snapshot<InfoById>> {
     });
     // This lasts as long as the team, because each write must know at once whether this device is inside.
     this.#list.subscribe(({ value }) => {
-      this.#followDoubts(value);
+      for (const id of new Set([...this.#streams.keys(), ...value.keys()])) this.#adjustStream(id);
       parts.listeners.notify();
     });
   }
@@ -51,13 +57,32 @@ export class CircleList implements LiveSource<Snapshot<InfoById>> {
     return this.#parts.listeners.add(onChange);
   }
 
-  /** Undefined if the list alone shows whether this device can read the circle. */
+  watchAccess(id: string, onChange: () => void): () => void {
+    const count = (step: number): void => {
+      this.#watcherCounts.set(id, (this.#watcherCounts.get(id) ?? 0) + step);
+      this.#adjustStream(id);
+    };
+    const stop = this.watch(onChange);
+    count(1);
+    return () => {
+      stop();
+      count(-1);
+    };
+  }
+
+  noteUse(id: string, address: CircleAddress): void {
+    this.#used.set(id, address);
+    this.#adjustStream(id);
+  }
+
+  /** Undefined if only the list shows whether this device can read the circle. */
   accessOf(id: string): Snapshot<rowsV1.AccessEvent> | undefined {
-    return this.#doubts.get(id)?.read();
+    const report = this.#streams.get(id)?.read();
+    return report?.isReady === true || isDoubtful(this.read().value.get(id)) ? report : undefined;
   }
 
   get doubtfulIds(): string[] {
-    return [...this.#doubts.keys()];
+    return [...this.#streams.keys()];
   }
 
   /** Set while the node cannot serve circles at all. */
@@ -74,19 +99,26 @@ export class CircleList implements LiveSource<Snapshot<InfoById>> {
     if (this.doubtfulIds.some((id) => !before.includes(id))) await this.#reads.settled();
   }
 
-  #followDoubts(infoById: InfoById): void {
-    for (const [id, { stop }] of this.#doubts) {
-      if (isDoubtful(infoById.get(id))) continue;
-      stop();
-      this.#doubts.delete(id);
-    }
-    for (const [id, info] of infoById) if (isDoubtful(info) && !this.#doubts.has(id)) this.#follow(info);
+  #adjustStream(id: string): void {
+    const address = this.#addressToFollow(id);
+    const stream = this.#streams.get(id);
+    if (address === undefined) {
+      this.#streams.delete(id);
+      stream?.stop();
+    } else if (stream === undefined) this.#follow(id, address);
   }
 
-  #follow(info: CircleInfo): void {
-    const request = { circle: messageOf(addressOf(info)) };
+  /** Undefined if the circle needs no stream. */
+  #addressToFollow(id: string): CircleAddress | undefined {
+    const info = this.read().value.get(id);
+    if (info !== undefined && isDoubtful(info)) return addressOf(info);
+    return (this.#watcherCounts.get(id) ?? 0) > 0 ? this.#used.get(id) : undefined;
+  }
+
+  #follow(id: string, address: CircleAddress): void {
+    const request = { circle: messageOf(address) };
     const live = this.#reads.streamed<rowsV1.AccessEvent>({
-      key: info.id,
+      key: id,
       empty: { state: "open", holders: [] },
       run: async (show, signal) => {
         for await (const event of this.#node.client.followAccess(request, { signal })) show(event);
@@ -94,7 +126,7 @@ export class CircleList implements LiveSource<Snapshot<InfoById>> {
       },
     });
     const stop = live.subscribe(() => this.#parts.listeners.notify());
-    this.#doubts.set(info.id, { read: live.getSnapshot, stop });
+    this.#streams.set(id, { read: live.getSnapshot, stop });
   }
 }
 

@@ -105,7 +105,7 @@ export interface CircleAccess {
    * rows, and can still write. `lost`: nobody in the team has that key.
    */
   readonly state: "open" | "outside" | "waiting" | "lost";
-  /** While `waiting`, the devices and phrases that have a missing key. */
+  /** While `waiting`, the devices and phrases that have a missing key, or have written with one. */
   readonly waitsFor: readonly KeyHolder[];
   /** One English sentence for the user, which says what to do. It is empty while the circle is `open`. */
   readonly text: string;

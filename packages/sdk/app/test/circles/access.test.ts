@@ -1,7 +1,9 @@
 /** What a device without a key is told, in a team on a keeper. */
 import { LocalDevice } from "@lattice/handle/host";
+import { equalBytes } from "@lattice/model";
 import { expect, it, onTestFinished } from "vitest";
 import { Mesh } from "../../../../../test/harness/nodes/mesh.ts";
+import { logOf } from "../../../../../test/harness/stores/team.ts";
 import { defineApp, type Circle, type CircleAccess } from "../../src/index.ts";
 import { MESH_OPTIONS } from "../mesh-app.ts";
 import { watched } from "../tracker.ts";
@@ -116,6 +118,24 @@ it("says that an admin must add the holder again, and then that the rows are los
   expect((await watched(ann.status)).now().problems.map(({ code }) => code)).not.toContain("circle-locked");
   await board.clear();
   expect((await accessWhen(board, /^$/)).state).toBe("open");
+});
+
+it("waits for the writer of a value that has come without its key", async () => {
+  const { mesh, ann, ben, accessWhen, takeBenOffline } = await benHasWritten({ hasPhrase: false });
+  const chat = ann.circleWith(["ben"]);
+  const notes = await watched(chat.tables.notes.query());
+  await watched(chat.access);
+  takeBenOffline();
+  await ben.circleWith(["ann"]).tables.notes.insert({ text: "Hello" });
+
+  const [own, bens] = ["ann", "ben"].map((name) => mesh.device(name).machine.stores());
+  for (const child of bens!.filter(({ parent }) => parent !== undefined))
+    await own!.find(({ id }) => equalBytes(id, child.id))?.ingest(logOf(child).slice(1));
+  expect(await accessWhen(chat, /locked/)).toMatchObject({
+    state: "waiting",
+    text: "Some entries are locked: wait until ben is online.",
+  });
+  expect(notes.now()).toEqual([]);
 });
 
 it("asks a new device for the phrase, which opens the past", async () => {

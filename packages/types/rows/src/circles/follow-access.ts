@@ -1,14 +1,15 @@
 /** The stream `FollowAccess`, which says whether this device can read a circle, and for whom it waits. */
-import { Broadcast } from "@lattice/model";
+import { Broadcast, bytesKey } from "@lattice/model";
 import type { Change, Gap } from "@lattice/store";
 import type { Circle } from "@lattice/store/internal/circles";
 import type { Context } from "../follow/change-tracker.ts";
 import { AccessEvent, type FollowAccessRequest } from "../gen/lattice/rows/v1/rows.ts";
 import { rowNameOf, type RowName } from "../state/keys.ts";
 import { StoredRow } from "../state/stored-row.ts";
-import { isLocked } from "./circle-lens.ts";
+import { writtenValueOf } from "./circle-lens.ts";
 import { batchesIn, circleAt } from "./circle-rows.ts";
 import { circlesOf } from "./open-tables.ts";
+import { needsMissingKey, needsMissingNote } from "./sealed-value.ts";
 import { prefixOf } from "./stored-name.ts";
 
 export async function* followAccess(
@@ -52,11 +53,18 @@ export async function* followAccess(
   }
 }
 
-/** Looks for one row that this device cannot read. After the first scan, it checks only the written rows. */
+/**
+ * Why this device cannot read a row. Inside, it lacks a key of the circle's notes, or even the note that this writer must send.
+ * Outside, it asks only about an abandoned circle, where nobody has the key.
+ */
+type Cause = "key" | { readonly writer: Uint8Array };
+
+/** Looks for one unreadable row for each cause, and opens no value. After the first scan, it checks only the written rows. */
 class Access {
   readonly #context: Context;
   readonly #circle: Circle;
-  #unreadable: RowName | undefined;
+  /** By `nameOf` the cause. */
+  readonly #unreadable = new Map<string, { readonly cause: Cause; readonly row: RowName }>();
   /** The circle's version at the last scan. Undefined if another scan is needed. */
   #scannedVersion: string | undefined;
   /** The `rowKey` of each row that was written since the last check. */
@@ -75,45 +83,62 @@ class Access {
 
   async now(): Promise<AccessEvent> {
     const circle = this.#circle;
-    const hasUnreadableRow = await this.#hasUnreadableRow();
-    if (!circle.isInside()) return { state: hasUnreadableRow ? "lost" : "outside", holders: [] };
-    if (!hasUnreadableRow) return { state: "open", holders: [] };
-    const holders = circle.holders();
-    return { state: holders.length > 0 ? "waiting" : "lost", holders };
+    await this.#update();
+    const causes = Array.from(this.#unreadable.values(), ({ cause }) => cause);
+    if (!circle.isInside()) return { state: causes.length > 0 ? "lost" : "outside", holders: [] };
+    if (causes.length === 0) return { state: "open", holders: [] };
+
+    const all = causes.flatMap((cause) =>
+      cause === "key" ? circle.holders() : (circle.awaitedWriter(cause.writer) ?? []),
+    );
+    const byKey = new Map(all.map((holder) => [bytesKey(holder.key), holder]));
+    return { state: byKey.size > 0 ? "waiting" : "lost", holders: [...byKey.values()] };
   }
 
-  async #hasUnreadableRow(): Promise<boolean> {
+  async #update(): Promise<void> {
     const circle = this.#circle;
     const written = Array.from(this.#written, rowNameOf);
     this.#written.clear();
-    const mayHaveOne = circle.isInside() ? circle.lacksKeys() : circle.isAbandoned();
-    if (!mayHaveOne) {
-      this.#scannedVersion = this.#unreadable = undefined;
-      return false;
+    if (!circle.isInside() && !circle.isAbandoned()) {
+      this.#scannedVersion = undefined;
+      return this.#unreadable.clear();
     }
 
     // The pause ends only when the state is whole.
     await this.#context.pause?.();
-    if (this.#unreadable !== undefined && this.#isUnreadable(this.#unreadable)) return true;
-    const needsScan = this.#unreadable !== undefined || this.#scannedVersion !== circle.version();
-    this.#unreadable = needsScan ? await this.#scan() : written.find((name) => this.#isUnreadable(name));
-    return this.#unreadable !== undefined;
+    const hasMended = this.#unreadable
+      .entries()
+      .some(([name, { row }]) => !this.#causesOf(row).map(nameOf).includes(name));
+    if (hasMended || this.#scannedVersion !== circle.version()) await this.#scan();
+    else for (const row of written) this.#check(row);
   }
 
-  async #scan(): Promise<RowName | undefined> {
+  async #scan(): Promise<void> {
     this.#scannedVersion = this.#circle.version();
-    for (const names of batchesIn(this.#context.read, this.#circle)) {
-      const found = names.find((name) => this.#isUnreadable(name));
-      if (found !== undefined) return found;
+    this.#unreadable.clear();
+    for (const rows of batchesIn(this.#context.read, this.#circle)) {
+      for (const row of rows) this.#check(row);
       await this.#context.pause?.();
     }
-    return undefined;
   }
 
-  /** Outside, this is asked only if the circle is abandoned, so nobody can read any of its rows. */
-  #isUnreadable(name: RowName): boolean {
+  #check(row: RowName): void {
+    for (const cause of this.#causesOf(row)) this.#unreadable.set(nameOf(cause), { cause, row });
+  }
+
+  #causesOf(name: RowName): Cause[] {
     const circle = this.#circle;
     const row = new StoredRow(this.#context.read, name);
-    return row.exists && (circle.isInside() ? isLocked(circle, row) : circle.counts(row.origin.author));
+    if (!row.exists || !circle.counts(row.origin.author)) return [];
+    if (!circle.isInside()) return ["key"];
+    const values = Array.from(row.fields.values(), ({ register }) => writtenValueOf(register.shown));
+    return values.flatMap((value): Cause[] => {
+      if (needsMissingKey(circle, value)) return ["key"];
+      return needsMissingNote(circle, value) ? [{ writer: value.author.slice() }] : [];
+    });
   }
+}
+
+function nameOf(cause: Cause): string {
+  return cause === "key" ? cause : bytesKey(cause.writer);
 }

@@ -46,6 +46,12 @@ export function needsMissingKey(circle: Circle, { content, author }: WrittenValu
   return payload !== undefined && circle.counts(author) && circle.lacksKeyOf(payload);
 }
 
+/** Whether a value has overtaken the note of its key. A write may replace it, because that note may never come. */
+export function needsMissingNote(circle: Circle, { content, author }: WrittenValue): boolean {
+  const payload = looksSealed(content) ? payloadIn(content) : undefined;
+  return payload !== undefined && circle.lacksNoteOf(payload) && circle.counts(author);
+}
+
 export function looksSealed(content: string): boolean {
   return content.startsWith(START);
 }

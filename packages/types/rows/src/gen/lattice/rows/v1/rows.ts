@@ -1590,6 +1590,7 @@ export interface AccessEvent {
 }
 /**
  * A present device, or a present or former recovery key of a present person, that can open a missing key.
+ * It can also be a device whose value has come before its key.
  *
  * @generated from protobuf message lattice.rows.v1.KeyHolder
  */
@@ -1609,7 +1610,7 @@ export interface KeyHolder {
      */
     isPhrase: boolean;
     /**
-     * If not, an admin must first add its person again.
+     * If not, an admin must first add its person again. A device that only has to send its key needs no admin.
      *
      * @generated from protobuf field: bool is_inside = 4
      */
