@@ -51,6 +51,7 @@ const WEIGHTS = {
   supplyKey: 1,
   forgeNote: 1,
   overtakeKey: 1,
+  reconnectBriefly: 1,
 } as const;
 
 /** These are commands of `life`. */
@@ -181,6 +182,11 @@ const STORIES: Readonly<Record<string, readonly Line[]>> = {
     ["add", { who: ANN, whom: BEN, circle: STAFF }],
     ["overtakeKey", { who: DAN, circle: STAFF }],
     ["recover", { who: DAN, pick: 2 }],
+  ],
+  "a writer is online for a moment, and loses the disk": [
+    ["add", { who: ANN, whom: DAN, circle: BOARD }],
+    ["reconnectBriefly", { who: DAN, circle: BEN_DAN }],
+    ["reconnectBriefly", { who: ANN, circle: ANN_BEN }],
   ],
   "a key is copied from another circle": [
     ["write", { who: ANN, circle: ANN_BEN }],

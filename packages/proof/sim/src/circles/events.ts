@@ -20,6 +20,7 @@ export const CIRCLE_EVENTS: Events = {
     ...COMMANDS.map((name) => `done ${name}`),
     ...["open", "outside", "waiting", "lost"].map((state) => `access ${state}`),
     "redone removal",
+    "keys that came before a break",
     "values that overtook their key",
     "later values shut to a former insider",
     "rows recovered with only the keeper",

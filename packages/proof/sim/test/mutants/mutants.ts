@@ -83,6 +83,13 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     world: "circles",
+    about: "a child's writes do not wait for their key",
+    file: "packages/node/src/features/secrecy/circles/keys-first.ts",
+    find: "delivery?.wait(root)",
+    replace: "undefined",
+  },
+  {
+    world: "circles",
     about: "a former insider can supply the next key",
     file: "packages/keyring/src/circles/circle-keyring.ts",
     find: "view.isRecipient(offer.author) &&",

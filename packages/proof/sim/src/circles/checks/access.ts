@@ -79,16 +79,30 @@ export class Access {
   async #statesInside(reading: Reading, hidden: readonly SealedValue[]): Promise<string[]> {
     if (hidden.some(({ sealed }) => this.#holdersOf(sealed).length > 0)) return ["waiting"];
     const reach = this.#reachOf(reading.person);
-    const lacked = this.#keyIdsOf(reading).filter((id) => reach.keyWith(id) === undefined);
-    const needs = (sealed: Uint8Array): boolean => lacked.some((id) => equalBytes(id, keyIdIn(sealed)!));
+    const noted = this.#keyIdsOf(reading);
     // Only a holder sees what a key encloses, so a device must hope for each key that it lacks.
-    const states = ["lost", ...(lacked.some((id) => this.#isHeld(id)) ? ["waiting"] : [])];
-    if (hidden.some(({ sealed }) => needs(sealed))) return states;
+    const mayHope = noted.some((id) => reach.keyWith(id) === undefined && this.#isHeld(id));
+    const statesFor = (sealed: Uint8Array, author: Uint8Array): string[] => {
+      const keyId = keyIdIn(sealed);
+      if (keyId === undefined || reach.keyWith(keyId) !== undefined) return [];
+      if (noted.some((id) => equalBytes(id, keyId))) return ["lost", ...(mayHope ? ["waiting"] : [])];
+      return [this.#isAwaited(reading, author) ? "waiting" : "lost"];
+    };
+    const ofHonest = hidden.map(({ sealed, author }) => statesFor(sealed, author.machine.key));
+    if (ofHonest.some(([state]) => state === "waiting")) return ["waiting"];
     // A former insider's forgery may need a key too.
-    const shown = (await storedRows(reading)).flatMap(
-      (row) => sealedIn(versionsOf(row)[0]?.json ?? "") ?? [],
-    );
-    return ["open", ...(shown.some(needs) ? states : [])];
+    const ofAll = (await storedRows(reading)).flatMap((row) => {
+      const [shown] = versionsOf(row);
+      const sealed = shown && sealedIn(shown.json);
+      return sealed === undefined ? [] : statesFor(sealed, shown!.author);
+    });
+    return [ofHonest.some(({ length }) => length > 0) ? "lost" : "open", ...ofAll];
+  }
+
+  /** Whether a device may still send the note of a key. */
+  #isAwaited({ person }: Reading, writer: Uint8Array): boolean {
+    const isPresent = this.#reaches.keys().some(({ key }) => key === toHex(writer));
+    return isPresent && !equalBytes(writer, person.machine.key);
   }
 
   /** A circle without people is lost only if adding somebody again cannot help. */

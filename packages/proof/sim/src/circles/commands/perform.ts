@@ -7,6 +7,7 @@ import type { Command, OwnKind } from "../circles-plan.ts";
 import { asInsider } from "./actors.ts";
 import { copyKey, forgeNote, forgeValue, replayValue, supplyKey } from "./forgeries.ts";
 import { bringBack, choose, leaveTeam, noteTime, removePerson, removeStolen, unlock } from "./people.ts";
+import { reconnectBriefly } from "./reconnect-briefly.ts";
 import { recoverAlone } from "./recover-alone.ts";
 import { changeRow, clear, eraseRows, insert, overtakeKey, read, undo } from "./values.ts";
 
@@ -34,6 +35,7 @@ const COMMANDS: Readonly<Record<OwnKind, (step: Step) => Promise<unknown>>> = {
   supplyKey,
   forgeNote,
   overtakeKey,
+  reconnectBriefly,
 };
 
 export async function perform(team: CircleTeam, command: Command): Promise<void> {

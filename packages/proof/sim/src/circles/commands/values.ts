@@ -52,7 +52,7 @@ export async function eraseRows(step: Step): Promise<void> {
   );
 }
 
-/** A value reaches another device before the root does. At times its writer then loses the disk. */
+/** A value reaches another device before the root does, which honest sessions avoid. At times its writer then loses the disk. */
 export async function overtakeKey(given: Step): Promise<void> {
   const step = asInsider(given);
   const { team, person, pick } = step;
