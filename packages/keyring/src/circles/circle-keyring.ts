@@ -5,7 +5,7 @@
  *
  * Invariants
  *  1. A *good* key was made by a present recipient that knew the same changes of members, for exactly the present recipients.
- *  2. Unless a key is due, every recipient can open all keys that this device holds.
+ *  2. Unless a key is due, all *heirs* can open all keys that this device holds. Inside a circle, those are its recipients.
  */
 import { bytesKey, concatBytes, equalBytes, type Hash, type PubKey, type Random } from "@lattice/model";
 import type { keys } from "@lattice/proto";
@@ -62,7 +62,7 @@ export class CircleKeyring {
         equalBytes(offer.basis, view.basis) &&
         view.isRecipient(offer.author) &&
         offer.read().wraps.length === view.recipients.length * WRAP_BYTES &&
-        this.#servesAll(offer, view),
+        this.#servesAll(offer, view.recipients),
     );
   }
 
@@ -71,24 +71,24 @@ export class CircleKeyring {
   }
 
   /**
-   * Returns the few keys through which every recipient gets all that this device holds. Undefined if there are none, and
+   * Returns the few keys through which every heir gets all that this device holds. Undefined if there are none, and
    * so a key is *due*. These need not be good, so a removal costs no key until the next write.
    */
-  sharingOffers(view: CircleView): Offer[] | undefined {
+  sharingOffers(view: CircleView, heirs: readonly PubKey[]): Offer[] | undefined {
     const reached = new Set<string>();
     const sharing: Offer[] = [];
     for (const offer of view.offers) {
-      if (reached.has(bytesKey(offer.keyId)) || !this.#servesAll(offer, view)) continue;
+      if (reached.has(bytesKey(offer.keyId)) || !this.#servesAll(offer, heirs)) continue;
       this.#held.reach(offer.keyId, reached);
       sharing.push(offer);
     }
     return this.#held.all().every(({ id }) => reached.has(bytesKey(id))) ? sharing : undefined;
   }
 
-  /** The key is good once the log has its note. */
-  makeKey(view: CircleView, random: Random): keys.Key {
+  /** Inside the circle, the key is good once the log has its note. */
+  makeKey(view: CircleView, heirs: readonly PubKey[], random: Random): keys.Key {
     const key = new StoreKey(random.bytes(KEY_BYTES), this.#options.scope);
-    const wraps = concatBytes(...view.recipients.map((identity) => this.#wrap(key, identity)));
+    const wraps = concatBytes(...heirs.map((identity) => this.#wrap(key, identity)));
     const older = key.enclose(this.#outermostKeys(view).slice(0, OLDER_COUNT_MAX), random);
     return { id: key.id, basis: view.basis, wraps, older };
   }
@@ -106,14 +106,14 @@ export class CircleKeyring {
     return outermost;
   }
 
-  /** Whether this device holds the key, and every recipient finds the right wrap. */
-  #servesAll(offer: Offer, { recipients }: CircleView): boolean {
+  /** Whether this device holds the key, and each of these identities finds the right wrap. */
+  #servesAll(offer: Offer, identities: readonly PubKey[]): boolean {
     const key = this.get(offer.keyId);
     if (key === undefined) return false;
     const op = offer.read();
-    const found = recipients.map((identity) => wrapFor(op, identity));
+    const found = identities.map((identity) => wrapFor(op, identity));
     if (found.includes(undefined)) return false;
-    return recipients.every((identity, at) => equalBytes(found[at]!, this.#wrap(key, identity)));
+    return identities.every((identity, at) => equalBytes(found[at]!, this.#wrap(key, identity)));
   }
 
   #wrap(key: StoreKey, identity: PubKey): Uint8Array {

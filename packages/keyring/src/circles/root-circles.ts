@@ -149,7 +149,7 @@ export class RootCircles implements Circles {
     });
   }
 
-  /** The circles in which this device holds a key that a recipient lacks. */
+  /** The circles in which this device holds a key that it must pass on. */
   withDueKey(): SealedCircle[] {
     return this.visible().filter((circle) => circle.sharingOffers() === undefined);
   }

@@ -21,7 +21,7 @@ import { CircleKeyring } from "./circle-keyring.ts";
 import type { CircleNotes } from "./circle-log.ts";
 import type { Note } from "./circle-note.ts";
 import { CircleView } from "./circle-view.ts";
-import { hasWrapForAny, strandedKeys } from "./stranded-keys.ts";
+import { hasWrapForAny, opensStrandedKey } from "./stranded-keys.ts";
 import type { TeamView } from "./team-view.ts";
 
 /** The root at one moment. Any change of it makes a new object. */
@@ -52,6 +52,8 @@ interface Current {
   readonly view: CircleView;
   readonly keyring: CircleKeyring;
   readonly isInside: boolean;
+  /** Those to whom this device passes its keys on. */
+  readonly heirs: readonly PubKey[];
   good?: readonly Offer[];
   /** The `bytesKey` of their ids. */
   missing?: ReadonlySet<string>;
@@ -166,29 +168,28 @@ export class SealedCircle implements Circle {
   /** Whether a person can open a key that none of the circle's present people seems to have. It also works outside the circle. */
   dependsOn(person: PubKey): boolean {
     const { root, view } = this.#current;
-    const keys = root.team.presentKeysOf(person);
-    return strandedKeys(view, root.source.system).some((key) => hasWrapForAny(key, keys));
+    return opensStrandedKey(root.team.presentKeysOf(person), view, root.source.system);
   }
 
-  /** See `CircleKeyring.sharingOffers`. An outsider has nothing to share. */
+  /** See `CircleKeyring.sharingOffers`. */
   sharingOffers(): readonly Offer[] | undefined {
-    const { view, keyring, isInside } = this.#current;
-    return isInside ? keyring.sharingOffers(view) : [];
+    const { view, keyring, heirs } = this.#current;
+    return heirs.length > 0 ? keyring.sharingOffers(view, heirs) : [];
   }
 
   /** The log has the key when this returns, so those who ask next wait for the same one. */
   async writeKey(): Promise<void> {
-    const { view, keyring, isInside } = this.#current;
-    if (!isInside) throw outsideError(this.address);
-    const key = keyring.makeKey(view, this.#host.random);
+    const { view, keyring, heirs } = this.#current;
+    if (heirs.length === 0) throw outsideError(this.address);
+    const key = keyring.makeKey(view, heirs, this.#host.random);
     await this.#host.write({ address: this.address, content: { oneofKind: "key", key } });
   }
 
   /** Tries the keys so far with an identity that has just joined the host's. */
   openWith(identity: Recipient): void {
-    const { root, view, keyring, isInside } = this.#current;
+    const { root, view, keyring, isInside, heirs } = this.#current;
     keyring.openWith(identity);
-    this.#known = { root, view, keyring, isInside };
+    this.#known = { root, view, keyring, isInside, heirs };
   }
 
   /** A good key that is on disk. Otherwise a crash could keep a write to a child, and lose its key. */
@@ -220,9 +221,22 @@ export class SealedCircle implements Circle {
     const view = new CircleView(notes, root.team, root.source);
     const keyring = known?.root.lossCount === root.lossCount ? known.keyring : this.#newKeyring(root);
     const isInside = view.isRecipient(this.#host.self);
+    const heirs = isInside ? view.recipients : this.#heirsOutside(root, view);
     // Most circles are those of others, whose keys need no attempt.
-    if (isInside) keyring.catchUp(view);
-    return (this.#known = { root, view, keyring, isInside });
+    if (heirs.length > 0) keyring.catchUp(view);
+    return (this.#known = { root, view, keyring, isInside, heirs });
+  }
+
+  /**
+   * A former person may have the only copy of a key, which the circle gets back if an admin adds them again. Until then,
+   * it must outlast their devices and phrases. So they pass it on among their own.
+   */
+  #heirsOutside({ team, source }: RootView, view: CircleView): readonly PubKey[] {
+    const { self } = this.#host;
+    if (!("name" in this.address) || !view.counts(self)) return [];
+    const own = team.presentKeysOf(source.system.personOf(self));
+    const isPresent = own.some((key) => equalBytes(key, self));
+    return isPresent && opensStrandedKey(own, view, source.system) ? own : [];
   }
 
   #newKeyring({ source }: RootView): CircleKeyring {

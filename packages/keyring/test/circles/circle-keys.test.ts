@@ -129,6 +129,44 @@ describe("the key", () => {
   });
 });
 
+describe("a former person", () => {
+  async function benHasWritten(): Promise<{ team: ScriptedTeam; old: Value }> {
+    const team = new ScriptedTeam();
+    await team.choose("ann", "+ben");
+    return { team, old: await team.seal("ben", BOARD) };
+  }
+
+  it.each([
+    ["a new phrase", "ben", "ben admit phrase writer person=ben kind=recovery"],
+    [
+      "the person whom their device has joined",
+      "ann",
+      "s: ben step-down none; ann admit ben writer person=ann after=s; ann admit phrase writer person=ann kind=recovery",
+    ],
+  ])("passes the only copy of a key on to %s", async (_, person, steps) => {
+    const { team, old } = await benHasWritten();
+    await team.choose("ann", "-ben");
+    team.play(steps);
+    expect(team.on("ben").sharingOps()).toBeUndefined();
+    expect(await team.on("ben").passKeysOn()).toBe(1);
+    expect(team.opens("ben", old)).toBe(false);
+
+    team.play(`phrase admit pad writer person=${person}; ann revoke ben none`);
+    await team.choose("ann", `+${person}`);
+    team.on("pad").borrow(recipientOf(seedOf("phrase")))();
+    expect(team.opens("pad", old)).toBe(true);
+  });
+
+  it("passes nothing on that the circle still has", async () => {
+    const { team } = await benHasWritten();
+    await team.choose("ann", "+cara");
+    await team.on("ben").passKeysOn();
+    await team.choose("ann", "-ben");
+    team.play("ben admit pad writer person=ben");
+    expect(await team.on("ben").passKeysOn()).toBe(0);
+  });
+});
+
 describe("a new device", () => {
   it("writes at once, names who has the past, and opens it once one of them has been online", async () => {
     const team = new ScriptedTeam();
