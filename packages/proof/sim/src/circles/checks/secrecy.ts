@@ -21,6 +21,7 @@ export function assertSecrecy(team: CircleTeam): void {
             : "values shut to a stranger",
         );
       else if (isLetIn(team, identity, value)) trace.count("values opened by somebody who came in later");
+      else if (isHeir(team, identity, value)) trace.count("values opened by a former person's new key");
       else
         throw new Violation(
           "secret",
@@ -48,6 +49,27 @@ function isLetIn(
         !other.changes.isSubsetOf(writer.changes) &&
         other.changes.isSupersetOf(writer.removalsOf({ key, person: other.personOf(key) }, circle)),
     );
+}
+
+/** Whether the identity has become a key of a person who may open the value, in a named circle that this person has left. */
+function isHeir(team: CircleTeam, { key }: Identity, value: SealedValue): boolean {
+  const { circle, standpoint: writer } = value;
+  if (!("name" in circle.address)) return false;
+  const standpoints = [...team.chronicle.standpoints.values()];
+  const mayOpen = (person: string): boolean =>
+    writer.peopleOf(circle).has(person) ||
+    standpoints.some(
+      (other) =>
+        other.peopleOf(circle).has(person) &&
+        !other.changes.isSubsetOf(writer.changes) &&
+        other.changes.isSupersetOf(writer.removalsOf({ key: person, person }, circle)),
+    );
+  return standpoints.some((other) => {
+    const person = other.personOf(key);
+    const knowsRemovals = other.changes.isSupersetOf(writer.removalsOf({ key, person: undefined }, circle));
+    const isLater = knowsRemovals && !other.changes.isSubsetOf(writer.changes);
+    return person !== undefined && isLater && !other.peopleOf(circle).has(person) && mayOpen(person);
+  });
 }
 
 function wasInside(
