@@ -11,12 +11,12 @@ import type { Circle, ValuePlace } from "@lattice/store/internal/circles";
 import type { CellWrite, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { contentOf, REMOVED } from "../state/content.ts";
 import { FIELD, NO_ELEMENT, SEEN_FIELD, type RowName } from "../state/keys.ts";
-import type { Lens, RowReader, WrittenRow } from "../state/lens.ts";
+import { withoutLenses, type Lens, type RowReader, type WrittenRow } from "../state/lens.ts";
 import { StoredRow, versionsOf } from "../state/stored-row.ts";
 import { textFieldsOf } from "../text/document-name.ts";
 import { writesValues } from "../write/submit.ts";
 import { noteHidden } from "./circle-watch.ts";
-import { needsMissingKey, openValue, type WrittenValue } from "./sealed-value.ts";
+import { looksSealed, needsMissingKey, openValue, type WrittenValue } from "./sealed-value.ts";
 
 export function withLenses(stored: StateReader, lensOf: (table: string) => Lens | undefined): RowReader {
   return { table: (name) => stored.table(name), lensOf, stored };
@@ -25,9 +25,12 @@ export function withLenses(stored: StateReader, lensOf: (table: string) => Lens 
 export class CircleLens implements Lens {
   protected readonly circle: Circle;
   readonly #read: RowReader;
+  readonly #plainFields: ReadonlySet<string> | undefined;
 
-  constructor(circle: Circle, stored: StateReader) {
+  /** Only a request of an app has `plainFields`. */
+  constructor(circle: Circle, stored: StateReader, plainFields?: ReadonlySet<string>) {
     this.circle = circle;
+    this.#plainFields = plainFields;
     this.#read = withLenses(stored, () => this);
   }
 
@@ -55,6 +58,13 @@ export class CircleLens implements Lens {
   hides(row: WrittenRow): boolean {
     if (!this.circle.isInside() || !this.#counts(row.origin.author) || row.isCropped) return true;
     return row.sets.keys().some((field) => field !== SEEN_FIELD) || textFieldsOf(this.#read, row).length > 0;
+  }
+
+  needsRewrite(row: RowName, field: string): boolean {
+    if (this.#plainFields === undefined) return false;
+    const register = new StoredRow(withoutLenses(this.#read), row).fields.get(field)?.register;
+    if (register === undefined) return false;
+    return looksSealed(contentOf(register.shown)) === this.#plainFields.has(field);
   }
 
   /** Undefined if any cell does not open. */

@@ -125,8 +125,9 @@ export class OpenTables {
     if (this.#byStoredName.has(stored))
       throw new LatticeError("invalid-argument", `the request has two open names for "${name}": use one`);
 
-    const lens = new CircleLens(circle, this.#read);
-    const table = { open, stored, name, circle, plainFields: new Set(plainFields), lens };
+    const plain = new Set(plainFields);
+    const lens = new CircleLens(circle, this.#read, plain);
+    const table = { open, stored, name, circle, plainFields: plain, lens };
     this.#byOpenName.set(open, table);
     this.#byStoredName.set(stored, table);
     return table;

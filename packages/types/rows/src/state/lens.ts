@@ -24,6 +24,8 @@ export interface Lens {
   openWrite(write: RowWrite, author: Uint8Array): RowWrite | undefined;
   /** Whether a row is hidden although its values open. */
   hides(row: WrittenRow): boolean;
+  /** Whether a stored value is sealed although its field is plain now, or the reverse. Even an equal value replaces it. */
+  needsRewrite(row: RowName, field: string): boolean;
 }
 
 export interface WrittenRow extends RowName {

@@ -16,7 +16,6 @@
  */
 import { HEAD_COUNT_MAX, readRegister, type Register } from "@lattice/kvstore/internal";
 import { equalBytes, LatticeError, sizeText } from "@lattice/model";
-import type { StateReader } from "@lattice/store";
 import type { CellWrite, FileField, RowWrite, TextWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { ROW_BYTES_MAX, ROW_ENTRY_COUNT_MAX } from "../limits.ts";
 import { checkRowId, checkStoredName, isCircleTable, notForCirclesError } from "../names.ts";
@@ -35,6 +34,7 @@ import {
   valueOf,
 } from "../state/content.ts";
 import { BIRTH, cellKey, cellName, EXISTENCE, NO_ELEMENT, SEEN_FIELD, type RowName } from "../state/keys.ts";
+import type { RowReader } from "../state/lens.ts";
 import { headsOf, StoredRow, type StoredVersion } from "../state/stored-row.ts";
 import { byteCount } from "../utf8.ts";
 
@@ -64,7 +64,7 @@ interface DraftCell extends CellChange {
 
 export class RowDraft {
   readonly stored: StoredRow;
-  readonly #read: StateReader;
+  readonly #read: RowReader;
   /** The cells that were set, even to what they already show. The key is `field`, or `field\0element`. */
   readonly #cells = new Map<string, DraftCell>();
   /** The elements of each set as they will be. A set is copied when it is first used. */
@@ -76,7 +76,7 @@ export class RowDraft {
   /** Defined once `insert` was called. Without `createdMs`, the row is created at the time of the write. */
   #insertion: { readonly createdMs?: number } | undefined;
 
-  constructor(read: StateReader, name: RowName) {
+  constructor(read: RowReader, name: RowName) {
     checkStoredName(name.table);
     checkRowId(name.id);
     this.#read = read;
@@ -349,10 +349,12 @@ export class RowDraft {
       (each) => chosen.has(each) || (!hasExactScopes && (each.content === REMOVED || each.content === after)),
     );
 
-    // Two cases write a content that the cell already shows: a renewed element, and a new row, whose values must not
-    // depend on the writes of the deleted one.
+    // Three cases write a content that the cell already shows: a renewed element, a new row, whose values must not
+    // depend on the writes of the deleted one, and a circle's value that is stored in the wrong form.
     const isForced = this.#insertion !== undefined || this.#renewed.has(cellName({ field, element }));
-    const addsContent = after !== REMOVED && (before !== after || isForced);
+    const lens = this.#read.lensOf?.(this.stored.table);
+    const addsContent =
+      after !== REMOVED && (before !== after || isForced || lens?.needsRewrite(this.stored, field));
     // Without new content, a write is useful only if it replaces a head with another content: it removes the value, or
     // ends a conflict. An element has no conflicts, so one that stays as it is needs no write.
     const isUnchangedElement = element !== NO_ELEMENT && before === after;
