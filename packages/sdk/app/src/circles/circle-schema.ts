@@ -17,7 +17,7 @@ export interface AppTables {
   readonly circleTables: Tables;
 }
 
-/** Without an address, the schemas name each table in all circles, which only `emptyTrash` can use. */
+/** Without an address, the schemas name each table in all circles, which `emptyTrash` and the warnings about the schema use. */
 export function circleSchemasOf(app: AppTables, address?: CircleAddress): TableSchema[] {
   return Object.keys(app.circleTables).map((name) => new CircleSchema(name, app, address));
 }

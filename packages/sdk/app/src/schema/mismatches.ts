@@ -1,12 +1,14 @@
 /**
  * Warns a developer on the console if a team's data has tables or fields that the app's schema lacks, or has in another
- * kind.
+ * kind. That includes the tables of all circles, whose names and counts the whole team can see. It only reads.
  *
  * An app ignores such data, so a field that was renamed without `storedAs` would just look empty. An open team loads
  * this file only if `NODE_ENV` is `development`.
  */
 import { counted } from "@lattice/model";
+import { everyCircleTableName } from "@lattice/rows/circles";
 import { shownName, type rowsV1 } from "@lattice/rows/client";
+import { tablesInCircles } from "../circles/tables-in-circles.ts";
 import type { TeamParts } from "../team-parts.ts";
 import type { TableSchema } from "./table-schema.ts";
 
@@ -45,7 +47,8 @@ export function warnOfMismatches(parts: TeamParts, schemas: readonly TableSchema
   const check = async (): Promise<void> => {
     isCheckQueued = false;
     const { tables } = await parts.tablesStore.client.tables({});
-    for (const { subject, text } of tables.flatMap((table) => mismatchesOfTable(table, schemas))) {
+    const ofTeam = tables.flatMap((table) => mismatchesOfTable(table, schemas, withoutRule(table.name)));
+    for (const { subject, text } of [...ofTeam, ...(await mismatchesInCircles(parts))]) {
       if (warnedSubjects.has(subject)) continue;
       warnedSubjects.add(subject);
       // oxlint-disable-next-line no-console
@@ -53,27 +56,40 @@ export function warnOfMismatches(parts: TeamParts, schemas: readonly TableSchema
     }
   };
 
-  // `steps` reports the writes to tables with a live query. A write to any other table shows only in `holdings`, when
-  // another member confirms it.
-  parts.steps.add(queueCheck);
-  parts.holdings.watch(queueCheck);
+  // The listeners hear of the writes to tables with a live query, and of any other write when a member confirms it.
+  parts.listeners.add(queueCheck);
   queueCheck();
+}
+
+async function mismatchesInCircles({ extension }: TeamParts): Promise<Mismatch[]> {
+  if (extension === undefined) return [];
+  const { client, schemas } = extension.everyTable();
+  const mismatches = (await tablesInCircles(client)).flatMap((table) =>
+    mismatchesOfTable(table, schemas, everyCircleTableName({ name: withoutRule(table.name) })),
+  );
+  return mismatches.map(({ subject, text }) => ({ subject: `in circles, ${subject}`, text }));
 }
 
 /**
  * The node names a table together with its write rule, as in `posts@author`. `shownName` gives that form for the name
- * under which the app stores a table.
+ * under which the app stores a table. `storedName` is what a schema without a rule would have for this table.
  */
-function mismatchesOfTable(table: rowsV1.Table, schemas: readonly TableSchema[]): Mismatch[] {
+function mismatchesOfTable(
+  table: rowsV1.Table,
+  schemas: readonly TableSchema[],
+  storedName: string,
+): Mismatch[] {
   const { name, count, fields } = table;
-  const schema = schemas.find(({ storedName }) => shownName(storedName) === name);
+  const plainName = withoutRule(name);
+  const rule = name.slice(plainName.length);
+  const namesakes = schemas.filter((each) => withoutRule(shownName(each.storedName)) === storedName);
+  const schema = namesakes.find((each) => shownName(each.storedName) === storedName + rule);
   if (schema !== undefined) return fields.flatMap((field) => mismatchesOfField(field, schema));
   // This is only defensive: the node lists the tables that have rows.
   if (count === 0) return [];
 
-  const plainName = withoutRule(name);
   // The rule is part of the stored name, so an app that changes it gets a new, empty table.
-  const hasOtherRule = schemas.some(({ storedName }) => withoutRule(shownName(storedName)) === plainName);
+  const hasOtherRule = namesakes.length > 0;
   const explanation = hasOtherRule
     ? "under another write rule, which the app does not show. Put the rule back, or copy the rows"
     : `${IS_UNKNOWN}("${plainName}", table(…))`;
@@ -91,9 +107,20 @@ function mismatchesOfField({ name, kind, count }: rowsV1.Field, schema: TableSch
 
   const stored = declarationOf(kind);
   const declared = declarationOf(schema.field(nameInApp).kind);
-  if (stored === declared) return [];
+  if (stored === declared) return mismatchesOfSealing({ name: nameInApp, kind, count }, schema);
   const text = `has ${values} stored as ${stored}, but the schema says ${declared}. Give the new kind a new name`;
   return [{ subject: `${schema.name}.${nameInApp}`, text }];
+}
+
+/** The node counts a sealed value as an object, and a ref or an order as a string. `name` is that in the app. */
+function mismatchesOfSealing({ name, kind, count }: rowsV1.Field, schema: TableSchema): Mismatch[] {
+  const isDeclaredSealed = schema.sealedFields?.has(name);
+  if (isDeclaredSealed === undefined || isDeclaredSealed === (kind === "object")) return [];
+  const state = isDeclaredSealed
+    ? `${counted(count, "unsealed value")}, which the whole team can read`
+    : `${counted(count, "sealed value")}, which queries and cascades miss`;
+  const text = `has ${state}. Write each value again, with update(row.id, { ${name}: row.${name} })`;
+  return [{ subject: `${schema.name}.${name}`, text }];
 }
 
 function declarationOf(kind: string): string {
