@@ -44,7 +44,7 @@ async function closedTeam(onCall: (call: string) => unknown) {
 
 const hasOpenName = (call: string): boolean => call.includes("\\u001e[");
 
-it("asks for nothing to list circles with their people and access, and writes without restarting the others", async () => {
+it("asks only for the status to list circles with their people and access, and writes without restarting the others", async () => {
   const calls: string[] = [];
   const team = await (await closedTeam((call) => calls.push(call)))();
   for (let at = 0; at < 5; at++) await team.circle(`circle ${at}`).add("ann");
@@ -52,7 +52,8 @@ it("asks for nothing to list circles with their people and access, and writes wi
 
   const circles = await team.circles.ready();
   for (const { people, access } of circles) await Promise.all([watched(people), watched(access)]);
-  expect([circles.length, calls]).toEqual([6, []]);
+  // All circles share the team's status, which says whether this device was removed.
+  expect([circles.length, calls]).toEqual([6, [expect.stringContaining("watchStatus")]]);
 
   await watched(team.circle("board").tables.notes.query());
   const other = team.circle("circle 0").tables.notes;
