@@ -30,6 +30,7 @@ export type { App, CreateOptions, JoinOptions, NewTeamOptions, OpenOptions, Resu
 export type {
   Circle,
   CircleAccess,
+  CircleOf,
   CirclePerson,
   CircleRowOf,
   KeyHolder,

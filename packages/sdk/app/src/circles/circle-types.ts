@@ -26,6 +26,11 @@ export type CircleRowOf<
   Name extends keyof App["schema"]["circleTables"],
 > = Row<InCircle<App["schema"]["circleTables"][Name]["fields"]>>;
 
+/** The type of an app's circles, for the props of a component: `CircleOf<typeof app>`. */
+export type CircleOf<App extends { readonly schema: { readonly circleTables: Tables } }> = Circle<
+  App["schema"]["circleTables"]
+>;
+
 interface SignalOptions {
   /** Cancels the call. */
   readonly signal?: AbortSignal | undefined;
@@ -51,9 +56,10 @@ export interface TeamCircles<Own extends Tables = Tables> {
 
 /**
  * A part of a team with rows that only its people can read. The team still sees who writes there, when, and how much.
- * The functions need no `this`.
+ * The functions need no `this`. Plain `Circle` accepts a circle of any app, and {@link CircleOf} has typed tables.
  */
-export interface Circle<Own extends Tables = Tables> {
+// oxlint-disable-next-line typescript/no-explicit-any -- A table both takes and returns rows, so no other type fits all.
+export interface Circle<Own extends Tables = any> {
   /** Names the circle within its team, as for the `key` of a component. It is the same for all members. */
   readonly id: string;
   /** Undefined for a circle from `circleWith`. */
@@ -101,7 +107,7 @@ export interface CirclePerson extends Person {
 /** The value of {@link Circle.access}. */
 export interface CircleAccess {
   /**
-   * `open`: this device shows all rows. `outside`: its person is not in the circle. `waiting`: it lacks the key of some
+   * `open`: this device shows all rows. `outside`: its person is not in the circle, or it was removed from the team. `waiting`: it lacks the key of some
    * rows, and can still write. `lost`: nobody in the team has that key.
    */
   readonly state: "open" | "outside" | "waiting" | "lost";

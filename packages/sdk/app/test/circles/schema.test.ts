@@ -10,6 +10,8 @@ import {
   storedAs,
   table,
   type AppSchema,
+  type Circle,
+  type CircleOf,
   type CircleRowOf,
 } from "../../src/index.ts";
 import { inMemory } from "../../src/memory.ts";
@@ -79,6 +81,15 @@ it("refuses to compare a sealed field, in the types and at run time", async () =
   expectTypeOf<keyof ReturnType<typeof ann.circle>["tables"]>().toEqualTypeOf<
     "notes" | "replies" | "messages"
   >();
+});
+
+it("has a type for any circle, and one for those of an app", async () => {
+  const { ann } = await clubInMemory();
+  const own: CircleOf<typeof club> = ann.circle("board");
+  const any: Circle = own;
+
+  expectTypeOf<keyof typeof own.tables>().toEqualTypeOf<"notes" | "replies" | "messages">();
+  expect(await any.tables["notes"]!.count()).toBe(0);
 });
 
 it("says what an app without circleTables, and a team that is not encrypted, must do", async () => {
