@@ -36,6 +36,8 @@ const hasStored = (text: string): string => `
   const all = await textOf(values);
   return ["${text}", "${Buffer.from(text).toString("hex")}"].some((form) => all.includes(form));`;
 
+const LEFT = `Object.entries(localStorage).filter(([key]) => /^lattice:unsaved:(?!marks)/.test(key))`;
+
 describeInBrowser("a tab with circles beside a leading tab of release 0.5", () => {
   const annSite = new Site(() => appPage(PROGRAM, "0.5"));
   const benSite = new Site(() => appPage(PROGRAM));
@@ -50,12 +52,16 @@ describeInBrowser("a tab with circles beside a leading tab of release 0.5", () =
       await team.rename("Ann"); await team.confirmed(); return team.invite()`,
     );
     const ben = await browser.open(link.replace(annSite.url(), benSite.url()));
-    await run(
+    const leftByBen = await run<string>(
       ben,
       `team = await app.start(); await team.rename("Ben"); notes = team.circleWith(["Ann"]).tables.notes;
-      await notes.insert({ text: "${SEALED} of Ben" }); await team.tables.events.insert({ title: "${PUBLIC}" })`,
+      const sent = notes.insert({ text: "${SEALED} of Ben" });
+      dispatchEvent(new Event("pagehide")); const [[, entry]] = ${LEFT};
+      await sent; await team.tables.events.insert({ title: "${PUBLIC}" }); return entry`,
     );
-    annSite.files = new Map([...annSite.files, ...benSite.files]);
+    expect(leftByBen).toContain(Buffer.from(SEALED).toString("hex"));
+    const oldFiles = annSite.files;
+    annSite.files = new Map([...oldFiles, ...benSite.files]);
     const tab = await browser.open(annSite.url());
     await run(tab, "team = await app.resume()");
     await until(async () => (await run(tab, "return (await team.tables.events.list()).length")) === 1);
@@ -68,6 +74,17 @@ describeInBrowser("a tab with circles beside a leading tab of release 0.5", () =
     for (const call of [insert, transaction])
       expect(await failure(tab, call)).toMatch(/^unimplemented: .*reload or close/);
     expect(await run(leader, "return team.tables.events.count()")).toBe(1);
+
+    // A page of release 0.5 drops what a newer one has left of a circle.
+    const owner = await run<string>(tab, `return team.tablesStore.id + ":" + (await team.me.ready()).key`);
+    await run(tab, `localStorage.setItem("lattice:unsaved:${owner}:1", ${JSON.stringify(leftByBen)})`);
+    const newFiles = annSite.files;
+    annSite.files = oldFiles;
+    const oldTab = await browser.open(annSite.url());
+    await until(async () => expect(await run(oldTab, `return ${LEFT}.length`)).toBe(1));
+    expect(await run(oldTab, `await app.resume(); return ${LEFT}.length`)).toBe(0);
+    await oldTab.close();
+    annSite.files = newFiles;
 
     expect(await failure(tab, "app.account.export()")).toContain("would lack the circles in club");
     const forced = unzipped(await run<number[]>(tab, exporting("{ force: true }")));

@@ -109,7 +109,6 @@ export async function teamOver(
       owner: `${tablesStore.id}:${parts.people.me().key}`,
       client: tablesStore.client,
       unsaved: () => ({ changes: parts.writer.unsavedTyping, texts: parts.texts.unsavedEdits }),
-      isSecret: parts.isSecret,
       flush: () => parts.flush(),
       closed: parts.closed,
     });

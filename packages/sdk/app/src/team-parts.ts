@@ -105,7 +105,7 @@ export class TeamParts implements TeamStores {
   /** The node's status of the root store, which covers its children too. Apps get `teamStatus`. */
   readonly status: Watched<StoreStatus>;
 
-  /** The team's own tables. Only their rows are ever saved outside the node. */
+  /** The team's own tables. Only their rows go into a preview. */
   readonly tables: TableGroup;
   /** The group `tables`, and those of the circles that the app has used. */
   readonly groups = new Set<TableGroup>();
@@ -212,12 +212,18 @@ export class TeamParts implements TeamStores {
 
   /** The node's status, together with what only the app knows. */
   get teamStatus(): TeamStatus {
+    const groups = [...this.groups];
+    const orphans = groups.flatMap(({ deleted, options }) => deleted.problems(options.origin));
     return teamStatusOf(this.status, {
       unsavedCount: this.#unsavedCount,
-      tables: [...this.groups]
-        .flatMap(({ queries }) => [...queries.values()])
-        .map(({ name, invalid }) => ({ name, problemById: invalid.problems })),
-      otherProblems: [...this.tables.deleted.problems, ...(this.extension?.problems() ?? [])],
+      tables: groups.flatMap(({ queries, options: { origin } }) =>
+        Array.from(queries.values(), ({ name, invalid }) => ({
+          name,
+          origin,
+          problemById: invalid.problems,
+        })),
+      ),
+      otherProblems: [...orphans, ...(this.extension?.problems() ?? [])],
     });
   }
 
@@ -261,9 +267,6 @@ export class TeamParts implements TeamStores {
     const shown = new Promise<void>((resolve) => whenAllCurrent([...this.groups], resolve));
     await Promise.all([shown, this.extension?.catchUp()]);
   }
-
-  /** Whether a change has values that must not be stored outside the node, which seals them. */
-  readonly isSecret = ({ table }: rowsV1.Change): boolean => !this.tables.queries.has(table);
 
   /** Live values and later calls fail with `reason`. */
   close(reason: LatticeError = closedError()): Promise<void> {

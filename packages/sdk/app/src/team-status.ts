@@ -25,6 +25,7 @@ export const UNKNOWN_STATUS: StoreStatus = {
 /** The rows of one table that queries have left out, because they fail the schema. */
 interface InvalidTable {
   readonly name: string;
+  readonly origin: { readonly circleId: string } | undefined;
   readonly problemById: ReadonlyMap<string, string>;
 }
 
@@ -71,11 +72,11 @@ export function teamStatusOf(
  * An erasure removes the values of deleted rows. An edit that was made at the same time brings such a row back with
  * only the edited fields, so it may fail the schema although no newer app has written it.
  */
-function invalidRowsReason({ name: table, problemById }: InvalidTable): Reason {
+function invalidRowsReason({ name: table, origin, problemById }: InvalidTable): Reason {
   const count = problemById.size;
   const [example] = problemById.values();
   // The data of this problem is public, and has the ids as one text, one on each line.
   const ids = [...problemById.keys()].slice(0, INVALID_ID_COUNT_MAX).join("\n");
   const text = `${counted(count, `row of "${table}" is`, `rows of "${table}" are`)} left out (for example, ${example}). A newer version of this app may have written that: reload or update it. If that does not help, as after an erasure, set the fields or delete each row by its id`;
-  return coded("invalid-rows", { count, table, ids }, text);
+  return coded("invalid-rows", { count, table, ids, ...origin }, text);
 }

@@ -28,7 +28,6 @@ it("writes the rest of what a page has left if one change is refused", async () 
       pushText: () => Promise.resolve({}),
     },
     unsaved: () => ({ changes: [], texts: [] }),
-    isSecret: () => false,
     flush: () => Promise.resolve(),
     closed: new AbortController().signal,
   });

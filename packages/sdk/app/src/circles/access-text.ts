@@ -1,14 +1,14 @@
 /** Words a circle's `access` for its user. */
 import type { CircleAccess, KeyHolder } from "./circle-types.ts";
 
+export const NOT_IN_TEAM = "You are no longer in this team.";
 const EITHER = new Intl.ListFormat("en", { type: "disjunction" });
 /** A phrase that was made while its person was outside the circle lacks the keys of the one before it. */
 const ENTER_PHRASE = "enter your recovery phrase (or an earlier one)";
 
 export function accessText({ state, waitsFor }: Omit<CircleAccess, "text">, isNamed: boolean): string {
   if (state === "open") return "";
-  if (state === "outside")
-    return isNamed ? "You are not in this circle: an admin can add you." : "You are no longer in this team.";
+  if (state === "outside") return isNamed ? "You are not in this circle: an admin can add you." : NOT_IN_TEAM;
   if (state === "lost") return "Some entries are lost, because nobody in this circle has their key any more.";
   return `Some entries are locked: ${remedy(waitsFor)}.`;
 }

@@ -52,7 +52,7 @@ export function circleOf(standing: CircleStanding, host: CircleHost): Circle {
       return (tables ??= tablesOf(ownGroup(), parts, options));
     },
     people: liveOf(derived([list], () => standing.people)),
-    access: liveOf(stayingReady(derived([accessSource], () => standing.access))),
+    access: liveOf(stayingReady(derived([accessSource, parts.status], () => standing.access))),
     add: (person, { signal } = {}) => setPerson(standing, host, { person, isIn: true, signal }),
     remove: (person, { signal } = {}) => setPerson(standing, host, { person, isIn: false, signal }),
     clear: ({ signal } = {}) => clear(standing, host, signal),
@@ -85,7 +85,10 @@ function newGroup(standing: CircleStanding, { app, parts, node }: CircleHost): T
     // Node warns if one signal has many listeners.
     closed: AbortSignal.any([closed]),
     assertWritable: () => standing.assertInside(),
+    origin: { circleId: standing.id },
   });
+  // The team's status warns of orphans. The stream ends with the team, and exists only if a ref cascades.
+  group.deleted.orphans.subscribe(() => parts.listeners.notify());
   if (closed.aborted) group.follower.close(LatticeError.from(closed.reason));
   return group;
 }

@@ -5,7 +5,7 @@ import type { rowsV1 } from "@lattice/rows/client";
 import type { CircleAddress } from "@lattice/store/internal/circles";
 import type { Snapshot } from "@lattice/store/live";
 import type { TeamParts } from "../team-parts.ts";
-import { accessText } from "./access-text.ts";
+import { accessText, NOT_IN_TEAM } from "./access-text.ts";
 import { idOf } from "./address.ts";
 import type { CircleList } from "./circle-list.ts";
 import type { CircleAccess, CirclePerson, KeyHolder } from "./circle-types.ts";
@@ -35,10 +35,16 @@ export class CircleStanding {
 
   /** The report on which `access` rests, which says whether that is ready or has failed. */
   get accessSource(): Snapshot<unknown> {
+    const status = this.#parts.status.read();
+    if (!status.isReady) return status;
     return this.#list.accessOf(this.id) ?? this.#list.read();
   }
 
   get access(): CircleAccess {
+    // A removed device may only have been refused. Its log, and so the list, then still shows it inside.
+    if (this.#parts.status.read().value.membership === "removed")
+      return { state: "outside", waitsFor: [], text: NOT_IN_TEAM };
+
     const reported = this.#list.accessOf(this.id);
     const { state, holders } = reported?.isReady
       ? reported.value

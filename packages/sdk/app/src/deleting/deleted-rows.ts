@@ -58,13 +58,13 @@ export class DeletedRows {
     this.#parts = parts;
   }
 
-  /** Has one entry for the team's status while there are orphans. */
-  get problems(): Reason[] {
+  /** Has one entry for the team's status while there are orphans. `origin` goes into its data. */
+  problems(origin: { readonly circleId: string } | undefined): Reason[] {
     // Until the list is ready, the count may be that of an earlier stream.
     const count = this.orphans.getSnapshot().isReady ? this.#orphanCount : 0;
     if (count === 0) return [];
     const text = `${counted(count, "row has", "rows have")} a deleted parent or a cycle of parents: move or delete each one, or restore its parent`;
-    return [coded("orphans", { count }, text)];
+    return [coded("orphans", { count, ...origin }, text)];
   }
 
   /** `table` is the stored name, by which the node knows the table. */

@@ -17,6 +17,8 @@ export interface GroupOptions {
   readonly closed: AbortSignal;
   /** Throws if this device cannot write in these tables now. */
   readonly assertWritable?: () => void;
+  /** Goes into the data of each problem with these rows, so that an app can find them. */
+  readonly origin?: { readonly circleId: string };
   /** How the group's rows are saved for the app's next start. Without this, they stay in memory. */
   readonly previews?: Pick<QueryServices, "previewOf" | "savedListOf" | "onSliceEnd"> & {
     /** The position of the saved rows, in hex. */

@@ -4,6 +4,9 @@
  * Typing waits for a moment before it is written, and a page that closes has no time left to reach IndexedDB. Only
  * `localStorage` is synchronous. So the page leaves its unsaved typing there, and the next page that opens the team
  * writes it. Each of these writes is harmless if it has happened already.
+ *
+ * The typing of circles waits there unsealed, in the profile that also has the device's key. Its changes have open names,
+ * which release 0.5 refuses. So a page of that release drops them, and never stores them unsealed.
  */
 import { fromHex, LatticeError, toHex } from "@lattice/model";
 import { rowsV1, type RowsClient } from "@lattice/rows/client";
@@ -22,8 +25,6 @@ export interface UnsavedTypingOptions {
   readonly client: Pick<Methods<RowsClient>, "write" | "pushText">;
   /** Returns what is not on disk at this moment. */
   readonly unsaved: () => Unsaved;
-  /** Such a change is of a circle, and is never left in `localStorage`. */
-  readonly isSecret: (change: rowsV1.Change) => boolean;
   /** Writes all of that in the usual way. */
   readonly flush: () => Promise<void>;
   /** Aborts when the team closes. */
@@ -57,7 +58,7 @@ export async function keepUnsavedTyping(options: UnsavedTypingOptions): Promise<
  * After `visibilitychange`, a page keeps running, so it only writes its typing at once, whether it is now hidden or
  * shown. After `pagehide` it may end, so it also leaves the typing in `localStorage`.
  */
-function saveWhenPageEnds(prefix: string, { unsaved, isSecret, flush, closed }: UnsavedTypingOptions): void {
+function saveWhenPageEnds(prefix: string, { unsaved, flush, closed }: UnsavedTypingOptions): void {
   const onEvent = ({ type }: Event): void => {
     const { changes, texts } = unsaved();
     if (changes.length + texts.length === 0) return;
@@ -65,9 +66,7 @@ function saveWhenPageEnds(prefix: string, { unsaved, isSecret, flush, closed }: 
     // The random suffix separates the entries of two tabs that close in the same millisecond.
     const key = prefix + Date.now() + toHex(crypto.getRandomValues(new Uint8Array(4)));
     const entry: Entry = {
-      changes: changes
-        .filter((change) => !isSecret(change))
-        .map((change) => toHex(rowsV1.Change.toBinary(change))),
+      changes: changes.map((change) => toHex(rowsV1.Change.toBinary(change))),
       texts: texts.map((text) => toHex(rowsV1.PushTextRequest.toBinary(text))),
     };
     if (type === "pagehide") withStorage((storage) => storage.setItem(key, JSON.stringify(entry)));

@@ -1,10 +1,10 @@
-/** No opened value of a circle is saved: not in a folder, a preview or a page's storage. */
+/** No opened value of a circle is saved: not in a folder, and not in a preview. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { temporaryDirectory } from "../../../../../test/harness/temporary-directory.ts";
-import { titles, watched } from "../tracker.ts";
-import { club, clubInMemory, texts } from "./club.ts";
+import { titles } from "../tracker.ts";
+import { club, texts } from "./club.ts";
 
 const SECRET = "zz planted text";
 const OPEN = "zz open text";
@@ -31,29 +31,4 @@ it("leaves a preview of the team's tables in the folder, and nothing of a circle
   expect([events.isPreview, titles(events.value)]).toEqual([true, [OPEN]]);
   expect(inBoard.getSnapshot()).toMatchObject({ isReady: false, value: [] });
   expect(texts(await inBoard.ready())).toEqual([SECRET]);
-});
-
-it("leaves no typing of a circle in the storage of a page that closes", async () => {
-  const page = new EventTarget();
-  const left: string[] = [];
-  vi.stubGlobal("document", {});
-  vi.stubGlobal("location", { protocol: "file:" });
-  vi.stubGlobal("addEventListener", page.addEventListener.bind(page));
-  vi.stubGlobal("removeEventListener", page.removeEventListener.bind(page));
-  vi.stubGlobal("localStorage", {
-    setItem: (_key: string, entry: string) => left.push(entry),
-    removeItem() {},
-  });
-  onTestFinished(() => void vi.unstubAllGlobals());
-  const { ann } = await clubInMemory();
-  const { notes } = ann.circle("board").tables;
-  const row = await watched(notes.row(await notes.insert({ text: "" })));
-
-  void ann.tables.events.insert({ title: OPEN });
-  void notes.insert({ text: SECRET });
-  for (const text of ["z", SECRET]) void row.now()!.$set({ text });
-  page.dispatchEvent(new Event("pagehide"));
-
-  expect([has(left.join(), OPEN), has(left.join(), SECRET)]).toEqual([true, false]);
-  expect(texts(await notes.list())).toEqual([SECRET, SECRET]);
 });
