@@ -7,7 +7,7 @@ import {
   setOf,
   storedAs,
   table,
-  type Circle,
+  type CircleOf,
   type RowOf,
 } from "@lattice/app";
 import { z } from "zod";
@@ -40,5 +40,5 @@ export const app = defineApp({
 });
 
 export type Issue = RowOf<typeof app, "issues">;
-export type Chat = Circle<typeof app.schema.circleTables>;
+export type Chat = CircleOf<typeof app>;
 export type Column = RowOf<typeof app, "columns">;

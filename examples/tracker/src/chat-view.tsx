@@ -2,6 +2,7 @@ import { useFeed, useLive, useMarkRead, useTeam } from "@lattice/react";
 import { Link } from "@lattice/screens";
 import { app, type Chat } from "./app.ts";
 import { LineForm } from "./line-form.tsx";
+import { UnlockForm } from "./unlock-form.tsx";
 
 export function ChatView({ chat }: { chat: Chat }) {
   const { messages } = chat.tables;
@@ -33,6 +34,7 @@ export function ChatView({ chat }: { chat: Chat }) {
           {access.text}
         </p>
       )}
+      {access.waitsFor.some(({ isPhrase, person }) => isPhrase && person.isMe) && <UnlockForm />}
       <div ref={scrollRef} className="messages" role="group" aria-label="Messages" tabIndex={0}>
         {rows.map(({ id, text, $author, $created }) => (
           <p key={id} data-row={id} className={$author.isMe ? "comment mine" : "comment"}>

@@ -4,10 +4,12 @@ interface Props {
   label: string;
   action: string;
   onSubmit: (text: string) => unknown;
+  /** Keeps the text from spelling services. */
+  isSecret?: boolean;
 }
 
 /** One line of text and a button. */
-export function LineForm({ label, action, onSubmit }: Props) {
+export function LineForm({ label, action, onSubmit, isSecret }: Props) {
   const [text, setText] = useState("");
 
   function submit(event: SubmitEvent) {
@@ -22,6 +24,7 @@ export function LineForm({ label, action, onSubmit }: Props) {
         aria-label={label}
         placeholder={label}
         autoComplete="off"
+        spellCheck={!isSecret}
         required
         value={text}
         onChange={(event) => setText(event.target.value)}
