@@ -109,7 +109,10 @@ it("activity: the list names who changed a card", async () => {
 it("circles: a chat shows the messages of two people, and an outsider is told so", async () => {
   const page = pageOf("circles");
   const [definition, chat] = page.find("function Chat").split("\n\n");
-  const app = page.evaluate<App>(definition!.replace(/^const app =|;$/g, ""), { defineApp, tables: {} });
+  const app = page.evaluate<App>(definition!.replace(/^const app =|;$/g, ""), {
+    defineApp: (schema: AppSchema) => defineApp({ ...schema, account: {} }),
+    tables: {},
+  });
   const network = await inMemory(app, "ann", "ben");
   onTestFinished(network.close);
   const [ann, ben] = network.members;
@@ -122,6 +125,9 @@ it("circles: a chat shows the messages of two people, and an outsider is told so
   const view = await show(chat!, { personId: (await ben.me.ready()).id });
   await ben.circleWith(["ann"]).tables["messages"]!.insert({ text: "Hello" });
   await view.shows("ben: Hello");
+  const [, inbox, entry] = page.find("function Inbox").split("\n\n");
+  const chats = await show(`function View() { ${inbox}\n${entry}\nreturn <Inbox /> }`, {});
+  await chats.shows("ben: Hello (1 new)");
   const locked = await show(page.find("function Locked"), { access: ann.circle("board").access });
   await locked.shows("You are not in this circle: an admin can add you.");
   await ann.circle("board").add("ann");
