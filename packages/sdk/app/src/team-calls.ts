@@ -5,7 +5,7 @@
  * only adapts: it accepts a person or a device where the handle takes a key, and makes live values of the parts' state.
  * Apps destructure a team and pass its functions around, so none of them uses `this`.
  */
-import type { StoreHandle } from "@lattice/handle";
+import { checkText, type StoreHandle } from "@lattice/handle";
 import type { LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
@@ -106,7 +106,7 @@ export function teamOf(
     invite: (options) => store.invite({ page: pageAddress(), ...options }),
     invites: () => store.invites(),
     uninvite: ((invite, options) => {
-      const id = typeof invite === "string" ? invite : invite.id;
+      const id = (invite as { readonly id?: string } | undefined)?.id ?? (invite as string);
       // `invites.map(team.uninvite)` passes an index as the options, which the handle would refuse.
       return store.uninvite(id, typeof options === "number" ? {} : options);
     }) as Team["uninvite"],
@@ -115,7 +115,10 @@ export function teamOf(
     remove: ((member, options) => store.remove(keyOf(member), options)) as Team["remove"],
     handOver: (member, options) => store.handOver(keyOf(member), options),
     async readmit(member, options) {
-      const key = typeof member === "string" ? member : await readmitKeyOf(store, member);
+      const key = (member as Partial<Person> | undefined)?.id
+        ? await readmitKeyOf(store, member as Person)
+        : (member as string);
+      checkText("the member", key);
       // The handle has no method for this call, so it goes through `operations`.
       const { warnings } = await store.operations.readmit({ ...options, member: key });
       return warnings;
@@ -182,8 +185,9 @@ function live<Value>(sources: Parameters<typeof derived>[0], compute: () => Valu
   return previewedLiveOf(derived(sources, compute));
 }
 
+/** Anything without a key passes unchanged, so that the handle refuses it if it is not a string. */
 function keyOf(named: { readonly key: string } | string): string {
-  return typeof named === "string" ? named : named.key;
+  return (named as { readonly key?: string } | undefined)?.key ?? (named as string);
 }
 
 /** Only a `File` has a name. Content that is not a blob at all must get as far as the check in the upload. */
