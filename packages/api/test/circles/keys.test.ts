@@ -221,11 +221,12 @@ describe("unlockCircles", () => {
     });
   });
 
-  it("refuses a mistyped phrase, and that of somebody else", async () => {
-    const { club, phone } = await phoneWithoutKey();
+  it("refuses a mistyped phrase, and one that the team has never had", async () => {
+    const { phone } = await phoneWithoutKey();
     const unlock = (phrase: string) => phone.client.store.unlockCircles({ store, phrase });
     await expect(unlock("open sesame")).rejects.toThrow("a recovery phrase has 12 words");
-    await expect(unlock(club.phrases.get(club.ann)!)).rejects.toThrow("has never been your recovery phrase");
+    const { phrase: unused } = await phone.client.node.newPhrase({});
+    await expect(unlock(unused)).rejects.toThrow("has never been your recovery phrase");
   });
 
   it("takes a former phrase, and warns if the present one leaves a circle locked", async () => {

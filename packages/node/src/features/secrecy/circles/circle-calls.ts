@@ -56,7 +56,7 @@ export class CircleCalls {
     return isChanged && !isIn && circle.dependsOn(person) ? [keysLeft(root, { name, person })] : [];
   }
 
-  /** Opens the keys that only a present or former phrase of this node's person has got, and passes them on. */
+  /** Opens the keys that only a present or former phrase has got, and passes them on. */
   async unlock(
     root: Store,
     { phrase, signal }: { readonly phrase: string; readonly signal: AbortSignal },

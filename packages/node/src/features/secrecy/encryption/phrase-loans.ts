@@ -6,10 +6,10 @@
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
 import { recipientOf, type Recipient, type RootCipher } from "@lattice/keyring";
-import type { Clock } from "@lattice/model";
+import { equalBytes, type Clock } from "@lattice/model";
 import { KeyKind } from "@lattice/systemstore";
 import { PHRASE_LOAN_MS } from "../../../limits.ts";
-import { recoveryOf } from "../../membership/people/boxes.ts";
+import { boxTag, recoveryOf } from "../../membership/people/boxes.ts";
 import { keysOfPhrase, seedInBox } from "../../membership/people/phrase/phrase.ts";
 
 export interface PhraseLoansOptions {
@@ -27,7 +27,7 @@ export class PhraseLoans {
     this.#options = options;
   }
 
-  /** Returns false if this node's person has never had the phrase in this root. */
+  /** Returns false if the phrase opens no recovery key of this root. */
   begin(root: Store, phrase: string): boolean {
     const recipients = this.#options.withFormerPhrases(phrase).flatMap((each) => recipientsOf(root, each));
     for (const recipient of recipients) this.#lend(root, recipient);
@@ -55,13 +55,18 @@ export class PhraseLoans {
   }
 }
 
-/** Former recovery keys count too. A circle may have a key that no device has passed on since the phrase was replaced. */
-function recipientsOf({ system, author, genesisHash }: Store, phrase: string): Recipient[] {
+/**
+ * Every recovery key counts. A circle may have a key that no device has passed on since the phrase was replaced, or
+ * since its person was merged into another.
+ */
+function recipientsOf({ system, genesisHash }: Store, phrase: string): Recipient[] {
   const keys = keysOfPhrase(phrase);
-  const recoveryKeys = system.keysOf(author).filter((key) => system.kindOf(key) === KeyKind.RECOVERY);
+  const tag = boxTag(keys.publicKey, genesisHash);
+  const recoveryKeys = system.allKeys().filter((key) => system.kindOf(key) === KeyKind.RECOVERY);
   return recoveryKeys.flatMap((key) => {
-    const sealed = recoveryOf(system, key)?.sealed;
-    const seed = sealed && seedInBox(keys, sealed, genesisHash);
+    const box = recoveryOf(system, key);
+    // The tag spares a large team one decryption for each of its people.
+    const seed = box && equalBytes(box.tag, tag) ? seedInBox(keys, box.sealed, genesisHash) : undefined;
     return seed === undefined ? [] : recipientOf(seed);
   });
 }
