@@ -73,6 +73,7 @@ it("copies a team with rows in circles only with acceptIncomplete, and without t
   await ann.tables.events.insert({ title: "Fair" });
   await ann.circleWith(["ben"]).tables.messages.insert({ text: "Hello" });
   expect(await refusalOf(ann.copy({ name: "next" }))).toBe("copy-incomplete: accept-incomplete");
+  await expect(ann.copy({ name: "next" })).rejects.toThrow(/can read that data export it, and then /);
   expect((await annApp.teams.ready()).map(({ name }) => name)).toEqual(["club"]);
 
   const copy = await ann.copy({ name: "next", acceptIncomplete: true });
@@ -82,13 +83,13 @@ it("copies a team with rows in circles only with acceptIncomplete, and without t
 });
 
 async function twoPersons() {
-  const { ann, admit, settle } = await scene();
+  const { mesh, ann, admit, settle } = await scene();
   const laptop = await admit("laptop");
   const phone = await admit("phone");
   const phrase = (await laptop.app.account.showPhrase())!;
   await laptop.app.account.confirmPhrase(phrase);
   const move = (options = {}) => phone.app.recover({ phrase, bringTeams: true, ...options });
-  return { ann, laptop, phone, move, settle };
+  return { mesh, ann, admit, laptop, phone, move, settle };
 }
 
 it("needs force to end a person who is in circles, and says what they lose", async () => {
@@ -110,6 +111,33 @@ it("needs force to end a person who is in circles, and says what they lose", asy
   await ann.circle("board").add((await phone.team.me.ready()).id);
   await settle();
   expect(await textsIn(phone.team.circle("board").tables.notes)).toEqual(["Agenda"]);
+});
+
+it("unlocks a circle with the phrase of a person who was merged into this one", async () => {
+  const { mesh, ann, admit, laptop, phone, move, settle } = await twoPersons();
+  const oldPhrase = (await phone.app.account.showPhrase())!;
+  await phone.app.account.confirmPhrase(oldPhrase);
+  const cara = await admit("cara");
+  for (const name of ["phone", "cara"]) await ann.circle("board").add(name);
+  await settle();
+  // Cara's key arrives only after the phone has gone, so that cannot pass it on.
+  const others = ["ann", "keeper", "phone", "laptop"].map((name) => ({ self: mesh.signer(name).publicKey }));
+  mesh.cut(mesh.device("cara"), ...others);
+  await cara.team.circle("board").tables.notes.insert({ text: "Agenda" });
+  await move({ oldPhrase, force: true });
+  await settle();
+  await mesh.device("phone").stop();
+  mesh.heal(mesh.device("cara"), ...others);
+  await cara.team.synced();
+  await cara.team.confirmed();
+  await mesh.device("cara").stop();
+  await ann.circle("board").add((await laptop.team.me.ready()).id);
+  await settle();
+  const { notes } = laptop.team.circle("board").tables;
+  expect(await textsIn(notes)).toEqual([]);
+
+  expect(await laptop.team.unlockCircles({ phrase: oldPhrase })).toEqual([]);
+  expect(await textsIn(notes)).toEqual(["Agenda"]);
 });
 
 it("needs no force if the person who stays is in all of those circles", async () => {

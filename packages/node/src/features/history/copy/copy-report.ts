@@ -48,7 +48,7 @@ export class CopyReport {
   lackData(path: string, what: string | undefined): void {
     if (what === undefined || this.#pathsLackingData.has(path)) return;
     this.#pathsLackingData.add(path);
-    this.lack({ what: `${what} of "${path}"`, remedy: "export and delete that data first" });
+    this.lack({ what: `${what} of "${path}"`, remedy: "let those who can read that data export it" });
   }
 
   assertComplete(): void {
@@ -59,12 +59,14 @@ export class CopyReport {
     );
     const distinct = new Map(this.#gaps.map(({ remedy }) => [say(remedy), remedy]));
     const remedies = joinReasons([...distinct.values()], " and ");
+    // An export saves the data that no copy can have, but the copy still lacks it.
+    const link = this.#pathsLackingData.size > 0 ? "and then" : "or";
     throw new LatticeError(
       "failed-precondition",
       coded(
         "copy-incomplete",
         {},
-        reason`nothing was copied, because the copy would lack ${whats}: ${remedies}, or ${advice("accept-incomplete", "accept an incomplete copy")}`,
+        reason`nothing was copied, because the copy would lack ${whats}: ${remedies}, ${link} ${advice("accept-incomplete", "accept an incomplete copy")}`,
       ),
     );
   }
