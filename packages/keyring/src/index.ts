@@ -5,4 +5,4 @@ export { offerIn } from "./offer.ts";
 export { RootCipher } from "./root-cipher.ts";
 export { keyIdIn, StoreKey } from "./store-key.ts";
 export { hasCircles, loadedCirclesOf, mayOweCircleKeys, usedCirclesOf } from "./used-circles.ts";
-export { recipientOf, wrap, type Recipient } from "./wraps.ts";
+export { recipientOf, wrap, wrapFor, type Recipient } from "./wraps.ts";

@@ -84,6 +84,8 @@ export interface ProblemData {
   "would-remove": { devices: string };
   /** `ids` are those of its keys, one for the account and for each team, with commas between them. */
   "removes-phrase": { ids: string };
+  /** `circle` is empty for a chat. */
+  "circle-stranded": { team: string; member: string; circle: string };
   "would-undo": { team: string; members: string };
   "would-cut": { member: string; count: number };
   "writes-cut": { count: number };

@@ -296,6 +296,7 @@ export const german = {
   "newer-phrase": ({ data }) => `${data.device} hat eine neuere Phrase.`,
   "phrase-added-late": ({ data }) => `In ${data.teams} entfernt diese Phrase nur neue Geräte.`,
   "circle-locked": "Dieses Gerät kann einige Einträge nicht öffnen, die nur wenige Mitglieder lesen dürfen.",
+  "circle-stranded": ({ data }) => `Nur ${data.member} kann einige Einträge in ${data.team} öffnen.`,
   "circles-not-moved": ({ data }) =>
     `Du bist zweimal in ${data.team}. Als ein Mitglied verlierst du die privaten Chats und Gruppen dieses Kontos.`,
   "members-merged": ({ data }) => `Du warst zweimal in ${data.team} und bist jetzt ein Mitglied.`,

@@ -1,10 +1,10 @@
 /** What a device without a key is told, in a team on a keeper. */
 import { LocalDevice } from "@lattice/handle/host";
-import { equalBytes } from "@lattice/model";
+import { equalBytes, toHex } from "@lattice/model";
 import { expect, it, onTestFinished } from "vitest";
 import { Mesh } from "../../../../../test/harness/nodes/mesh.ts";
 import { logOf } from "../../../../../test/harness/stores/team.ts";
-import { defineApp, type Circle, type CircleAccess } from "../../src/index.ts";
+import { defineApp, type Circle, type CircleAccess, type Problem } from "../../src/index.ts";
 import { MESH_OPTIONS } from "../mesh-app.ts";
 import { watched } from "../tracker.ts";
 import { clubTables, texts } from "./club.ts";
@@ -48,6 +48,10 @@ async function benHasWritten({ hasPhrase }: { hasPhrase: boolean }) {
   const benAndOthers = [mesh.device("ben").node, ...others] as const;
   const takeBenOffline = (): void => mesh.cut(...benAndOthers);
   return { mesh, appOf, ann, ben, phrase, accessWhen, benAndOthers, takeBenOffline };
+}
+
+function strandedIn(warnings: readonly Problem[]): Problem[] {
+  return warnings.filter(({ code }) => code === "circle-stranded");
 }
 
 it("names the person to wait for, and shows the rows when their key arrives", async () => {
@@ -118,6 +122,89 @@ it("says that an admin must add the holder again, and then that the rows are los
   expect((await watched(ann.status)).now().problems.map(({ code }) => code)).not.toContain("circle-locked");
   await board.clear();
   expect((await accessWhen(board, /^$/)).state).toBe("open");
+});
+
+it("also names the phrase of a person whose device stays away", async () => {
+  const { ann, accessWhen, takeBenOffline } = await benHasWritten({ hasPhrase: true });
+  takeBenOffline();
+  await ann.circle("board").add("ann");
+  expect((await accessWhen(ann.circle("board"), /locked/)).text).toBe(
+    "Some entries are locked: wait until ben is online, or ask ben to enter their recovery phrase (or an earlier one).",
+  );
+});
+
+it("warns of the removal of the only holder, until the advice is followed", async () => {
+  const { mesh, ann, benAndOthers, takeBenOffline } = await benHasWritten({ hasPhrase: true });
+  const warnings = async () => strandedIn(await ann.remove("ben", { dryRun: true }));
+  const warning = {
+    data: { team: "club", member: "ben", circle: "board" },
+    text: 'only ben can open some rows of the circle "board": to keep them, first make sure that ben and another person are in it, and let ben open it while online',
+  };
+  takeBenOffline();
+  expect(await warnings()).toMatchObject([warning]);
+  expect(strandedIn(await ann.setRole("ben", "reader", { dryRun: true }))).toEqual([]);
+  await ann.circle("board").add("ann");
+  expect(await warnings()).toMatchObject([warning]);
+  await ann.circle("board").remove("ben");
+  expect(await warnings()).toMatchObject([warning]);
+
+  await ann.circle("board").add("ben");
+  mesh.heal(...benAndOthers);
+  const notes = await watched(ann.circle("board").tables.notes.query());
+  await mesh.until(() => notes.now().length === 1);
+  expect(await warnings()).toEqual([]);
+});
+
+it.each([true, false])(
+  "warns of the last device with a key unless a phrase has it: %s",
+  async (hasPhrase) => {
+    const { mesh, appOf, ann, ben, takeBenOffline } = await benHasWritten({ hasPhrase });
+    const invite = await ben.addDevice();
+    await ben.confirmed();
+    takeBenOffline();
+    await (await (await appOf("phone")).join(invite)).confirmed();
+    const keyOf = (name: string): string => toHex(mesh.device(name).self);
+    const warnings = await ann.removeDevice(keyOf("ben"), { dryRun: true, keep: [keyOf("phone")] });
+    expect(strandedIn(warnings).map(({ text }) => text)).toEqual(
+      hasPhrase
+        ? []
+        : [
+            'only ben can open some rows of the circle "board": to keep them, first let ben open it while online',
+          ],
+    );
+  },
+);
+
+it.each(["removed", "left"])(
+  "warns of a holder who is %s, and a readmission brings the rows back",
+  async (how) => {
+    const { mesh, appOf, ann, ben, phrase, accessWhen } = await benHasWritten({ hasPhrase: true });
+    const link = await ann.link();
+    const warnings =
+      how === "left"
+        ? await ben.leave({ phrase })
+        : (await ann.store.operations.revoke({ member: "ben" })).warnings;
+    expect(strandedIn(warnings).map(({ text }) => text)).toEqual([
+      'only ben can open some rows of the circle "board": to get them back, an admin must readmit ben and add them to the circle again',
+    ]);
+    const board = ann.circle("board");
+    await board.add("ann");
+    expect((await accessWhen(board, /lost/)).text).toMatch(/readmit them and add them to this circle again/);
+
+    await ann.readmit("ben");
+    await board.add("ben");
+    await ann.confirmed();
+    await (await appOf("phone")).join(link, { phrase });
+    const notes = await watched(board.tables.notes.query());
+    await mesh.until(() => texts(notes.now()).includes("Agenda"));
+  },
+);
+
+it("does not warn a person who leaves after another has got the keys", async () => {
+  const { ann, ben, phrase } = await benHasWritten({ hasPhrase: true });
+  await ann.circle("board").add("ann");
+  await ann.confirmed();
+  expect(strandedIn(await ben.leave({ phrase }))).toEqual([]);
 });
 
 it("waits for the writer of a value that has come without its key", async () => {

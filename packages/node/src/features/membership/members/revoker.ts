@@ -40,6 +40,7 @@ import {
   unseenWrites,
 } from "./preview/cut-warnings.ts";
 import { afterUndo, previewCut, type CutPreview, type PreviewPorts } from "./preview/preview-cut.ts";
+import { keysInTeam, strandedCircles } from "./preview/stranded-circles.ts";
 import { undoneChanges } from "./preview/undone-changes.ts";
 import { unseenJoins } from "./preview/unseen-joins.ts";
 import { RevocationPlan, type RevocationRequest } from "./revocation-plan.ts";
@@ -201,6 +202,11 @@ export class Revoker {
     warnings.push(...cutWrites(root, { cut, member, isDryRun }, ports));
     // Only a cut at an earlier time can undo changes of the members that this node has seen.
     if (sinceMs !== undefined) warnings.push(...undoneChanges(root, plan));
+    if (role === Role.UNSPECIFIED) {
+      const present = keysInTeam(system);
+      const keys = targets.filter((key) => includesBytes(present, key));
+      warnings.push(...strandedCircles(root, { keys, isDryRun }));
+    }
     // A target that stays an admin keeps its right to write, so its unseen writes are not at risk.
     if (!mayAdminister(role)) warnings.push(...unseenWrites(root, request, ports));
     if (!request.isSynced && plan.invitesToClose().some(isUnused)) warnings.push(unseenJoins(root));

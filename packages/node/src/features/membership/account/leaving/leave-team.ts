@@ -9,6 +9,7 @@
  * Then `noteTeamGone` takes the team off the account's list, so that other devices and recoveries no longer expect it.
  */
 import type { Store } from "@lattice/kernel";
+import { usedCirclesOf } from "@lattice/keyring";
 import {
   advice,
   coded,
@@ -22,6 +23,7 @@ import {
 import { teamName } from "../../../../stores/store-name.ts";
 import { namesFormerMember } from "../../joining/refusals.ts";
 import { includesBytes } from "../../members/key-checks.ts";
+import { strandedCircles } from "../../members/preview/stranded-circles.ts";
 import { RoleChanges, stayedWithoutOwnKeys } from "../../members/role-changes.ts";
 import { presentKeys } from "../../people/grants.ts";
 import { turnToSeniors } from "../../people/rank/seniors.ts";
@@ -70,7 +72,12 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
     if (hasLeftAsFarAsPossible(own, state.root, request)) remaining = remainingKeyWarnings(own, state.root);
     else if (request.force !== true) throw shutOut(state.root);
   }
-  if (state.kind === "member") remaining = await leaveAsPerson(own, state.root, request);
+  let stranded: Reason[] = [];
+  if (state.kind === "member") {
+    const ownKeys = presentKeys(state.root.system, state.root.author);
+    remaining = await leaveAsPerson(own, state.root, request);
+    stranded = await circlesLeftBehind(state.root, ownKeys);
+  }
 
   const root = own.storeOf(team);
   // `remaining` has a warning if keys of the person stay in the team. If one of them is another device of the account,
@@ -81,7 +88,20 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
 
   // This device's own departure goes on in the background until a member has confirmed it.
   const departure = root && own.ports.departures.stateOf(root);
-  return departure?.kind === "leaving" ? [coded("leaving", {}, departure.text), ...remaining] : remaining;
+  const warnings = [...remaining, ...stranded];
+  return departure?.kind === "leaving" ? [coded("leaving", {}, departure.text), ...warnings] : warnings;
+}
+
+/** This is judged after the departure, which passes keys on. `ownKeys` are those that the person had before it. */
+async function circlesLeftBehind(root: Store, ownKeys: readonly PubKey[]): Promise<Reason[]> {
+  // The person has left by now, so the call must not fail if the code of circles cannot be loaded.
+  await Promise.allSettled([usedCirclesOf(root)]);
+  if (!root.isOpen) return [];
+  const remaining = otherKeysIn(root);
+  return strandedCircles(root, {
+    keys: ownKeys.filter((key) => !includesBytes(remaining, key)),
+    isDryRun: false,
+  });
 }
 
 /** Whether this device has stepped down by itself, and its person has only lost phrases left in the team. */

@@ -1,0 +1,85 @@
+/**
+ * Warns if keys leave a team that are the last to open some rows of a circle, which is then `lost` (circles.md §5).
+ *
+ * It judges by the wraps, so an admin outside the circle can ask. Any person who stays in the team counts as a holder,
+ * because an admin can add them to the circle again.
+ */
+import type { Store } from "@lattice/kernel";
+import { loadedCirclesOf, wrapFor } from "@lattice/keyring";
+import type { SealedCircle } from "@lattice/keyring/circles";
+import { bytesKey, coded, type PubKey, type Reason } from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
+import { KeyKind, type SystemState } from "@lattice/systemstore";
+import { teamName } from "../../../../stores/store-name.ts";
+import { includesBytes, isSamePerson } from "../key-checks.ts";
+
+interface Loss {
+  /** Keys of one person that are in the team, or were until this call. */
+  readonly keys: readonly PubKey[];
+  readonly isDryRun: boolean;
+}
+
+/** Returns a warning for each such circle. The root's circles must have loaded. */
+export function strandedCircles(root: Store, { keys, isDryRun }: Loss): Reason[] {
+  const { system } = root;
+  const circles = loadedCirclesOf(root)?.visible() ?? [];
+  const [first] = keys;
+  if (first === undefined || circles.length === 0) return [];
+
+  const staying = keysInTeam(system).filter((key) => !includesBytes(keys, key));
+  const before = withFormerPhrases(system, [...staying, ...keys]);
+  const after = withFormerPhrases(system, staying);
+  const isStranded = (circle: SealedCircle): boolean =>
+    openedCount(circle, after, system) < openedCount(circle, before, system) || waitsInVain(circle, after);
+
+  const isPerson = !staying.some((key) => isSamePerson(system, key, first));
+  const member = (isPerson ? system.personName(first) : system.memberName(first)) || shortForm(first);
+  return circles.filter(isStranded).map(({ address }) => {
+    const circle = "name" in address ? address.name : "";
+    const what = circle === "" ? "one of your chats" : `the circle "${circle}"`;
+    const remedy = remedyFor(member, { isDryRun, leavesCircle: isPerson && circle !== "" });
+    const text = `only ${member} can open some rows of ${what}: ${remedy}`;
+    return coded("circle-stranded", { team: teamName(root), member, circle }, text);
+  });
+}
+
+/** The devices and recovery keys that get the root's keys. */
+export function keysInTeam(system: SystemState): PubKey[] {
+  return [...system.memberKeys(), ...system.servedRecoveryKeys()];
+}
+
+/** A node also borrows the replaced phrases of a person who is in the team. */
+function withFormerPhrases(system: SystemState, present: readonly PubKey[]): PubKey[] {
+  const ofPeople = present.flatMap((key) => system.keysOf(key));
+  const phrases = ofPeople.filter((key) => system.kindOf(key) === KeyKind.RECOVERY);
+  return [...new Map([...present, ...phrases].map((key) => [bytesKey(key), key])).values()];
+}
+
+/** Only a holder sees what a key encloses. So this assumes that it encloses all earlier ones of its author's person. */
+function openedCount({ view }: SealedCircle, holders: readonly PubKey[], system: SystemState): number {
+  const sources = holders.filter((key) => view.counts(key));
+  let count = 0;
+  for (const offer of view.offers) {
+    const key = offer.read();
+    if (!sources.some((source) => wrapFor(key, source) !== undefined)) continue;
+    count += 1;
+    if (key.older.length > 0) sources.push(...system.keysOf(offer.author));
+  }
+  return count;
+}
+
+/** A device in the circle assumes nothing, because it knows which keys it lacks. */
+function waitsInVain(circle: SealedCircle, staying: readonly PubKey[]): boolean {
+  const holders = circle.isInside() ? circle.holders() : [];
+  return holders.length > 0 && !holders.some(({ key }) => includesBytes(staying, key));
+}
+
+/** A readmission restores a person's chats, but not their named circles. */
+function remedyFor(member: string, how: { isDryRun: boolean; leavesCircle: boolean }): string {
+  if (!how.isDryRun) {
+    const addition = how.leavesCircle ? " and add them to the circle again" : "";
+    return `to get them back, an admin must readmit ${member}${addition}`;
+  }
+  const addition = how.leavesCircle ? `make sure that ${member} and another person are in it, and ` : "";
+  return `to keep them, first ${addition}let ${member} open it while online`;
+}
