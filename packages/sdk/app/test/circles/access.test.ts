@@ -145,7 +145,7 @@ it("warns of the removal of the only holder, until the advice is followed", asyn
   expect(strandedIn(await ann.setRole("ben", "reader", { dryRun: true }))).toEqual([]);
   await ann.circle("board").add("ann");
   expect(await warnings()).toMatchObject([warning]);
-  await ann.circle("board").remove("ben");
+  expect(strandedIn(await ann.circle("board").remove("ben"))).toMatchObject([{ data: warning.data }]);
   expect(await warnings()).toMatchObject([warning]);
 
   await ann.circle("board").add("ben");

@@ -6,7 +6,7 @@ export const rareProblems = /* @__PURE__ */ table({
     "Enter the old phrase of this browser too. If you have lost it, choose “Continue even if data is lost”.",
   "circle-locked": "This device cannot open some entries that only a few members may read.",
   "circle-stranded": ({ data }) =>
-    `Only ${data.member} can open some entries of ${data.circle || "a private chat"}. They stay unreadable while ${data.member} is out of ${data.team}.`,
+    `Only ${data.member} can open some entries of ${data.circle || "a private chat"}. They stay unreadable while ${data.member} is out of ${data.circle || data.team}.`,
   "circles-not-moved": ({ data }) =>
     `You are in ${data.team} twice. As one member, you lose the private chats of this account, and an admin must add you to its groups again.`,
   "passkeys-not-moved":

@@ -6,6 +6,7 @@ import type { RootCircles, SealedCircle } from "@lattice/keyring/circles";
 import { advice, coded, equalBytes, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import type { daemon } from "@lattice/proto";
+import { teamName } from "../../../stores/store-name.ts";
 import type { CatchUpPorts } from "../../copies/custody/catch-up.ts";
 import type { Departures } from "../../membership/members/departures.ts";
 import { syncBeforeCut } from "../../membership/members/sync-before-cut.ts";
@@ -108,9 +109,10 @@ function toMessage(circle: SealedCircle): daemon.Circle {
   };
 }
 
-function keysLeft({ system }: Store, { name, person }: { name: string; person: PubKey }): Reason {
-  const who = system.personName(person) || shortForm(person);
-  return `nobody who is left in the circle "${name}" can open all of its rows: to keep them, add ${who} again until one of their devices has passed the keys on to another person`;
+function keysLeft(root: Store, { name, person }: { name: string; person: PubKey }): Reason {
+  const member = root.system.personName(person) || shortForm(person);
+  const text = `nobody who is left in the circle "${name}" can open all of its rows: to keep them, add ${member} again until one of their devices has passed the keys on to another person`;
+  return coded("circle-stranded", { team: teamName(root), member, circle: name }, text);
 }
 
 function wrongPhrase(): LatticeError {
