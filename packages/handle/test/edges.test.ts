@@ -255,7 +255,13 @@ it("streams a team's circles as plain JSON, now and after each change", async ()
   for (const isIn of [true, false]) {
     await store.operations.setCirclePerson({ name: "board", person, isIn });
     expect((await lists.next()).value).toEqual([
-      { id: expect.any(String), name: "board", people: [{ person, isPresent: isIn }], isInside: isIn },
+      {
+        id: expect.any(String),
+        name: "board",
+        people: [{ person, isPresent: isIn }],
+        isInside: isIn,
+        lacksKeys: false,
+      },
     ]);
   }
   await lists.return();
