@@ -64,6 +64,10 @@ describe("a sign-out", () => {
     const { laptop } = await founder(mesh, ["flat"], { quotaBytes: 200_000 });
     for (const key of "abc") await put(dataOf(laptop, "flat"), key, mesh.random.bytes(150_000));
     await mesh.until(() => expect(findingsOf(laptop)).toContain("its quota is full"));
+    expect(await accountOf(laptop)).toMatchObject({
+      saved: false,
+      warnings: expect.arrayContaining([expect.stringMatching(/^flat: .* its quota is full/)]),
+    });
     expect(await signOut(laptop)).toContain("its quota is full");
   });
 

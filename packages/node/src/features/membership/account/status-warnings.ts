@@ -6,7 +6,17 @@
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
-import { advice, bytesKey, adviceIn, coded, counted, equalBytes, reason, type Reason } from "@lattice/model";
+import {
+  advice,
+  bytesKey,
+  adviceIn,
+  coded,
+  codeIn,
+  counted,
+  equalBytes,
+  reason,
+  type Reason,
+} from "@lattice/model";
 import { teamName } from "../../../stores/store-name.ts";
 import { hasAllWrites } from "../../copies/custody/standing.ts";
 import { accountFindings, teamFindings } from "./account-findings.ts";
@@ -68,9 +78,17 @@ function teamWarnings(own: OwnAccount, root: Store): Reason[] {
     ...cutCheckpointWarnings(own, root),
     // These are the keepers that refuse the team, as after a restore from an older backup.
     ...own.encryption.keepers.losses(root),
+    ...fullKeepers(own, root),
     ...own.ports.retirements.crowding(root),
     ...copyWarnings(own, root),
   ];
+}
+
+/** A full keeper refuses each store of a team with the same words, so one warning is enough. */
+function fullKeepers({ encryption }: OwnAccount, root: Store): Reason[] {
+  const isFull = (trouble: Reason): boolean =>
+    ["quota-full", "keeper-out-of-service"].includes(codeIn(trouble)?.code ?? "");
+  return encryption.keepers.troubles(root).filter(isFull).slice(0, 1);
 }
 
 /**
