@@ -301,3 +301,9 @@ export function isOnlyImported({ row, store }: Entry): boolean {
   // The members are not known yet during a join, a rebuild, or the return of a lost log.
   return !row.inviter && !row.isRestoring && !store.gate.find("rebuilding");
 }
+
+/** Whether a join has begun this open copy for a new member, and the log does not show that member's admission yet. */
+export function awaitsFirstSync({ row, store }: Pick<Entry, "row" | "store">): boolean {
+  if (store === undefined || row.inviter === undefined || row.isReturning === true) return false;
+  return !store.roster.wasAdmitted(store.author);
+}

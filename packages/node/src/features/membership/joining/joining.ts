@@ -57,7 +57,7 @@ import type { Rebuilds } from "../../history/recovery/rebuilds.ts";
 import type { Returns } from "../../history/recovery/returns.ts";
 import { clockText } from "../../../stores/clocks/clock-check.ts";
 import type { RootClocks } from "../../../stores/clocks/root-clocks.ts";
-import { isOnlyImported, type Entry } from "../../../stores/store-catalog.ts";
+import { awaitsFirstSync, isOnlyImported, type Entry } from "../../../stores/store-catalog.ts";
 import { typeOfRow } from "../../../stores/inventory.ts";
 import { parseOffered, type Stores } from "../../../stores/stores.ts";
 import type { Encryption } from "../../secrecy/encryption/encryption.ts";
@@ -376,6 +376,9 @@ async function openCopy({ genesis, contact, wasMember }: Acceptance, join: Join)
   if (wasMember === true && (knowsOnlyItself || membership.unprovenContact(store) !== undefined))
     // `putRow` changes the row in memory even if the disk fails, so `attach` must block writes in either case.
     await stores.putRow(store, { ...row, ...origin }).finally(() => returns.attach(store));
+  // A copy whose first sync has broken off may know only the earlier contact, which may never come back.
+  else if (awaitsFirstSync({ row, store }) && !equalBytes(row.inviter!, contact))
+    await stores.putRow(store, { ...row, inviter: contact });
   // The catalog has the latest row, unless the store was closed meanwhile.
   return { row, problem, ...catalog.entryOf(store), store };
 }

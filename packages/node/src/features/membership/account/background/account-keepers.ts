@@ -92,7 +92,7 @@ export class AccountKeepers {
    * device lacks, only the account's link to it can show that.
    */
   isWanted(keeper: PubKey): boolean {
-    const isMissing = (copy: Store | undefined): boolean => copy === undefined;
+    const isMissing = (copy: Store | undefined): boolean => copy?.roster.wasAdmitted(copy.author) !== true;
     return (
       this.#own.notes.ownKeepers.has(bytesKey(keeper)) ||
       this.#hosts().some((host) => equalBytes(host.keeper.identity, keeper)) ||

@@ -10,6 +10,7 @@ import type { Store } from "@lattice/kernel";
 import { bytesKey, coded, codeIn, LatticeError, reasonOf, storeIdOf, type Reason } from "@lattice/model";
 import { encodeStoreLink } from "@lattice/systemstore";
 import { RETIRED_NOTICE_MS } from "../../../../limits.ts";
+import { awaitsFirstSync } from "../../../../stores/store-catalog.ts";
 import { Turns } from "../../../../turns.ts";
 import { startJoin, type JoinChoices } from "../../joining/joining.ts";
 import { namesFormerMember } from "../../joining/refusals.ts";
@@ -121,8 +122,11 @@ export class TeamJoiner {
   }
 
   #hasNeverHad({ genesisHash }: ListedTeam): boolean {
-    const { catalog, inventory } = this.#own.ports;
-    return !catalog.byGenesis(genesisHash) && !inventory.wasDeleted(storeIdOf(genesisHash));
+    const { catalog, connector, inventory } = this.#own.ports;
+    const entry = catalog.byGenesis(genesisHash);
+    if (entry === undefined) return !inventory.wasDeleted(storeIdOf(genesisHash));
+    // A copy whose first sync has broken off waits for one contact. A new join also asks the others.
+    return awaitsFirstSync(entry) && connector.session(entry.store!, entry.row.inviter!) === undefined;
   }
 
   async #fetch(team: ListedTeam, signal: AbortSignal): Promise<void> {
