@@ -18,7 +18,7 @@ export const RELEASE_SOURCES = {
   "0.2": { commit: "a12e7a6", version: "0.1.0", packages: ["browser", "cli"] },
   "0.3": { commit: "6060278", version: "0.3.0", packages: FOR_APPS },
   "0.4": { commit: "091333b8", version: "0.4.0", packages: [...FOR_APPS, "bindings"] },
-  "0.5": { commit: "219056ba", version: "0.5.0", packages: [...FOR_APPS, "bindings"] },
+  "0.5": { commit: "219056ba", version: "0.5.0", packages: [...FOR_APPS, "bindings", "create"] },
 } as const satisfies Record<string, ReleaseSource>;
 
 export type Release = keyof typeof RELEASE_SOURCES;

@@ -5,12 +5,17 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../../scripts/run.ts";
-import { RELEASE_SOURCES, type Release } from "./releases.ts";
+import { RELEASE_SOURCES, type Release, type ReleaseSource } from "./releases.ts";
 
 const SHARED = join(root, "../shared/released");
 
 /** Returns the path of a package such as `cli`, or throws if the release is not built. */
 export function releasedTarball(release: Release, name: string): string {
+  const { packages }: ReleaseSource = RELEASE_SOURCES[release];
+  // The shared folder has further packages. A test that used one would fail only in a checkout without that folder.
+  if (!packages.includes(name))
+    throw new Error(`release ${release} is built without "${name}": add it to RELEASE_SOURCES`);
+
   const folder = tarballFolder(release);
   if (folder === undefined) throw new Error(`release ${release} is not built: run "npm run released"`);
   return join(folder, tarballName(release, name));
