@@ -26,7 +26,7 @@ export class KeeperForPages {
     });
     afterAll(async () => {
       await this.stop();
-      rmSync(this.dataDirectory, { recursive: true });
+      rmSync(this.dataDirectory, { recursive: true, force: true });
     });
   }
 
