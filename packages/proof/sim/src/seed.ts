@@ -5,7 +5,9 @@ const SEED_DIGITS = 16;
 
 /** Throws `invalid-argument`. */
 export function parseSeed(text: string): string {
-  if (/^\d{1,20}$/.test(text) && BigInt(text) < 2n ** 64n) return seedOf(BigInt(text));
+  // A search prints its seeds in hex, and some of those have no letter.
+  const isDecimal = text.length !== SEED_DIGITS && /^\d{1,20}$/.test(text);
+  if (isDecimal && BigInt(text) < 2n ** 64n) return seedOf(BigInt(text));
   if (/^(0x)?[0-9a-f]{1,40}$/i.test(text)) {
     return text.toLowerCase().replace(/^0x/, "").slice(0, SEED_DIGITS).padStart(SEED_DIGITS, "0");
   }

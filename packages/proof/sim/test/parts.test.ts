@@ -68,6 +68,10 @@ describe("a seed", () => {
     expect(() => parseSeed("a word")).toThrow(LatticeError);
     expect([...seedsFrom("ffffffffffffffff", 2)]).toEqual(["ffffffffffffffff", "0000000000000000"]);
   });
+
+  it("stays the same if it is given as a search has printed it", () => {
+    expect(parseSeed("0000000000007683")).toBe("0000000000007683");
+  });
 });
 
 describe("shrinking", () => {
