@@ -44,7 +44,7 @@ export class Access {
     this.#notes = notes;
     this.#count = (what) => void (isFirst && !team.trace.counts.has(what) && team.trace.count(what));
     for (const identity of identitiesOf(team).filter(({ key }) => usable.has(key)))
-      this.#reaches.set(identity, new Reach(team, identity, notes));
+      this.#reaches.set(identity, new Reach(team, identity, { notes }));
   }
 
   async check(): Promise<Wait[]> {

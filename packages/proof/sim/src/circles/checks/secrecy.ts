@@ -9,7 +9,7 @@ export function assertSecrecy(team: CircleTeam): void {
   const notes = chronicle.keyNotes();
   const unopened = new Set(chronicle.values.values());
   for (const identity of identitiesOf(team)) {
-    const reach = new Reach(team, identity, notes);
+    const reach = new Reach(team, identity, { notes, made: team.madeKeys.get(identity.key) });
     for (const value of chronicle.values.values()) {
       const text = reach.open(value);
       if (text?.includes(PLANTED) === true) unopened.delete(value);

@@ -51,13 +51,18 @@ function identityOf(label: string, seed: Uint8Array): Identity {
   return { label, key: toHex(recipient.identity), recipient };
 }
 
+interface Sources {
+  readonly notes: readonly KnownOp[];
+  /** The keys that the holder's modified app has made. Its honest node does not know them. */
+  readonly made?: readonly Uint8Array[] | undefined;
+}
+
 export class Reach {
   readonly #held: HeldKeys[];
 
-  /** An attacker also tries each note as if circles had no scopes, and knows the keys that it has made itself. */
-  constructor(team: CircleTeam, { recipient, key }: Identity, notes: readonly KnownOp[]) {
+  /** An attacker also tries each note as if circles had no scopes. */
+  constructor(team: CircleTeam, { recipient }: Identity, { notes, made = [] }: Sources) {
     const { genesisHash } = team.chronicle.root;
-    const made = team.madeKeys.get(key) ?? [];
     const heldIn = (scope: Hash, ops: readonly KnownOp[]): HeldKeys => {
       const held = new HeldKeys(scope, [recipient]);
       for (const { id, author, note } of ops.toReversed())
