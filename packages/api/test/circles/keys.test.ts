@@ -286,3 +286,18 @@ it.each(["removeFromAccount", "recoverAccount", "confirmPhrase"] as const)(
     expect(await opensAfterRestart(phone, hello)).toBe(true);
   },
 );
+
+it("keeps the key of a named circle through a join, but not through an outsider's removal", async () => {
+  const club = await Club.create();
+  await club.choose(club.ann, "+ann");
+  const keyCountAfterWrite = async (): Promise<number> => {
+    await club.say(club.ann, BOARD);
+    return (await circlesOn(club.ann)).get(BOARD).view.offers.length;
+  };
+  expect(await keyCountAfterWrite()).toBe(1);
+  const ben = await club.admit("ben");
+  await club.link(ben, "phone");
+  expect(await keyCountAfterWrite()).toBe(1);
+  await club.ann.client.store.revoke({ store, member: "ben" });
+  expect(await keyCountAfterWrite()).toBe(2);
+});

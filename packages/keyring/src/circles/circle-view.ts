@@ -20,15 +20,17 @@ export class CircleView {
   readonly changes: readonly PersonChange[];
 
   readonly #team: TeamView;
+  readonly #isNamed: boolean;
   /** By author. */
   readonly #counts = new Map<string, boolean>();
   #basis: Uint8Array | undefined;
 
   constructor(notes: CircleNotes, team: TeamView, source: KeySource) {
     this.#team = team;
+    this.#isNamed = "name" in notes.address;
     this.changes = notes.changes.filter(({ author }) => mayAdminister(source.system.highestRole(author)));
     this.everPeople = everPeopleOf(notes.address, this.changes);
-    const chosen = "name" in notes.address ? chosenPeople(this.changes, team, source) : this.everPeople;
+    const chosen = this.#isNamed ? chosenPeople(this.changes, team, source) : this.everPeople;
     this.people = chosen.filter((person) => team.presentKeysOf(person).length > 0);
     this.recipients = this.people.flatMap((person) => team.presentKeysOf(person)).sort(compareBytes);
     this.offers = notes.offers.filter(({ author }) => this.counts(author)).reverse();
@@ -44,7 +46,10 @@ export class CircleView {
     if (this.#basis !== undefined) return this.#basis;
     const { history } = this.#team;
     const keys = this.everPeople.flatMap((person) => history.claimedKeysOf(person));
-    const memberIds = history.idsBehind([...keys, ...this.changes.map(({ author }) => author)]);
+    const authors = this.changes.map(({ author }) => author);
+    // An addition that is still on its way may have given the present key to whoever was removed.
+    const revoked = this.#isNamed ? this.#team.revokedKeys() : [];
+    const memberIds = history.idsBehind([...keys, ...authors, ...revoked]);
     return (this.#basis = sha256All([...memberIds, ...this.changes.map(({ id }) => id)]));
   }
 

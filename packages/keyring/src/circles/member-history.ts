@@ -7,6 +7,8 @@ export class MemberHistory {
   readonly #ops = new Map<string, SystemOpAt[]>();
   /** By person. */
   readonly #claimedKeys = new Map<string, PubKey[]>();
+  /** By their `bytesKey`. */
+  readonly #revokedKeys = new Map<string, PubKey>();
   /** The `bytesKey` of each key that was ever an owner. */
   readonly #owners: ReadonlySet<string>;
 
@@ -16,9 +18,17 @@ export class MemberHistory {
       const named = keyNamedBy(at);
       if (named === undefined) continue;
       append(this.#ops, named, at);
-      const person = at.op.op.oneofKind === "admit" ? at.op.op.admit.consent?.person : undefined;
+      const { op } = at.op;
+      const person = op.oneofKind === "admit" ? op.admit.consent?.person : undefined;
       if (person !== undefined) append(this.#claimedKeys, person, named);
+      if (op.oneofKind === "revoke" || op.oneofKind === "stepDown")
+        this.#revokedKeys.set(bytesKey(named), named);
     }
+  }
+
+  /** Each key that an op removes or gives a lower role, even a void one. */
+  revokedKeys(): PubKey[] {
+    return [...this.#revokedKeys.values()];
   }
 
   /** The person's first key, and each key that an admission says is theirs, even a void one. A key may be listed twice. */

@@ -37,6 +37,11 @@ export class TeamView {
     return this.#presentKeys.get(bytesKey(person)) ?? [];
   }
 
+  /** The devices and recovery keys that have ever lost a role. Invites are left out, because each join ends one. */
+  revokedKeys(): PubKey[] {
+    return this.history.revokedKeys().filter((key) => this.#system.kindOf(key) !== KeyKind.INVITE);
+  }
+
   /** Whether the person is in the team, and has been without a break since this op. */
   hasStayedSince(person: PubKey, id: IntentionId): boolean {
     const sinceId = presentSince(this.#system, person, this.history.claimedKeysOf(person));

@@ -66,6 +66,33 @@ describe("the key", () => {
     expect(keyIdOf(await team.seal("ben", BOARD))).not.toBe(keyIdOf(first));
   });
 
+  it.each([
+    ["is removed", "ann revoke eve none"],
+    ["loses a device", "ann revoke pad none"],
+    ["leaves", "eve step-down none"],
+    ["is no longer an admin", "ann revoke dan writer"],
+  ])(
+    "of a named circle changes if an outsider %s, because an addition may be on its way",
+    async (_, steps) => {
+      const team = new ScriptedTeam("ann admit dan admin; eve admit pad writer person=eve");
+      await team.choose("ann", "+ben");
+      const first = await team.seal("ben", BOARD);
+      team.play(steps);
+      expect(await team.on("ben").passKeysOn()).toBe(0);
+      expect(keyIdOf(await team.seal("ben", BOARD))).not.toBe(keyIdOf(first));
+    },
+  );
+
+  it("of a named circle stays when others join, add devices or end an invite", async () => {
+    const team = new ScriptedTeam();
+    await team.choose("ann", "+ben");
+    const first = await team.seal("ben", BOARD);
+    team.play("ann admit dan admin; eve admit pad writer person=eve");
+    team.play("ann admit used writer person=used kind=invite; used step-down none");
+    team.play("ann admit unused writer person=unused kind=invite; ann revoke unused none");
+    expect(keyIdOf(await team.seal("ben", BOARD))).toBe(keyIdOf(first));
+  });
+
   it("changes when a removal is undone and then holds again, although no op names the removed person", async () => {
     const team = new ScriptedTeam("ann admit thief admin; ann admit dan admin; dan revoke cara none");
     const first = await team.seal("ben", chat);
