@@ -97,7 +97,7 @@ export interface ProblemData {
   "invalid-rows": { count: number; table: string; ids: string };
   "deletes-unconfirmed": { members: string };
   orphans: { count: number };
-  /** `circle` is the name, or the names of the other people. `state` is `waiting` or `lost`. */
+  /** `circle` is the name, or the names of the other people. */
   "circle-locked": { id: string; circle: string };
   // Keepers.
   "keeper-unreachable": Nothing;
