@@ -270,6 +270,19 @@ it("gives a full quota a code and its figures", async () => {
   });
 });
 
+it("names the team whose quota is full in the status of the account", async () => {
+  const { on, token } = await scene();
+  const app = on("ann");
+  const team = await app.create({ name: "flat", token: token({ quotaBytes: 2 ** 21 }) });
+  await savePhrase(app);
+  await until(async () => {
+    await team.tables.tasks.insert({ title: crypto.getRandomValues(new Uint8Array(60_000)).join("") });
+    expect((await app.account.status.ready()).problems).toContainEqual(
+      expect.objectContaining({ code: "team-not-kept", data: { team: "flat", cause: "quota-full" } }),
+    );
+  });
+});
+
 it("does not count as saved once a write has returned that the keeper lacks", async () => {
   const { on, token, keeper } = await scene();
   const app = on("laptop");

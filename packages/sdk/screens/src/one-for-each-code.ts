@@ -18,7 +18,7 @@ export function oneForEachCode(
   const notices = new Map<string, Notice>();
   // Different codes can have the same words. Empty words hide a problem.
   const said = new Set([""]);
-  for (const problem of withFilesJoined(problems)) {
+  for (const problem of withFilesJoined(withoutEffects(problems))) {
     const words = wordsFor(problem);
     if (said.has(words)) continue;
     said.add(words);
@@ -27,6 +27,12 @@ export function oneForEachCode(
     notices.set(key, first ? { ...first, words: `${first.words} ${words}` } : { words, problem });
   }
   return [...notices.values()];
+}
+
+/** Leaves out that a team is not kept if the cause of that has its own notice. */
+function withoutEffects(problems: readonly Problem[]): Problem[] {
+  const isListed = (cause: string | undefined) => problems.some(({ code }) => code === cause);
+  return problems.filter(({ code, data }) => code !== "team-not-kept" || !isListed(data.cause));
 }
 
 /** Keeps one problem for all refused files, with their names. If the quota is full, that is the cause, and no file is to blame. */

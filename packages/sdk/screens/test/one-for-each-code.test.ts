@@ -25,6 +25,12 @@ it("blames no file if the quota is full", () => {
   expect(shown(...photos, problem("quota-full"))).toEqual([english["quota-full"]]);
 });
 
+it("names a full team in other teams, and says it once in that team", () => {
+  const unkept = problem("team-not-kept", { team: "flat", cause: "quota-full" });
+  expect(shown(unkept)).toEqual([expect.stringContaining("has no space for all of flat")]);
+  expect(shown(unkept, problem("quota-full"))).toEqual([english["quota-full"]]);
+});
+
 it("joins the problems of one code, unless each has a button", () => {
   const ofBoth = (code: string) => ["Ben", "Cara"].map((member) => problem(code, { member, count: 1 }));
   expect(shown(...ofBoth("member-asks-back"), ...ofBoth("writes-missed"))).toEqual([

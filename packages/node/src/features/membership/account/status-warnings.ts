@@ -84,11 +84,17 @@ function teamWarnings(own: OwnAccount, root: Store): Reason[] {
   ];
 }
 
-/** A full keeper refuses each store of a team with the same words, so one warning is enough. */
+/**
+ * A full keeper refuses each store of a team with the same words, so one warning is enough. An app shows it in its other
+ * teams too, so its data names the team.
+ */
 function fullKeepers({ encryption }: OwnAccount, root: Store): Reason[] {
-  const isFull = (trouble: Reason): boolean =>
-    ["quota-full", "keeper-out-of-service"].includes(codeIn(trouble)?.code ?? "");
-  return encryption.keepers.troubles(root).filter(isFull).slice(0, 1);
+  for (const trouble of encryption.keepers.troubles(root)) {
+    const cause = codeIn(trouble)?.code;
+    if (cause === "quota-full" || cause === "keeper-out-of-service")
+      return [coded("team-not-kept", { team: teamName(root), cause }, trouble)];
+  }
+  return [];
 }
 
 /**
