@@ -1,7 +1,7 @@
 /** What a member with a modified app tries. Its node is honest otherwise. */
 import { cipherOf } from "@lattice/kernel/internal";
 import { StoreKey, wrap, type RootCipher } from "@lattice/keyring";
-import { concatBytes, fromHex, toHex, utf8, type PubKey } from "@lattice/model";
+import { concatBytes, equalBytes, fromHex, toHex, utf8, type PubKey } from "@lattice/model";
 import type { CircleNote } from "@lattice/proto/circle";
 import { rowsV1 } from "@lattice/rows";
 import type { Person } from "../../life/person.ts";
@@ -54,7 +54,18 @@ export async function copyKey(given: Step): Promise<void> {
   const step = asInsider(given);
   const others = step.team.chronicle.keyNotes().filter(({ circle }) => circle !== step.circle);
   const newest = new Map(others.map(({ circle, note }) => [circle, note!]));
-  for (const note of newest.values()) await writeNote(step, "copyKey", note);
+  for (const note of newest.values()) {
+    // An insider who signs an outsider's key gives the circle away, and no protocol can prevent that.
+    if (!isSuppliedKey(step, note)) await writeNote(step, "copyKey", note);
+  }
+}
+
+/** Whether an outsider has made this key for the step's circle. */
+function isSuppliedKey({ team, circle }: Step, note: CircleNote["note"]): boolean {
+  if (note.oneofKind !== "key") return false;
+  const scope = scopeOf(team.chronicle.root.genesisHash, circle);
+  const supplied = [...team.madeKeys.values()].flat();
+  return supplied.some((bytes) => equalBytes(new StoreKey(bytes, scope).id, note.key.id));
 }
 
 /** A member who is not an admin adds themselves, or removes somebody. */
