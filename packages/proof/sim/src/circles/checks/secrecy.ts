@@ -38,7 +38,7 @@ export function assertSecrecy(team: CircleTeam): void {
 /** Whether some device had the writer's removals of the identity, knew of a further change, and saw the identity inside. */
 function isLetIn(
   { chronicle }: CircleTeam,
-  { key }: Identity,
+  { key }: Pick<Identity, "key">,
   { circle, standpoint: writer }: SealedValue,
 ): boolean {
   return chronicle.standpoints
@@ -51,19 +51,16 @@ function isLetIn(
     );
 }
 
-/** Whether the identity has become a key of a person who may open the value, in a named circle that this person has left. */
+/** Whether the identity has become a key of a person who is outside a named circle, and has had a key that may open the value. */
 function isHeir(team: CircleTeam, { key }: Identity, value: SealedValue): boolean {
   const { circle, standpoint: writer } = value;
   if (!("name" in circle.address)) return false;
   const standpoints = [...team.chronicle.standpoints.values()];
+  const keysOf = (person: string): string[] =>
+    standpoints.flatMap((other) => other.presentKeys().filter((each) => other.personOf(each) === person));
+  // A device can return as a new person, and still has its keys.
   const mayOpen = (person: string): boolean =>
-    writer.peopleOf(circle).has(person) ||
-    standpoints.some(
-      (other) =>
-        other.peopleOf(circle).has(person) &&
-        !other.changes.isSubsetOf(writer.changes) &&
-        other.changes.isSupersetOf(writer.removalsOf({ key: person, person }, circle)),
-    );
+    keysOf(person).some((each) => writer.isInside(each, circle) || isLetIn(team, { key: each }, value));
   return standpoints.some((other) => {
     const person = other.personOf(key);
     const knowsRemovals = other.changes.isSupersetOf(writer.removalsOf({ key, person: undefined }, circle));
