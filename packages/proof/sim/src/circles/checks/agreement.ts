@@ -8,14 +8,22 @@ import type { CircleTeam } from "../circle-team.ts";
 
 const QUIET_MS = 2 * MINUTE_MS;
 
-/** The present devices that have the longest root. Removed ones may keep an old view, and `life` checks that the others converge. */
+/**
+ * The present devices that have the longest root. A removed device may not know of its removal, and may have written
+ * more than the others. So the root is that of a device which the most devices list. `life` checks that they converge.
+ */
 export function healedDevices(team: CircleTeam): Person[] {
   const isAtWork = (each: Person): boolean =>
     !each.isLeaving &&
     storeOn(each, team.data)?.isOpen === true &&
     rootOn(team, each)!.system.isMember(each.machine.key);
   const headOf = (each: Person) => rootOn(team, each)!.log.head;
-  const devices = team.people.filter(isAtWork).sort((a, b) => headOf(b).wseq - headOf(a).wseq);
+  const atWork = team.people.filter(isAtWork);
+  const listingCount = ({ machine }: Person): number =>
+    atWork.filter((each) => rootOn(team, each)!.system.isMember(machine.key)).length;
+  const devices = atWork.toSorted(
+    (a, b) => listingCount(b) - listingCount(a) || headOf(b).wseq - headOf(a).wseq,
+  );
   return devices.filter((each) => headOf(each).setSum.equals(headOf(devices[0]!).setSum));
 }
 
