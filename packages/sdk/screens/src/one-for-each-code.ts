@@ -18,7 +18,7 @@ export function oneForEachCode(
   const notices = new Map<string, Notice>();
   // Different codes can have the same words. Empty words hide a problem.
   const said = new Set([""]);
-  for (const problem of withFilesJoined(withoutEffects(problems))) {
+  for (const problem of withFilesJoined(withoutExplainedTeams(problems))) {
     const words = wordsFor(problem);
     if (said.has(words)) continue;
     said.add(words);
@@ -29,8 +29,8 @@ export function oneForEachCode(
   return [...notices.values()];
 }
 
-/** Leaves out that a team is not kept if the cause of that has its own notice. */
-function withoutEffects(problems: readonly Problem[]): Problem[] {
+/** Leaves out each `team-not-kept` whose cause has its own notice. */
+function withoutExplainedTeams(problems: readonly Problem[]): Problem[] {
   const isListed = (cause: string | undefined) => problems.some(({ code }) => code === cause);
   return problems.filter(({ code, data }) => code !== "team-not-kept" || !isListed(data.cause));
 }
